@@ -58,7 +58,7 @@ test('keys of the map are written, shown and deleted', async (context) => {
   await expect.poll(async () => page.getByRole('row').count()).toBe(2);
   await page.getByRole('button', { name: 'Delete' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
-  await page.getByText('No key matches.').waitFor();
+  await page.getByText('No matching keys.').waitFor();
 });
 
 test('the page of locks shows what blocks them, then holders and waiters', async (context) => {
@@ -80,14 +80,14 @@ test('the page of locks shows what blocks them, then holders and waiters', async
   expect(await accessibilityProblems(page)).toEqual([]);
   stop.abort();
   await Promise.all([held, waited]);
-  await page.getByText('No lock is held.').waitFor();
+  await page.getByText('No locks are held.').waitFor();
   await page.close(); // Otherwise it reports the end of its agent as an error.
 });
 
 test('the page of services shows health, and why a check fails', async (context) => {
   const { agent } = await agents.start({ name: 'a', http: '0' });
   const page = await browser.open(context, `${agent.url}/#/services`);
-  await page.getByText('No member offers a service.').waitFor();
+  await page.getByText('No services yet.').waitFor();
   agent.cluster.services.offer('<b>x', { port: 80 });
   agent.cluster.services.offer('<b>x', {
     port: 81,
@@ -96,7 +96,7 @@ test('the page of services shows health, and why a check fails', async (context)
   await page.getByRole('heading', { name: '<b>x 1 of 2 healthy' }).waitFor();
   await page.getByRole('row', { name: /^a \S+:81.*failing <i>y/ }).waitFor();
   for (let i = 0; i < 101; i++) agent.cluster.services.offer(`${i}`, { port: 1 });
-  await page.getByText('And 2 more').waitFor();
+  await page.getByText('2 more are hidden').waitFor();
   expect(await page.locator('main h2').nth(1).textContent()).toContain('<b>x');
   await page.getByRole('searchbox').fill('99');
   await page.getByRole('heading', { name: '99 1 of 1 healthy' }).waitFor();

@@ -121,9 +121,9 @@ test('the nodes of the demo are controlled from the page', async (context) => {
   await member(page, /^ash dead/).waitFor();
   await click('Restart ash');
   await member(page, /^ash alive/).waitFor();
-  await click('Cut the network in two');
+  await click('Split the network');
   await page.getByRole('button', { name: '3 alive' }).waitFor({ state: 'detached' });
-  await click('Repair the network');
+  await click('Heal the network');
   await page.getByRole('button', { name: '3 alive' }).waitFor();
 });
 
@@ -176,7 +176,7 @@ test('an agent without a cluster says so, and joins one from the page', async (c
   const page = await browser.open(context, b.url!);
   await page.getByText('This agent is not in a cluster yet.').waitFor();
   await page.getByRole('link', { name: 'Settings' }).click();
-  await page.getByLabel('Address of a member').fill(a!.address);
+  await page.getByLabel('Member address').fill(a!.address);
   await page.getByRole('button', { name: 'Join' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Join' }).click();
   await page.getByRole('link', { name: 'Overview' }).click();
@@ -195,13 +195,13 @@ test('the settings show active faults, and refuse wrong values', async (context)
     return input.evaluate((field: { validationMessage?: string }) => field.validationMessage);
   };
   expect(await refuse('One per line', 'x', 'Save')).toBe('Enter tags as key=value, not x');
-  expect(await refuse('Lost packets', '150', 'Apply')).toBe('Enter 0 to 100.');
-  await page.getByLabel('Lost packets').fill('20');
+  expect(await refuse('Packet loss', '150', 'Apply')).toBe('Enter a number from 0 to 100.');
+  await page.getByLabel('Packet loss').fill('20');
   await page.keyboard.press('Enter');
   await dialog.getByRole('button', { name: 'Apply' }).click();
   await page.getByText('Active: loss: 0.2').waitFor();
-  await page.getByRole('button', { name: 'End faults' }).click();
-  await dialog.getByRole('button', { name: 'End faults' }).click();
+  await page.getByRole('button', { name: 'Clear faults' }).click();
+  await dialog.getByRole('button', { name: 'Clear faults' }).click();
   await page.getByText('None. The network').waitFor();
 });
 
@@ -235,10 +235,10 @@ test('changes of the map are shown on request', async (context) => {
   const [a, b] = await start(['a', 'b']);
   const page = await browser.open(context, `${a!.http}/#/events`);
   const connected = page.waitForResponse(/events\?data/);
-  await page.getByLabel('Changes of state and map').check();
+  await page.getByLabel('State and map changes').check();
   await connected;
   await fetch(`${b!.http}/v1/map/x`, { method: 'PUT', body: '1' });
-  await page.getByText('b changed the key x of the map').waitFor();
+  await page.getByText('b changed map key x').waitFor();
 });
 
 test('a token decides what the page shows', async (context) => {
@@ -252,7 +252,7 @@ test('a token decides what the page shows', async (context) => {
     await page.getByRole('link', { name: 'Settings' }).click();
   };
   await signIn(read);
-  await page.getByText('Your token has the role read.').waitFor();
+  await page.getByText('Your token has the read role.').waitFor();
   expect(await page.getByRole('button', { name: 'Leave' }).count()).toBe(0);
   await page.getByRole('link', { name: 'Traces' }).click();
   await page.getByText('None yet.').waitFor();

@@ -83,7 +83,7 @@ test('records become a table, other states JSON, and edges fix the size', async 
   await page.getByText('Nothing was checked. Export check(world)').waitFor();
   await page.getByRole('slider').fill('2000');
   await page.getByRole('row', { name: 'n0 x "A" "fresh"' }).waitFor();
-  await page.getByRole('button', { name: 'Write at n0' }).click();
+  await page.getByRole('button', { name: 'Write on n0' }).click();
   await page.getByRole('button', { name: 'n0 writes' }).nth(1).waitFor();
   await page.getByRole('slider').fill('4000');
   await page.getByRole('row', { name: 'n0 x "B" "fresh"' }).waitFor();
@@ -111,7 +111,7 @@ test('a cut link is marked, and healing it brings a verdict with a warning', asy
   await page.getByRole('slider').fill('30000');
   await page.getByRole('button', { name: 'Heal the network' }).click();
   await page.getByRole('button', { name: 'healed' }).waitFor();
-  await page.getByRole('button', { name: 'Cut off n0' }).waitFor();
+  await page.getByRole('button', { name: 'Isolate n0' }).waitFor();
   await page.getByText(/No violation.*1 warning/).waitFor();
   await page.getByRole('button', { name: /^That was a false positive/ }).waitFor();
 });

@@ -127,7 +127,7 @@ test('a picture that is saved before the first frame has the nodes', async (cont
   }`);
   await page.reload();
   await page.getByText('Share this run').click();
-  await page.getByRole('button', { name: 'Picture (PNG)' }).click();
+  await page.getByRole('button', { name: 'Image (PNG)' }).click();
   await Promise.all([page.waitForEvent('download'), page.evaluate('release()')]);
   expect(await page.evaluate('drawn')).toBeGreaterThan(1000);
 });
@@ -174,8 +174,8 @@ test('the legend has only states that occur, and the axis whole nodes', async (c
   const legend = page.locator('.legend li');
   expect(await legend.locator('b').allTextContents()).toEqual(['5']);
   await page.locator('.play-bar .time').fill('30000');
-  await legend.filter({ hasText: 'knows of the failure4' }).waitFor();
-  expect(await legend.allTextContents()).toEqual(['down1', 'knows of the failure4']);
+  await legend.filter({ hasText: 'aware of the failure4' }).waitFor();
+  expect(await legend.allTextContents()).toEqual(['down1', 'aware of the failure4']);
   const axis = async () =>
     (await textsOn(page, '.uplot canvas'))
       .filter(({ align }) => align === 'right')

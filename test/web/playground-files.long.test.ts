@@ -45,7 +45,7 @@ test('the keyboard plays, steps and selects', async (context) => {
   const page = await open(context, '#v1&nodes=30');
   await page.getByRole('button', { name: 'Pause' }).press('Enter');
   const time = page.getByRole('status').filter({ hasText: / s$/ });
-  await page.getByRole('button', { name: 'One round forward' }).press('Enter');
+  await page.getByRole('button', { name: 'Forward one round' }).press('Enter');
   expect(await time.textContent()).toMatch(/[02468]0 s$/);
   await page.getByRole('application').press('ArrowRight');
   await page.getByText(/^n0: /).first().waitFor();

@@ -10,23 +10,25 @@ const open = playgroundOpener(browser);
 test('the free experiment opens with the question and its answer', async (context) => {
   const page = await open(context);
   await page
-    .getByText(/^All 1,000 know after \d\.\d s; \d\.\d s in the worst of 100 runs\.$/)
+    .getByText(/^All 1,000 nodes get the update in \d\.\d s \(worst of 100 runs: \d\.\d s\)\.$/)
     .waitFor();
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await page.getByRole('button', { name: 'Copy as comment' }).click();
   await page.getByRole('button', { name: 'Copied' }).waitFor();
   const comment = await page.evaluate('navigator.clipboard.readText()');
   expect(comment).toMatch(
-    /^\/\/ All 1,000 know .*\n\/\/ http:.*#v1&preset=hearsay&nodes=1000&loss=0.05/,
+    /^\/\/ All 1,000 nodes get the update .*\n\/\/ http:.*#v1&preset=hearsay&nodes=1000&loss=0.05/,
   );
 
   await page.getByLabel('Number of agents').fill('50');
-  await page.getByText(/^All 50 know after/).waitFor();
+  await page.getByText(/^All 50 nodes get the update in/).waitFor();
   await page.getByLabel('Number of agents').fill('0');
-  expect(await page.getByRole('alert').allTextContents()).toContain('Enter 2 to 50,000.');
+  expect(await page.getByRole('alert').allTextContents()).toContain(
+    'Enter a number from 2 to 50,000.',
+  );
   expect(await accessibilityProblems(page)).toEqual([]);
   await page.getByRole('application').focus();
-  await page.getByText('Enter 2 to 50,000.').waitFor({ state: 'detached' });
+  await page.getByText('Enter a number from 2 to 50,000.').waitFor({ state: 'detached' });
 });
 
 test('a number counts when people have typed it', async (context) => {
@@ -55,7 +57,7 @@ test('sliders move by keyboard', async (context) => {
 
 test('a page that was hidden is drawn again', async (context) => {
   const page = await open(context, '#v1&nodes=30');
-  await page.getByText('In this run: all know').waitFor();
+  await page.getByText('This run converged').waitFor();
   await page.evaluate(`(async () => {
     for (const display of ['none', '']) {
       document.body.style.display = display;
@@ -64,7 +66,7 @@ test('a page that was hidden is drawn again', async (context) => {
   })()`);
   await page.getByRole('application').press('ArrowRight');
   await page
-    .getByText(/^n0: knows/)
+    .getByText(/^n0: has the update/)
     .first()
     .waitFor();
 });
@@ -89,7 +91,7 @@ test('the address follows what people do, and gives the same run', async (contex
   await page.getByLabel('Node', { exact: true }).fill('3');
   await page.getByRole('button', { name: 'Crash' }).click();
   await page.waitForURL(/&do=crash:3@\d+/);
-  await page.getByText('n3: down, listed as dead by 11').first().waitFor();
+  await page.getByText('n3: down, marked dead by 11').first().waitFor();
   await page.getByLabel('Time').fill('1000000');
   const hash = await traceHash(page);
   expect(hash).toBe(hashInNode(page.url()));
@@ -107,23 +109,23 @@ test('a run that has ended continues with the next action', async (context) => {
 });
 
 test.for([
-  ['#v1&nodes=a', 'nodes: give a'],
+  ['#v1&nodes=a', 'nodes: must be a'],
   ['#v1&do=crash:5000@1', 'needs nodes from 0 to 999'],
   ['#v1&do=%E2%80%AE%1B', String.raw`"\u{202e}\u{1b}" is not an action`],
   ['#v9', 'begins with "v9"'],
-  ['#v1&preset=<img>', 'preset: give one of'],
+  ['#v1&preset=<img>', 'preset: must be one of'],
 ])('the bad link %s is explained, and a run is shown', async ([link, problem], context) => {
   const page = await open(context, link);
   await page.getByText(problem!).waitFor();
-  await page.getByText(/^All 1,000 know/).waitFor();
+  await page.getByText(/^All 1,000 nodes get the update/).waitFor();
 });
 
 test('two systems run under the same faults', async (context) => {
   const page = await open(context, '#v1&nodes=60&rival=cassandra&do=crash:3@1');
   await page.getByLabel('Speed').selectOption('10');
-  await page.getByText(/^hearsay: all know after \d\.\d s$/).waitFor();
-  await page.getByText(/^Cassandra: all know after \d+\.\d s$/).waitFor();
-  await page.getByText(/^Cassandra: All 60 know after/).waitFor();
+  await page.getByText(/^hearsay: converged in \d\.\d s$/).waitFor();
+  await page.getByText(/^Cassandra: converged in \d+\.\d s$/).waitFor();
+  await page.getByText(/^Cassandra: All 60 nodes get the update in/).waitFor();
   expect(await page.getByText('n3 crashes').count()).toBe(1);
   await page.getByText('Share this run').click();
   const download = page.waitForEvent('download');
@@ -169,8 +171,8 @@ test('all lessons follow each other, on a phone and in Chinese', async (context)
 
 test.for([
   ['#v1&lesson=<img>', 'There is no lesson with this name'],
-  ['#v1&lesson=cost&value=1e99', 'value: give one of 100, 1000, 10000'],
-  ['#v1&lesson=cost&seed=-1', 'seed: give a whole number'],
+  ['#v1&lesson=cost&value=1e99', 'value: must be one of 100, 1000, 10000'],
+  ['#v1&lesson=cost&seed=-1', 'seed: must be a whole number'],
 ])('the bad link %s is explained above the lessons', async ([link, problem], context) => {
   const page = await open(context, link);
   await page.getByText(problem!).waitFor();
@@ -223,7 +225,7 @@ test.for([1280, 360])(
       const faults = Array.from({ length }, (_, i) => `crash:1@${i + 1}`).join(',');
       const viewport = { width, height: 800 };
       const page = await open(context, `#v1&nodes=30&do=${faults}`, { viewport });
-      await page.getByText('In this run: all know').waitFor();
+      await page.getByText('This run converged').waitFor();
       heights.push((await page.locator('.side').boundingBox())!.height);
       await page.getByRole('button', { name: 'Remove' }).last().click();
     }
@@ -268,7 +270,7 @@ test('a run opens before its fault, and its files have the whole run', async (co
   expect(String(await saved('Curve (CSV)'))).toMatch(
     /^seconds,hearsay,consul\n0,0,0\n.*\n65,19,19\n$/s,
   );
-  expect((await saved('Picture (PNG)')).toString('latin1', 1, 4)).toBe('PNG');
+  expect((await saved('Image (PNG)')).toString('latin1', 1, 4)).toBe('PNG');
   expect(await page.locator('.play-bar output').textContent()).toBe('4.00 s');
 });
 
@@ -283,7 +285,7 @@ test('a small cluster has a member table and a log, with the controls in view', 
   await page.getByLabel('Time').fill('30000');
   await page.getByLabel('Member table of n2').getByRole('row', { name: 'n7 dead' }).waitFor();
   await page
-    .getByText(/n\d suspects n7, told by n\d/)
+    .getByText(/n\d suspects n7 \(via n\d\)/)
     .first()
     .waitFor();
   await page.getByText('Round 125 after the failure').waitFor();
@@ -303,7 +305,7 @@ test('a small cluster has a member table and a log, with the controls in view', 
 test('direction and style can be chosen, and a comparison can be ended', async (context) => {
   const page = await open(context, '#v1&preset=textbook&nodes=5&rival=push-pull', PAUSED);
   await page.getByLabel('Direction').selectOption('pull');
-  await page.getByText(/^pull: All 5 know/).waitFor();
+  await page.getByText(/^pull: All 5 nodes get the update/).waitFor();
   await page.getByLabel('Style').selectOption('rumor');
   await page.getByLabel('Compare with').selectOption('nothing');
   await page.waitForURL(/&mode=pull&spread=rumor&nodes=5&/);

@@ -32,10 +32,10 @@ const TEXTS = {
     traffic: 'Traffic',
     settings: 'Settings',
     playground: 'Playground',
-    connecting: 'Connecting to the agent …',
+    connecting: 'Connecting to the agent…',
     joining: 'This agent is not in a cluster yet. Join one under Settings.',
-    ended: (what: string) => `This agent ${what}. The page shows its last report.`,
-    lost: 'The agent is not responding. This page shows its last report and keeps trying.',
+    ended: (what: string) => `This agent ${what}. Showing its last known state.`,
+    lost: 'The agent is not responding. Showing its last known state while reconnecting.',
   },
   zh: {
     overview: '概览',

@@ -7,7 +7,7 @@ import { Problem } from './problem.tsx';
 const TEXTS = {
   en: {
     title: 'Sign in',
-    about: 'This agent requires a token. You can find one in the file given to --http-token-file.',
+    about: 'This agent requires a token. You can find one in the file passed to --http-token-file.',
     token: 'Token',
     enter: 'Sign in',
   },

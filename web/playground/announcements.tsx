@@ -4,7 +4,12 @@ import { textsOf } from '../shared/language.ts';
 import { nodesCutOff, secondsUntilKnown, shownRuns } from './playground.ts';
 
 const TEXTS = {
-  en: { cut: 'Network cut.', whole: 'Network whole.', known: 'All know.', unknown: '' },
+  en: {
+    cut: 'Network partitioned.',
+    whole: 'Network connected.',
+    known: 'Every node knows.',
+    unknown: '',
+  },
   zh: { cut: '网络已断开。', whole: '网络正常。', known: '已全部知道。', unknown: '' },
 };
 

@@ -10,8 +10,8 @@ import { runTitle } from './titles.ts';
 
 const TEXTS = {
   en: {
-    news: 'Nodes that know',
-    members: 'Nodes that know of the last failure',
+    news: 'Nodes with the update',
+    members: 'Nodes aware of the latest failure',
     seconds: 'Seconds',
     time: 'time (s)',
     nodes: 'nodes',

@@ -10,23 +10,23 @@ import { runTitle } from './titles.ts';
 const TEXTS = {
   en: {
     title: 'What the nodes learn, newest first',
-    news: ({ node }: LogEntry) => `${node} has the news`,
-    alive: ({ about, node }: LogEntry) => `${node} lists ${about} as alive`,
+    news: ({ node }: LogEntry) => `${node} gets the update`,
+    alive: ({ about, node }: LogEntry) => `${node} marks ${about} as alive`,
     suspect: ({ about, node }: LogEntry) => `${node} suspects ${about}`,
     dead: ({ about, isOwn, node }: LogEntry) =>
-      isOwn ? `${node} declares ${about} dead` : `${node} lists ${about} as dead`,
-    'vote-request': ({ node }: LogEntry) => `${node} asks for votes`,
+      isOwn ? `${node} declares ${about} dead` : `${node} marks ${about} as dead`,
+    'vote-request': ({ node }: LogEntry) => `${node} requests votes`,
     vote: ({ about, node }: LogEntry) => `${node} votes for ${about}`,
     promoted: ({ node }: LogEntry) => `${node} is elected master`,
     keys: ({ about, node }: LogEntry) => `${node} has ${about} keys`,
     merged: ({ about, node }: LogEntry) => `${node} has ${about}`,
     decided: ({ about, node }: LogEntry) =>
-      about === 'waits' ? `${node} asks for a lock` : `${node} gets its lock`,
+      about === 'waits' ? `${node} requests a lock` : `${node} gets its lock`,
     slotOwner: ({ about, node }: LogEntry) => `${node} learns that the slot belongs to ${about}`,
     health: ({ about, node }: LogEntry) =>
-      `${node} knows that the service ${about === 'fails' ? 'fails' : 'works'}`,
+      `${node} learns that the service is ${about === 'fails' ? 'failing' : 'healthy'}`,
     marks: ({ about, node }: LogEntry, term: string) => `${node} marks ${about} as ${term}`,
-    from: (name: string) => `, told by ${name}`,
+    from: (name: string) => ` (via ${name})`,
   },
   zh: {
     title: '节点得知的事（最新的在前）',

@@ -17,7 +17,7 @@ const TEXTS = {
     pause: 'Pause',
     resume: 'Resume',
     restart: 'Restart',
-    isolate: 'Cut off',
+    isolate: 'Isolate',
     halve: 'Split in half',
     heal: 'Heal',
   },

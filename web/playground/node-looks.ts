@@ -8,19 +8,19 @@ import type { Frame } from './worker-messages.ts';
 
 const LABELS = {
   en: {
-    unaware: 'does not know',
-    informed: 'knows',
+    unaware: 'not reached',
+    informed: 'has the update',
     paused: 'paused',
     down: 'down',
-    cutOff: 'cut off',
+    cutOff: 'isolated',
     running: 'running',
-    calm: 'running, has noticed no failure',
-    suspects: 'suspects the failure',
-    knows: 'knows of the failure',
+    calm: 'running, no failure detected',
+    suspects: 'suspects a failure',
+    knows: 'aware of the failure',
     suspected: 'running, but suspected',
-    dead: 'running, but listed as dead',
+    dead: 'running, but marked dead',
     suspectedBy: (count: number) => `suspected by ${count}`,
-    deadBy: (count: number) => `listed as dead by ${count}`,
+    deadBy: (count: number) => `marked dead by ${count}`,
   },
   zh: {
     unaware: '还不知道',

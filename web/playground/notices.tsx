@@ -7,13 +7,14 @@ import { VERSION } from './version.ts';
 
 const TEXTS = {
   en: {
-    link: (problem: string) => `This link does not work: ${problem}. This is the default run.`,
+    link: (problem: string) => `This link is invalid: ${problem}. Showing the default run instead.`,
     lesson: (problem: string) =>
       problem.startsWith('lesson:')
         ? 'There is no lesson with this name. Choose one below.'
-        : `This link does not work (${problem}). Choose a lesson below.`,
+        : `This link is invalid (${problem}). Choose a lesson below.`,
     build: (other: string) =>
-      `hearsay ${other} made this link. This is ${VERSION}, so the run can differ.`,
+      `This link was created with hearsay ${other}. You're running ${VERSION}, so results may ` +
+      'differ.',
     failure: (problem: string) => `The simulation failed: ${problem}. Reload the page.`,
   },
   zh: {

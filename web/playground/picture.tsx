@@ -25,12 +25,12 @@ import { runTitle } from './titles.ts';
 
 const TEXTS = {
   en: {
-    nodes: 'Nodes. Arrow keys select one.',
-    known: (system: string, seconds: string) => `${system}: all know after ${seconds} s`,
+    nodes: 'Nodes. Use the arrow keys to select one.',
+    known: (system: string, seconds: string) => `${system}: converged in ${seconds} s`,
     round: (round: number) => `Round ${round}`,
     roundAfter: (round: number) => `Round ${round} after the failure`,
     before: 'Before the failure',
-    complete: (round: number) => `, all knew in round ${round}`,
+    complete: (round: number) => `, converged in round ${round}`,
     soon: 'is about to fail',
     down: 'is down',
     lost: 'lost',

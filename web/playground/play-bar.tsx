@@ -6,8 +6,8 @@ const TEXTS = {
   en: {
     play: 'Play',
     pause: 'Pause',
-    back: 'One round back',
-    forward: 'One round forward',
+    back: 'Back one round',
+    forward: 'Forward one round',
     speed: 'Speed',
     packets: 'By packet',
     time: 'Time',

@@ -19,7 +19,7 @@ export const firstRunMs = signal(0);
 export const rivalFirstRunMs = signal(0);
 
 const TEXTS = {
-  en: { asking: 'Simulating …', undisturbed: ' (Without added faults.)' },
+  en: { asking: 'Simulating…', undisturbed: ' (Ignores the faults you added.)' },
   zh: { asking: '正在模拟…', undisturbed: '（不计添加的故障。）' },
 };
 

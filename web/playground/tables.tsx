@@ -13,10 +13,10 @@ const TEXTS = {
   en: {
     title: (name: string) => `Member table of ${name}`,
     hint: 'Click another node to see its table, or a packet to see its contents.',
-    down: 'It is down, so it has no table.',
-    each: 'What each node has',
+    down: 'This node is down, so it has no table.',
+    each: 'State of each node',
     about: 'What each node lists for n5',
-    first: 'The first nodes',
+    first: 'First few nodes',
     packet: 'Click a packet to see its contents.',
     isDown: 'down',
   },

@@ -18,7 +18,7 @@ export interface NumberFieldProps extends NumberRange {
 }
 
 const TEXTS = {
-  en: (min: string, max: string) => `Enter ${min} to ${max}.`,
+  en: (min: string, max: string) => `Enter a number from ${min} to ${max}.`,
   zh: (min: string, max: string) => `请输入 ${min} 到 ${max}。`,
 };
 

@@ -16,21 +16,20 @@ export function costText(answer: SurveyResult, language: keyof Texts = 'en'): st
 const ANSWERS: Texts = {
   en({ completeRuns, medianMs, missedMax, nodes, question, runs, worstMs }) {
     const isNews = question === 'news';
-    const all = isNews ? `all ${count(nodes)}` : `all ${count(nodes - 1)} others`;
-    const know = isNews ? 'know' : 'know of a crash';
+    const all = isNews ? `all ${count(nodes)} nodes` : `all ${count(nodes - 1)} other nodes`;
+    const know = isNews ? 'get the update' : 'detect the crash';
     const missed = count(missedMax);
     if (medianMs === undefined || worstMs === undefined) {
       return isNews
         ? `Gossip alone never reaches ${all}: it misses up to ${missed}.`
-        : `Not ${all} ${know} within a minute: it takes longer for up to ${missed}.`;
+        : `Not ${all} ${know} within a minute: up to ${missed} take longer.`;
     }
     if (completeRuns === runs) {
-      const worst =
-        runs === 1 ? ' in 1 run' : `; ${seconds(worstMs)} s in the worst of ${runs} runs`;
-      return `${capitalized(all)} ${know} after ${seconds(medianMs)} s${worst}.`;
+      const worst = runs === 1 ? ' (1 run)' : ` (worst of ${runs} runs: ${seconds(worstMs)} s)`;
+      return `${capitalized(all)} ${know} in ${seconds(medianMs)} s${worst}.`;
     }
-    const often = `only in ${completeRuns} of ${runs} runs, then after ${seconds(medianMs)} s`;
-    const worst = isNews ? `gossip misses ${missed}` : `it takes more than a minute for ${missed}`;
+    const often = `in only ${completeRuns} of ${runs} runs, taking ${seconds(medianMs)} s`;
+    const worst = isNews ? `gossip misses ${missed}` : `it takes over a minute for ${missed}`;
     return `${capitalized(all)} ${know} ${often}. In the worst run, ${worst}.`;
   },
   zh({ completeRuns, medianMs, missedMax, nodes, question, runs, worstMs }) {
@@ -55,7 +54,7 @@ const ANSWERS: Texts = {
 
 const SUSPICIONS: Texts = {
   en: ({ falseSuspicions, runs }) =>
-    ` A running node was suspected in ${falseSuspicions} of ${runs} runs.`,
+    ` A live node was falsely suspected in ${falseSuspicions} of ${runs} runs.`,
   zh: ({ falseSuspicions, runs }) => `${runs} 次运行中有 ${falseSuspicions} 次误疑正常节点。`,
 };
 
@@ -63,8 +62,8 @@ const SUSPICIONS: Texts = {
 const COSTS: Texts = {
   en({ bytesPerNode, messagesPerNode, question }) {
     const sent = `${amount(messagesPerNode)} messages`;
-    const size = question === 'news' ? '' : ` with ${amount(bytesPerNode / 1000)} kB`;
-    return `Until then, each node sends ${sent}${size} on average.`;
+    const size = question === 'news' ? '' : ` (${amount(bytesPerNode / 1000)} kB)`;
+    return `In that time, each node sends ${sent}${size} on average.`;
   },
   zh({ bytesPerNode, messagesPerNode, question }) {
     const size = question === 'news' ? '' : `（${amount(bytesPerNode / 1000)} kB）`;

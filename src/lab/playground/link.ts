@@ -103,13 +103,13 @@ function settingsIn(fields: ReadonlyMap<string, string>): PlaygroundSettings {
   });
   for (const key of ['mode', 'spread'] as const) {
     if (fields.has(key) && !hasSetting(settings, key))
-      refuse(`${key}: ${settings.preset} has it only with question=news`);
+      refuse(`${key}: ${settings.preset} only supports this with question=news`);
   }
   const rival = choiceIn(fields, 'rival', rivalsOf(settings));
   for (const name of [settings.preset, rivalPreset(rival)]) {
     const nodesMax = name === undefined ? Infinity : nodesMaxOf(name, settings.question);
     const nodes = numbers.nodes ?? settings.nodes;
-    if (nodes > nodesMax) refuse(`nodes: give at most ${nodesMax} for ${name}`);
+    if (nodes > nodesMax) refuse(`nodes: must be at most ${nodesMax} for ${name}`);
   }
   return settings;
 }
@@ -140,7 +140,7 @@ export function numberIn(
   const isFraction = key === 'loss';
   const isNumber = text !== '' && (isFraction || Number.isInteger(value));
   if (!isNumber || !(value >= low && value <= high)) {
-    refuse(`${key}: give a ${isFraction ? '' : 'whole '}number from ${low} to ${high}`);
+    refuse(`${key}: must be a ${isFraction ? '' : 'whole '}number from ${low} to ${high}`);
   }
   return value;
 }
@@ -152,7 +152,7 @@ export function choiceIn<T extends string>(
 ): T | undefined {
   const text = fields.get(key);
   if (text === undefined || choices.includes(text as T)) return text as T | undefined;
-  return refuse(`${key}: give one of ${choices.join(', ')}`);
+  return refuse(`${key}: must be one of ${choices.join(', ')}`);
 }
 
 /** `crash:3@2600`, or `partition:0-49.70@3000` for several nodes. */

@@ -102,7 +102,9 @@ export const PRESETS = {
       ...memberlistNews,
       exchangeMs: () => 30_000,
       about: {
-        en: 'Changes of members spread like this. Events take a tree: one copy for each node.',
+        en:
+          'This is how membership changes spread. Events use a broadcast tree, so each node ' +
+          'gets one copy.',
         zh: '成员变化这样传播；事件则沿树传播，每个节点只收到一份。',
       },
     },
@@ -119,7 +121,7 @@ export const PRESETS = {
       ...memberlistNews,
       exchangeMs: memberlistExchange(30_000),
       about: {
-        en: 'Changes of members and events spread like this.',
+        en: 'This is how membership changes and events spread.',
         zh: '成员变化和事件这样传播。',
       },
     },
@@ -134,7 +136,7 @@ export const PRESETS = {
       k: () => 1,
       pace: () => ({ fanout: 1, intervalMs: 1000 }),
       nodesMax: NEWS_NODES_MAX,
-      about: { en: 'The states of nodes spread like this.', zh: '节点状态这样传播。' },
+      about: { en: 'This is how node state spreads.', zh: '节点状态这样传播。' },
     },
     members: {
       design: 'cassandra',
@@ -155,7 +157,7 @@ export const PRESETS = {
       room: redisRoom,
       nodesMax: 1000,
       about: {
-        en: 'New nodes become known like this: a message names a tenth of the nodes.',
+        en: 'This is how new nodes are discovered: each message lists a tenth of the nodes.',
         zh: '新节点这样被获知：每条消息只包含十分之一的节点。',
       },
     },
@@ -175,7 +177,7 @@ export const PRESETS = {
       k: transmissions(3),
       exchangeMs: memberlistExchange(60_000),
       about: {
-        en: 'Silences and the log of notifications spread like this.',
+        en: 'This is how silences and the notification log spread.',
         zh: '静默规则和通知日志这样传播。',
       },
     },
@@ -190,7 +192,9 @@ export const PRESETS = {
       pace: () => ({ fanout: 3, intervalMs: 10 }),
       nodesMax: NEWS_NODES_MAX,
       about: {
-        en: 'Blocks spread like this. Missed peers pull them within seconds (not simulated).',
+        en:
+          'This is how blocks spread. Peers that miss one pull it within seconds (not ' +
+          'simulated).',
         zh: '区块这样传播。漏掉的节点在几秒内自行拉取（未模拟）。',
       },
     },
@@ -211,7 +215,7 @@ export const PRESETS = {
       k: () => 1,
       pace: () => ({ fanout: 1, intervalMs: 1000 }),
       nodesMax: NEWS_NODES_MAX,
-      about: { en: 'This is the model of Demers et al.', zh: '这是 Demers 等人的模型。' },
+      about: { en: 'This is the model from Demers et al.', zh: '这是 Demers 等人的模型。' },
     },
     members: {
       design: 'heartbeat',

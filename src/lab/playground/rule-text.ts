@@ -25,20 +25,20 @@ export function ruleText(settings: PlaygroundSettings, language: 'en' | 'zh' = '
 const TEXTS = {
   en: {
     members: (system: string) =>
-      `Each node runs the membership protocol of ${system} with its usual timeouts.`,
+      `Each node runs ${system}'s membership protocol with its default timeouts.`,
     push: (ms: number, fanout: number) =>
-      `Every ${ms} ms, each node that has the news sends it to ${others(fanout)}.`,
+      `Every ${ms} ms, each node that has the update sends it to ${others(fanout)}.`,
     pull: (ms: number, fanout: number) =>
-      `Every ${ms} ms, each node asks ${others(fanout)} for news.`,
+      `Every ${ms} ms, each node asks ${others(fanout)} for updates.`,
     'push-pull': (ms: number, fanout: number) =>
-      `Every ${ms} ms, each node exchanges news with ${others(fanout)}.`,
+      `Every ${ms} ms, each node exchanges updates with ${others(fanout)}.`,
     stop: (rounds: number) => `It stops after ${rounds === 1 ? 'one round' : `${rounds} rounds`}.`,
-    stopAfterRounds: (k: number) => `It stops sending the news when it has sent it in ${k} rounds.`,
-    stopAfterCopies: (k: number) => `It stops sending the news after ${k} copies.`,
+    stopAfterRounds: (k: number) => `It stops once it has sent the update in ${k} rounds.`,
+    stopAfterCopies: (k: number) => `It stops sending the update after ${k} copies.`,
     never: 'It never stops.',
-    changed: (system: string) => `${system} itself has another rule.`,
+    changed: (system: string) => `${system} itself uses a different rule.`,
     exchange: (seconds: number) =>
-      `What this misses comes later, with a full exchange every ${seconds} s (not simulated).`,
+      `A full sync every ${seconds} s catches anything missed (not simulated).`,
   },
   zh: {
     members: (system: string) => `每个节点都以常用的超时设置运行 ${system} 的成员协议。`,
@@ -59,5 +59,5 @@ const TEXTS = {
 };
 
 function others(count: number): string {
-  return count === 1 ? 'one random other' : `${count} random others`;
+  return count === 1 ? 'one random peer' : `${count} random peers`;
 }

@@ -13,9 +13,9 @@ const TEXTS = {
     about: 'These processes run on this machine. Break something and see how the cluster reacts.',
     kill: (name: string) => `Kill ${name}`,
     restart: (name: string) => `Restart ${name}`,
-    partition: 'Cut the network in two',
-    heal: 'Repair the network',
-    sides: (names: string) => `The network is cut: ${names} reach only each other.`,
+    partition: 'Split the network',
+    heal: 'Heal the network',
+    sides: (names: string) => `The network is split: ${names} can only reach each other.`,
   },
   zh: {
     title: '演示',

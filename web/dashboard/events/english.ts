@@ -8,14 +8,14 @@ const RESULTS: ProbeResultTexts = {
   silence: (names) => `no reply to ${names}`,
 };
 const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>
-  accusersText(accusers, RESULTS, '; ') || 'a member had listed it as dead';
+  accusersText(accusers, RESULTS, '; ') || 'a member had marked it dead';
 
 export const english: EventTexts = {
   'member-joined': ({ address }) => `joined at ${address}`,
   'member-rejoined': ({ why, before }) =>
     why === 'restarted'
-      ? 'restarted: a new instance'
-      : `is back, the same instance: it was reported ${before.status}`,
+      ? 'restarted as a new instance'
+      : `is back without restarting, after being reported as ${before.status}`,
   'member-suspected': ({ accuser, accusers, path }) =>
     `suspected by ${accuser}: ${reasons(withHelpers(accusers, path))}`,
   'member-refuted': ({ afterMs }) => `refuted the suspicion after ${durationText(afterMs)}`,
@@ -26,42 +26,46 @@ export const english: EventTexts = {
   'member-evicted': () => 'evicted by an operator',
   'member-updated': ({ changed }) =>
     `changed its ${changed.map((what) => CHANGED[what]).join(', ')}`,
-  'member-unsound': () => 'is unsound: many members suspect it again and again',
-  'member-sound': () => 'is sound again',
-  'zone-lost': ({ zone }) => `reaches no member of the zone ${zone}`,
-  'zone-returned': ({ zone }) => `reaches the zone ${zone} again`,
+  'member-unsound': () => 'is unsound (degraded): many members keep suspecting it',
+  'member-sound': () => 'has recovered',
+  'zone-lost': ({ zone }) => `can't reach any member in zone ${zone}`,
+  'zone-returned': ({ zone }) => `can reach zone ${zone} again`,
   accused: ({ status, accusers, health }) =>
     `reported ${status} by others (${reasons(accusers)}), and refuted it. Health score: ${health}`,
   'name-conflict': ({ name, yields }) =>
-    `another live node has the name ${name}${yields ? '; this agent stops' : ''}: rename one`,
-  isolated: () => 'knows no other live member',
-  slept: ({ forMs }) => `was paused or offline for ${durationText(forMs)}, and joins again`,
+    `another live node is named ${name}${yields ? ', so this agent is stopping' : ''}: rename ` +
+    'one of them',
+  isolated: () => 'has no live peers',
+  slept: ({ forMs }) => `was paused or offline for ${durationText(forMs)} and is rejoining`,
   'streams-blocked': ({ blocked, direction }) =>
     `TCP connections ${direction === 'out' ? 'to' : 'from'} other members ` +
-    (blocked ? 'are blocked: open the port for TCP, too' : 'work again'),
+    (blocked ? 'are blocked: open the port for TCP, too' : 'are working again'),
   'packets-blocked': ({ address, blocked }) =>
-    blocked ? `uses TCP, because UDP to or from ${address} is blocked` : 'uses UDP again',
+    blocked
+      ? `fell back to TCP because UDP to or from ${address} is blocked`
+      : 'is using UDP again',
   'saving-blocked': ({ blocked, why }) =>
-    blocked ? `cannot save its data: ${why}` : 'saves its data again',
+    blocked ? `cannot save its data: ${why}` : 'can save its data again',
   rejected: ({ source, reason, count }) =>
     `rejected input from ${source}: ${reason}, ${numberText(count)} times`,
   'stamp-refused': ({ source, own, aheadMs, count }) =>
     own
-      ? `${source} rejected ${count} map writes: the clock here is ${durationText(aheadMs)} ahead`
-      : `rejected ${count} map writes of ${source}: its clock is ${durationText(aheadMs)} ahead`,
+      ? `${source} rejected ${count} map writes: the local clock is ${durationText(aheadMs)} ahead`
+      : `rejected ${count} map writes from ${source}: its clock is ${durationText(aheadMs)} ahead`,
   'value-refused': ({ key, length }) =>
     `has no room for the key ${key} (${numberText(length)} bytes)`,
   joined: ({ members }) => `joined the cluster: ${numberText(members)} live members`,
   closed: ({ reason }) => `has stopped: ${CLOSED[reason]}`,
-  'state-changed': ({ key }) => `changed the key ${key} of its state`,
-  'map-changed': ({ key }) => `changed the key ${key} of the map`,
-  overflow: ({ dropped }) => `${numberText(dropped)} events were skipped: too many at once`,
+  'state-changed': ({ key }) => `changed state key ${key}`,
+  'map-changed': ({ key }) => `changed map key ${key}`,
+  overflow: ({ dropped }) =>
+    `${numberText(dropped)} events were skipped because they arrived too fast`,
 };
 
 const CHANGED = { address: 'address', streams: 'TCP reachability', tags: 'tags' };
 const CLOSED = {
   left: 'it left the cluster',
   evicted: 'an operator evicted it',
-  'name-taken': 'another live node has its name',
-  failed: 'an error; see its log',
+  'name-taken': 'another live node has the same name',
+  failed: 'it hit an error; see its log',
 };

@@ -11,14 +11,15 @@ const TEXTS = {
   en: {
     title: 'Live events',
     search: 'Search',
-    hint: 'Member or word',
-    data: 'Changes of state and map',
+    hint: 'Member or keyword',
+    data: 'State and map changes',
     pause: 'Pause',
     resume: 'Resume',
     waiting: (count: string) => `${count} new events are waiting`,
-    none: 'No events yet. Each one appears here as it happens.',
-    noMatch: 'No event matches.',
-    older: (count: string) => `${count} older events are not shown. Search for a member.`,
+    none: "No events yet. They'll appear here as they happen.",
+    noMatch: 'No matching events.',
+    older: (count: string) =>
+      `${count} older events are hidden. Search for a member to narrow the list.`,
   },
   zh: {
     title: '实时事件',

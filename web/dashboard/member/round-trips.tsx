@@ -6,10 +6,10 @@ import { LineChart } from '../../shared/line-chart.tsx';
 
 const TEXTS = {
   en: {
-    label: 'Round trips of probes since this page was opened, in ms',
+    label: 'Probe round-trip times since you opened this page (ms)',
     line: 'ms',
     time: 'time',
-    wait: 'The chart begins after two probes. This agent probes one member each second.',
+    wait: 'The chart appears after two probes. This agent probes one member per second.',
   },
   zh: {
     label: '打开此页以来探测的往返时间（毫秒）',

@@ -8,7 +8,7 @@ import { STATUSES } from '../status.ts';
 
 const TEXTS = {
   en: {
-    label: 'Status over time. The list of events has the same times.',
+    label: 'Status over time. The event list shows the same times.',
     self: 'This agent',
     here: (name: string) => `At ${name}`,
     unreachable: 'could not reach it',

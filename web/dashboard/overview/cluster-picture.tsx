@@ -11,7 +11,7 @@ const TEXTS = {
     label: (name: string, count: number) =>
       `${count} members around ${name}, by round trip. The table has the same members.`,
     caption: 'Distance is the round trip from this agent. Outside: no reply, or not probed yet.',
-    alone: 'No other member. Start one with --join and the address of this agent.',
+    alone: "No other members yet. Start one, passing this agent's address to --join.",
   },
   zh: {
     label: (name: string, count: number) =>

@@ -22,7 +22,7 @@ const TEXTS = {
     members: 'Members',
     search: 'Search',
     hint: 'Name, address or tag=value',
-    none: 'No member matches. Remove a word or a filter.',
+    none: 'No matching members. Try removing a search term or filter.',
     show: 'Show only',
     latest: 'Latest events',
     all: 'All events',

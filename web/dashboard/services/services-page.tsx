@@ -14,11 +14,13 @@ import { InstanceTable } from './instance-table.tsx';
 const TEXTS = {
   en: {
     title: 'Services',
-    none: 'No member offers a service. Use cluster.services.offer, or services in a config file.',
+    none:
+      'No services yet. Register one with cluster.services.offer, or under services in a ' +
+      'config file.',
     share: (healthy: number, all: number) => `${healthy} of ${all} healthy`,
     search: 'Search services',
     hint: 'Service or member',
-    more: (count: number) => `And ${count} more: search to see them.`,
+    more: (count: number) => `${count} more are hidden. Search to narrow the list.`,
   },
   zh: {
     title: '服务',

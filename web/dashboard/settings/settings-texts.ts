@@ -1,44 +1,48 @@
 const en = {
-  tags: 'Tags of this agent',
+  tags: 'Agent tags',
   tagsHint: 'One per line, such as zone=eu',
   wrongTag: (line: string) => `Enter tags as key=value, not ${line}`,
   save: 'Save tags',
   saveAsk: (name: string) =>
-    `All members will see these tags on ${name}. They replace the old ones.`,
+    `This replaces the tags on ${name}. All members will see the new ones.`,
   cluster: 'Cluster',
-  seeds: 'Address of a member',
+  seeds: 'Member address',
   join: 'Join',
-  joinAsk: (seeds: string) => `This agent will contact ${seeds}, and both clusters become one.`,
+  joinAsk: (seeds: string) => `This agent will contact ${seeds}, and the two clusters will merge.`,
   leave: 'Leave',
   leaveAsk: (name: string) =>
-    `${name} will leave the cluster and its process will end. This page will stop working.`,
+    `${name} will leave the cluster and exit. This page will stop working.`,
   keys: 'Encryption keys',
   keysAbout:
-    'To change the key: add the new one on every agent, use it on each, then remove the old one.',
-  noKeys: 'Traffic is not encrypted. To begin, add a key on every agent, then use it on each.',
-  used: 'encrypts',
+    'To rotate keys, add the new key on every agent, switch each agent to it, then remove the ' +
+    'old one.',
+  noKeys:
+    'Traffic is not encrypted. To enable encryption, add a key on every agent, then switch ' +
+    'each agent to it.',
+  used: 'in use',
   secret: 'New secret',
   add: 'Add key',
-  addAsk: 'This agent will also accept traffic that is encrypted with the new key.',
+  addAsk: 'This agent will also accept traffic encrypted with the new key.',
   use: 'Use',
-  useAsk: (key: string) => `This agent will encrypt with ${key}. All agents must know this key.`,
+  useAsk: (key: string) =>
+    `This agent will encrypt with ${key}. Every agent must already have this key.`,
   remove: 'Remove',
-  removeAsk: (key: string) => `This agent will reject traffic that is encrypted with ${key}.`,
+  removeAsk: (key: string) => `This agent will reject traffic encrypted with ${key}.`,
   faults: 'Simulated network faults',
-  noFaults: 'None. The network of this agent works normally.',
+  noFaults: 'None. The network is working normally for this agent.',
   /** Translates the name or the value of a setting. */
   faultWord: (word: string) => word,
   activeFaults: (settings: string) => `Active: ${settings}`,
-  loss: 'Lost packets (%)',
+  loss: 'Packet loss (%)',
   delay: 'Delay (ms)',
   apply: 'Apply',
   applyAsk: (loss: number, delay: number) =>
-    `This agent will lose ${loss}% of its packets and delay the others by ${delay} ms.`,
-  end: 'End faults',
-  endAsk: 'The network of this agent will work normally.',
+    `This agent will drop ${loss}% of its packets and delay the rest by ${delay} ms.`,
+  end: 'Clear faults',
+  endAsk: "This agent's network will return to normal.",
   signOut: 'Sign out',
   session: 'Session',
-  role: (role: string) => `Your token has the role ${role}.`,
+  role: (role: string) => `Your token has the ${role} role.`,
 };
 
 const FAULT_WORDS: Readonly<Record<string, string>> = {

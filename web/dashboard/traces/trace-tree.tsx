@@ -12,9 +12,9 @@ const TEXTS = {
     silent: (names: string) => `No report from: ${names}`,
     published: 'published it',
     from: 'Member',
-    after: 'After',
-    scale: (time: string) => `Time until arrival, 0 to ${time}`,
-    paths: { eager: 'by push', retransmit: 'by a retry', fetch: 'fetched it', replay: 'by replay' },
+    after: 'Latency',
+    scale: (time: string) => `Delivery time, 0 to ${time}`,
+    paths: { eager: 'pushed', retransmit: 'retransmitted', fetch: 'fetched', replay: 'replayed' },
   },
   zh: {
     reached: (members: string, time: string) => `在 ${time}内到达其他 ${members} 个成员。`,

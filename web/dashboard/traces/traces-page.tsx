@@ -11,13 +11,13 @@ import { TraceTree } from './trace-tree.tsx';
 const TEXTS = {
   en: {
     title: 'Traced events',
-    about: 'A traced event shows the path that it took to each member.',
+    about: 'A trace shows the path an event took to each member.',
     none: 'None yet. To publish one: hearsay event TOPIC VALUE --trace',
-    forgotten: 'This agent no longer knows this event. Choose or publish another one.',
+    forgotten: 'This agent no longer has that event. Select or publish another one.',
     publish: 'Publish a test event',
     topic: 'Topic',
     test: 'test',
-    by: (origin: string, seq: number) => `event ${seq} of ${origin}`,
+    by: (origin: string, seq: number) => `event ${seq} from ${origin}`,
   },
   zh: {
     title: '被追踪的事件',

@@ -14,9 +14,9 @@ const TEXTS = {
     all: 'sent',
     answered: 'answered',
     failed: 'failed',
-    health: 'Health score of this agent: 0 is healthy, 8 is worst',
+    health: 'Agent health score (0 is healthy, 8 is worst)',
     score: 'score',
-    wait: 'Collecting values. The charts begin two seconds after the dashboard was opened.',
+    wait: 'Collecting data. Charts appear two seconds after you open the dashboard.',
   },
   zh: {
     time: '时间',

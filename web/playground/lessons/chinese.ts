@@ -16,7 +16,7 @@ export const zh: typeof en = {
     ],
     failures: [
       '如何发现故障？',
-      '没了音讯的节点先受到怀疑，超时后才被判定死亡。经典做法是等心跳，SWIM 则主动探测。',
+      '没了音讯的节点先受到怀疑，超时后才被判定死亡。心跳协议等待心跳，SWIM 则主动探测。',
     ],
     partition: [
       '网络分区时会怎样？',
@@ -157,7 +157,7 @@ export const zh: typeof en = {
     check: '健康检查会定期测试服务是否正常。',
   },
   protocols: {
-    heartbeat: (round) => `协议：经典心跳 Gossip。每轮 ${round} 秒。`,
+    heartbeat: (round) => `协议：心跳 Gossip。每轮 ${round} 秒。`,
     antiEntropy: (round) => `协议：反熵。每轮 ${round} 秒。`,
     exchange: () => '协议：反熵。这里只演示一轮，每条消息放慢到 1 秒。',
     rumor: (round) => `协议：谣言传播。每轮 ${round} 秒。`,

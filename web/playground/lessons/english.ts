@@ -11,8 +11,8 @@ interface StepTexts {
 const lessons: Record<LessonName, readonly [question: string, text: string]> = {
   discovery: [
     'How do nodes find each other?',
-    'Each node starts with two random peers, and sends its table of ' +
-      'heartbeats around. The receiver keeps the higher heartbeat of each row.',
+    'Each node starts with two random peers and gossips its heartbeat table. The receiver ' +
+      'keeps the higher heartbeat in each row.',
   ],
   replicas: [
     'How do replicas agree?',
@@ -20,34 +20,34 @@ const lessons: Record<LessonName, readonly [question: string, text: string]> = {
       'A node can push what it has, pull what it lacks, or do both.',
   ],
   rumors: [
-    'Why does a rumor stop, and whom does it miss?',
-    'A node repeats a rumor only a few times, so chance leaves some nodes out. ' +
-      'Anti-entropy never stops: it compares checksums and sends the difference.',
+    'Why does a rumor stop, and who misses out?',
+    'Each node repeats a rumor only a few times, so some nodes may never hear it. Anti-entropy ' +
+      'never stops: it compares checksums and sends the differences.',
   ],
   failures: [
     'How is a failure detected?',
-    'A node that falls silent is first suspected, and declared dead after a timeout. ' +
-      'The classic detector waits for heartbeats, while SWIM asks with pings.',
+    'An unresponsive node is first suspected, then declared dead after a timeout. The ' +
+      'heartbeat protocol waits for heartbeats, while SWIM sends pings.',
   ],
   partition: [
     'What happens in a partition?',
-    'With gossip, both sides keep writing and merge later. With a quorum, as in Raft, ' +
-      'the smaller side stops, so nothing conflicts.',
+    'With gossip, both sides keep writing and merge later. With a quorum, as in Raft, the ' +
+      'minority stops, so there are no conflicts.',
   ],
   redis: [
     'How does Redis use it?',
-    'Pings carry suspicions (PFAIL), and a majority of masters turns them into FAIL. ' +
-      'They also carry claims to slots, and the higher epoch wins.',
+    'Pings carry suspicions (PFAIL), which become FAIL once a majority of masters agree. They ' +
+      'also carry slot claims, where the higher epoch wins.',
   ],
   cost: [
     'What does it cost as the cluster grows?',
-    'Gossip pays for its robustness with redundant messages. A limit on repeats, ' +
-      'zones and an interval that adapts keep the price low.',
+    'Gossip is robust because it sends redundant messages. Retransmit limits, zones and ' +
+      'adaptive intervals keep the cost down.',
   ],
   sums: [
     'How do sums and services spread?',
-    'Nodes can compute a mean by passing shares around, without a centre. ' +
-      'The health of a service needs no centre either: it spreads like any value.',
+    'Nodes can compute an average without a coordinator by passing shares around. Service ' +
+      "health doesn't need one either: it spreads like any other value.",
   ],
 };
 
@@ -55,155 +55,157 @@ const steps: Record<StepName, StepTexts> = {
   tables: {
     title: 'Heartbeat tables',
     watch:
-      'A table starts with its own node and two peers: 3/10. Click a node to watch its table ' +
-      'fill.',
-    knob: 'Fanout: peers in each round',
+      'Each table starts with the node itself and two peers (3/10). Click a node to watch its ' +
+      'table fill up.',
+    knob: 'Fanout (peers per round)',
   },
   exchange: {
     title: 'Push and pull',
     watch:
-      'Among 6 nodes, chance decides whether push or pull is faster. ' +
-      'The answer also compares them among 100.',
+      'With 6 nodes, whether push or pull is faster comes down to luck. The answer also ' +
+      'compares them with 100 nodes.',
     knob: 'Direction',
   },
   keys: {
-    title: 'Both have news',
+    title: 'Updates on both sides',
     watch:
       'Two replicas have five keys, and each has some newer versions. n0 starts one exchange. ' +
       'Who is up to date afterwards?',
     knob: 'Direction',
   },
   rumor: {
-    title: 'A rumor ends',
+    title: 'A rumor dies out',
     watch:
-      'A node repeats a rumor for three rounds. With anti-entropy, it never stops. ' +
-      'Look for the nodes that stay empty.',
-    knob: 'Fanout: peers in each round',
+      'Each node repeats a rumor for three rounds, whereas anti-entropy never stops. Look for ' +
+      'the nodes that stay hollow.',
+    knob: 'Fanout (peers per round)',
   },
   repair: {
     title: 'Repair',
     watch:
-      'n4 is cut off while n0 writes, and returns after the rumor has ended. How does it catch up?',
+      'n4 is cut off while n0 writes, and reconnects after the rumor has died out. How does it ' +
+      'catch up?',
     knob: 'Missed keys',
   },
   heartbeat: {
     title: 'Heartbeats',
     watch:
-      'The tables of lesson 1 also detect failures. The outer ring of each node is its timeout ' +
-      'for n5: it shrinks, and each higher heartbeat of n5 refills it.',
+      "The tables from lesson 1 also detect failures. Each node's outer ring counts down its " +
+      'timeout for n5, and resets whenever it sees a newer heartbeat from n5.',
     knob: 'Timeout in seconds',
   },
   timeout: {
     title: 'SWIM',
     watch:
-      'SWIM adds pings, helpers and refutation, and gossips only changes instead of tables. ' +
-      'So a node sends about as much in a large cluster as in a small one. The outer ring is the ' +
-      'timeout of a suspicion, which gets shorter when others confirm it.',
-    knob: 'Kind of failure',
+      'SWIM adds direct and indirect pings and refutation. It gossips changes instead of whole ' +
+      'tables, so traffic per node barely grows with the cluster. The outer ring is the ' +
+      'suspicion timeout, which shortens as other nodes confirm the suspicion.',
+    knob: 'Failure type',
   },
   refutation: {
     title: 'Refutation',
     watch:
-      'n5 only pauses. When it hears that it is suspected, it raises its incarnation, ' +
-      'which overrides the suspicion in every table.',
+      "n5 is only paused. When it learns that it's suspected, it increments its incarnation " +
+      'number, which overrides the suspicion in every table.',
     knob: 'Pause in seconds',
   },
   link: {
     title: 'Broken link',
     watch:
-      'Only n0 and n1 cannot reach each other. Before one suspects the other, it asks helpers ' +
-      'to ping for it (ping-request). 5/5 means that a node lists all as alive.',
-    knob: 'Helpers',
+      'Only the link between n0 and n1 is down. Before suspecting each other, they ask other ' +
+      'nodes for an indirect ping (ping-request). 5/5 means a node sees all five as alive.',
+    knob: 'Indirect pings',
   },
   merge: {
     title: 'Merge or wait',
     watch:
-      'The network splits at 30 s. One side writes B, and the other C. Then n1 and n4 ask ' +
-      'for two different locks. Both are free, but each needs a quorum.',
-    knob: 'Partition in seconds',
+      'The network splits at 30 s. One side writes B and the other writes C. Then n1 and n4 ' +
+      'request different locks. Both are free, but each needs a quorum.',
+    knob: 'Partition length in seconds',
   },
   quorum: {
     title: 'Quorum',
     watch:
-      'From 30 s to 60 s, n1 can reach only one other node. It asks for a free lock at 35 s. ' +
+      'From 30 s to 60 s, n1 can reach only one other node. It requests a free lock at 35 s. ' +
       'Are two nodes enough?',
     knob: 'Nodes',
   },
   failover: {
     title: 'Failover',
     watch:
-      'n0, n1 and n2 are masters, and n3 is the replica of n0. The outer ring of a node is its ' +
-      'timeout for an unanswered ping to n0.',
+      "n0, n1 and n2 are masters, and n3 is n0's replica. Each node's outer ring counts down " +
+      'while its ping to n0 goes unanswered.',
     knob: 'Node timeout in seconds',
   },
   slot: {
     title: 'A slot moves',
     watch:
-      'At 3 s, n0 takes slot 12182 with the highest epoch. ' +
-      'Each node that hears the claim drops the old owner.',
+      'At 3 s, n0 claims slot 12182 with the highest epoch. Each node that hears the claim ' +
+      'switches to the new owner.',
     knob: 'Nodes',
   },
   copies: {
     title: 'Redundancy',
     watch:
-      'A node repeats the news about four times for each digit of the cluster size. ' +
-      'Its cost grows like log N.',
+      'Each node retransmits an update about four times per digit of the cluster size, so the ' +
+      'cost per node grows as log N.',
     knob: 'Nodes',
   },
   zones: {
     title: 'Zones',
     watch:
-      'The left half is one zone, and the right another. If nodes prefer their own zone, ' +
-      'a few relays carry most of what crosses.',
+      'The left and right halves are separate zones. When nodes prefer their own zone, a few ' +
+      'relays carry most of the cross-zone traffic.',
     knob: 'Prefer the local zone',
   },
   interval: {
     title: 'Interval',
     watch:
-      'The textbook slows all gossip in a larger cluster, to min(10, 1 + ln N) seconds between ' +
-      'rounds. hearsay keeps its rounds short, and slows only its comparisons: the wait doubles ' +
-      'after each one that finds no difference.',
+      'The textbook approach slows all gossip as the cluster grows, to min(10, 1 + ln N) ' +
+      'seconds per round. hearsay keeps rounds short and only backs off its comparisons, ' +
+      'doubling the interval whenever one finds no differences.',
     knob: 'Nodes',
   },
   'push-sum': {
     title: 'Push-sum',
     watch:
-      'In each round, a node gives half of its sum and weight to another. ' +
-      'Sum ÷ weight is its estimate. In theory, the squared error halves in each round.',
-    knob: 'Packet loss in percent',
+      'In each round, every node sends half of its sum and weight to a peer. Its estimate is ' +
+      'sum ÷ weight. In theory, the squared error halves every round.',
+    knob: 'Packet loss (%)',
   },
   service: {
     title: 'A failing check',
     watch:
-      'n0 offers a service, and checks it every 5 s. How long do the others use a broken service?',
+      'n0 runs a service and checks its health every 5 s. If it fails, how long do the other ' +
+      'nodes keep using it?',
     knob: 'Nodes',
   },
 };
 
 const words = {
-  heartbeat: 'A heartbeat is a counter that a node keeps raising to show that it is alive.',
-  round: 'A round is the time in which each node gossips once.',
+  heartbeat: "A heartbeat is a counter that a node keeps incrementing to show it's alive.",
+  round: 'A round is the time it takes for every node to gossip once.',
   replica: 'A replica is a node with a copy of the data.',
   digest: 'A digest lists keys and their versions, without the values.',
-  checksum: 'A checksum is a short number that is the same for the same data.',
-  ping: 'A ping asks a node to answer.',
-  incarnation: 'An incarnation is a version number that a node raises to prove that it is alive.',
+  checksum: 'A checksum is a short fingerprint: identical data has identical checksums.',
+  ping: 'A ping is a message that asks a node to reply.',
+  incarnation: "An incarnation is a version number that a node increments to prove it's alive.",
   partition: 'A partition splits the network into sides that cannot reach each other.',
   quorum: 'A quorum is more than half of the nodes, so only one side can have it.',
   raft:
-    'Raft is a protocol in which a quorum elects a leader, which decides for all. ' +
-    'The term in a packet is the number of an election.',
+    'Raft is a consensus protocol: a quorum elects a leader, which makes decisions for the ' +
+    'cluster. The term in a packet identifies the election.',
   slot: 'A slot is one of 16,384 groups of keys. A master owns it, and its replica keeps a copy.',
   epoch: 'An epoch is the version number of a claim.',
   zone: 'A zone is a group of nodes that are close together, as in one data centre.',
-  relay: 'A relay is a node that passes news between its zone and the others.',
+  relay: 'A relay is a node that forwards updates between its zone and the others.',
   ln: 'ln is the natural logarithm: ln 100 is about 4.6.',
   comparison: 'In a comparison, two nodes check whether they have the same data.',
   size: 'N is the number of nodes.',
   weight:
-    'The weight says how many values a sum stands for. A node starts with its own value and ' +
-    'weight 1.',
-  check: 'A check tests at regular times whether a service works.',
+    'The weight is how many values a sum represents. Each node starts with its own value and a ' +
+    'weight of 1.',
+  check: 'A health check periodically tests whether a service is working.',
 };
 
 /** The words that each step explains. */
@@ -230,7 +232,7 @@ export const WORDS: Record<StepName, readonly (keyof typeof words)[]> = {
 
 /** Each takes the length of a round in seconds. The page keeps the line breaks. */
 const protocols = {
-  heartbeat: (round: number) => `Protocol: classic heartbeat gossip.\nA round takes ${round} s.`,
+  heartbeat: (round: number) => `Protocol: heartbeat gossip.\nA round takes ${round} s.`,
   antiEntropy: (round: number) => `Protocol: anti-entropy.\nA round takes ${round} s.`,
   exchange: (_: number) => 'Protocol: anti-entropy.\nOne round, slowed to 1 s per message.',
   rumor: (round: number) => `Protocol: rumor mongering.\nA round takes ${round} s.`,
@@ -281,22 +283,22 @@ export const en = {
     'Everything is simulated in your browser.',
   all: 'Lessons',
   free: 'Free experiment',
-  freeText: 'Choose the system, the size and the faults yourself.',
+  freeText: 'Choose your own system, cluster size and faults.',
   own: 'Write your own protocol',
-  ownText: 'Start from the example below. The guide is',
+  ownText: 'Start with the example below, or read',
   ownGuide: 'lab/own-gossip',
   parts: 'Steps',
   answer: 'Measured answer',
-  measuring: 'Measuring …',
+  measuring: 'Measuring…',
   failed: 'The measurement failed. Try another seed, or reload the page.',
-  repeat: 'Repeat it in a terminal',
+  repeat: 'Reproduce it in a terminal',
   copy: 'Copy',
   write: 'Key=value to write',
-  writeForm: 'Give key=value, each with 1 to 12 characters.',
-  seedMeans: 'The same seed gives the same random choices.',
+  writeForm: 'Enter key=value, with 1 to 12 characters each.',
+  seedMeans: 'The same seed produces the same random choices.',
   seed: 'Another seed',
   next: 'Next step',
-  opening: 'The run will stop at each moment that matters.',
+  opening: 'The simulation pauses at each key moment.',
   moment: (number: number) => `Moment ${number}`,
   start: 'Start',
   proceed: 'Continue',
@@ -306,5 +308,5 @@ export const en = {
   log: 'Event log',
   program: 'Read it as a short program:',
   save: 'Save the file',
-  animate: 'Then change it, and watch it run',
+  animate: 'Then edit it and watch it run',
 };

@@ -10,11 +10,11 @@ import { useModelTime, type ModelProps } from './model-player.ts';
 
 const TEXTS = {
   en: {
-    title: 'The estimate of each node',
+    title: "Each node's estimate",
     round: (round: number) => `Round ${round}`,
     mean: 'true mean',
-    range: (least: string, greatest: string) => `All lie between ${least} and ${greatest}`,
-    worst: 'The worst estimate',
+    range: (least: string, greatest: string) => `Estimates range from ${least} to ${greatest}`,
+    worst: 'Worst estimate',
   },
   zh: {
     title: '各节点的估计值',

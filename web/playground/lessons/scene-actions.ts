@@ -14,7 +14,7 @@ export function sceneActions(settings: PlaygroundSettings): { atMs: number; text
 function wordsOf(fault: ScenarioFault): { en: string; zh: string } | undefined {
   if (fault.type === 'pair-cut') {
     const [a, b] = fault.pairs[0]!;
-    return { en: `the link of ${a} and ${b} breaks`, zh: `${a} 与 ${b} 之间的链路中断` };
+    return { en: `the link between ${a} and ${b} goes down`, zh: `${a} 与 ${b} 之间的链路中断` };
   }
   if (fault.type !== 'command') return undefined;
   const { argument = '', command, node } = fault;
@@ -26,11 +26,11 @@ function wordsOf(fault: ScenarioFault): { en: string; zh: string } | undefined {
     case 'map-fill':
       return { en: `${node} writes ${value} keys`, zh: `${node} 写入 ${value} 个键` };
     case 'take-slots':
-      return { en: `${node} takes slot ${argument}`, zh: `${node} 接管槽 ${argument}` };
+      return { en: `${node} claims slot ${argument}`, zh: `${node} 接管槽 ${argument}` };
     case 'offer':
       return value === 'passes'
         ? { en: `${node} offers a service`, zh: `${node} 开始提供服务` }
-        : { en: `the service of ${node} breaks`, zh: `${node} 的服务发生故障` };
+        : { en: `the service on ${node} fails`, zh: `${node} 的服务发生故障` };
     default:
       return undefined;
   }

@@ -5,7 +5,7 @@ import { textsOf } from '../../shared/language.ts';
 import { useModelTime, type ModelProps } from './model-player.ts';
 
 const TEXTS = {
-  en: { outdated: 'old', digest: 'digest', entries: 'values', wanted: 'wants' },
+  en: { outdated: 'stale', digest: 'digest', entries: 'values', wanted: 'wants' },
   zh: { outdated: '过时', digest: '摘要', entries: '数据', wanted: '索要' },
 };
 

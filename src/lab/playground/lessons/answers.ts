@@ -63,8 +63,8 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const shown = runs.find(({ nodes }) => nodes === 10)!.rounds ?? unfinished();
     return {
       en:
-        `These 10 nodes know each other in round ${shown}. On average, 10 need ${y[1]} rounds ` +
-        `and 100 need ${y[4]}: the rounds grow like log N.`,
+        `These 10 nodes discover each other by round ${shown}. On average, 10 nodes need ` +
+        `${y[1]} rounds and 100 need ${y[4]}: the number of rounds grows as log N.`,
       zh: `图中的 10 个节点在第 ${shown} 轮互相认识。平均而言，10 个节点需要 ${y[1]} 轮，100 个也只需 ${y[4]} 轮：轮数按 log N 增长。`,
       chart: { xTitle: NODES, yTitle: ROUNDS, x: SIZES, lines },
     };
@@ -78,8 +78,8 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const [half, all] = [50, 100].map((percent) => fixed(mean(times(100, value, percent))));
     return {
       en:
-        `These 6 replicas agree after ${shown} s. Of 100 replicas, half have version 2 ` +
-        `after ${half} s on average, and all after ${all} s.`,
+        `These 6 replicas agree after ${shown} s. With 100 replicas, version 2 takes an ` +
+        `average of ${half} s to reach half of them, and ${all} s to reach them all.`,
       zh: `图中的 6 个副本在 ${shown} 秒后达成一致。换成 100 个副本，平均 ${half} 秒后半数拿到版本 2，${all} 秒后全部拿到。`,
       unit: { en: 'seconds until 100 replicas agree', zh: '100 个副本达成一致所需的秒数' },
       bars: RUMOR_MODES.map((mode) => [mode, MODES[mode], fixed(mean(times(100, mode)))]),
@@ -91,9 +91,9 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const values = messages.flatMap(({ entries = [] }) => entries).length;
     return {
       en:
-        `After ${sent} ${sent === 1 ? 'message' : 'messages'} with ${values} values, ` +
-        `n0 has ${n0} outdated keys and n1 has ${n1}. ` +
-        'Only push-pull updates both sides in one exchange.',
+        `After ${sent} ${sent === 1 ? 'message' : 'messages'} carrying ${values} values, n0 ` +
+        `has ${n0} stale keys and n1 has ${n1}. Only push-pull updates both sides in one ` +
+        'exchange.',
       zh: `${sent} 条消息共传了 ${values} 个值，此后 n0 有 ${n0} 个键过时，n1 有 ${n1} 个。只有推拉结合，才能一次交换就更新双方。`,
     };
   },
@@ -104,8 +104,8 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const percent = fixed((100 * mean(missed)) / 200, 2);
     return {
       en:
-        `A node stops after ${each} messages. This rumor misses ${missed[0]} of 200 nodes: ` +
-        `a node is missed if nobody picks it. The mean of ${RUNS} runs is ${percent} %.`,
+        `Each node stops after ${each} messages. This rumor misses ${missed[0]} of 200 nodes: ` +
+        `those that no peer happened to pick. The average over ${RUNS} runs is ${percent}%.`,
       zh:
         `每个节点发出 ${each} 条消息就停止，从未被选中的节点便会漏掉。` +
         `图中 200 个节点漏掉了 ${missed[0]} 个，${RUNS} 次运行平均漏掉 ${percent} %。`,
@@ -119,9 +119,9 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const done = moment(REPAIR.writeMs, run!.measures['mapKnown100Ms']);
     return {
       en:
-        `n4 has all ${keys} keys at ${done} s. A checksum shows that something differs, ` +
-        `and finding the ${value} missing keys takes ${count(finding)} bytes. ` +
-        'The search sends whole batches, so 2 keys can cost as much as 10.',
+        `n4 has all ${keys} keys at ${done} s. A checksum reveals the mismatch, and finding ` +
+        `the ${value} missing keys takes ${count(finding)} bytes. The search works in batches, ` +
+        'so 2 keys can cost as much as 10.',
       zh:
         `第 ${done} 秒，n4 补齐了全部 ${keys} 个键。校验和先发现数据不一致，找出缺少的 ${value} 个键用了 ${count(finding)} 字节。` +
         '查找用的数据成批发送，所以缺 2 个键和缺 10 个键的开销可能相同。',
@@ -138,9 +138,9 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const all = seconds(run!.measures['crashKnown100Ms']);
     return {
       en:
-        `n5 is suspected ${first} s after it fails, and all list it as dead after ${all} s. ` +
-        'The timeout counts from the last new heartbeat. It must be long, because a heartbeat ' +
-        'takes several rounds to reach every node.',
+        `n5 is suspected ${first} s after it fails, and every node has marked it dead after ` +
+        `${all} s. The timeout starts at the last new heartbeat. It has to be long, because a ` +
+        'heartbeat takes several rounds to reach every node.',
       zh: `n5 在故障 ${first} 秒后受到怀疑，${all} 秒后被所有节点记为死亡。超时从最后一次见到新心跳算起；它不能太短，因为心跳要好几轮才能传遍集群。`,
     };
   },
@@ -154,13 +154,13 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
             '机器拒绝连接，这被视为崩溃的确证。',
           ]
         : [
-            'Silence is no proof, so the suspicion must time out.',
+            'A missing reply proves nothing, so the suspicion has to time out.',
             '沉默不算确证，只能等怀疑超时。',
           ];
     return {
       en:
-        `n5 is suspected ${first} s after it fails, ` +
-        `and all list it as dead after ${all} s. ${en}`,
+        `n5 is suspected ${first} s after it fails, and every node has marked it dead after ` +
+        `${all} s. ${en}`,
       zh: `n5 在故障 ${first} 秒后受到怀疑，${all} 秒后被所有节点记为死亡。${zh}`,
     };
   },
@@ -168,15 +168,15 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     if (run!.measures['pausedDeaths'] === 0) {
       return {
         en:
-          `Nobody declares n5 dead in a pause of ${value} s. ` +
-          'It is back before a suspicion can time out.',
+          `No node declares n5 dead during a ${value} s pause. It resumes before a suspicion ` +
+          'can time out.',
         zh: `暂停 ${value} 秒，没有节点判定 n5 死亡：它赶在怀疑超时之前恢复了。`,
       };
     }
     return {
       en:
-        `In a pause of ${value} s, the suspicion times out and n5 is declared dead. ` +
-        'It needs a higher incarnation to return.',
+        `During a ${value} s pause, the suspicion times out and n5 is declared dead. It needs ` +
+        'a higher incarnation number to rejoin.',
       zh: `暂停 ${value} 秒，怀疑超时，n5 被判定死亡；它要用更高的版本号才能回归。`,
     };
   },
@@ -185,8 +185,8 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const { falseDeaths, falseSuspicions } = run!.measures;
     return {
       en:
-        `In one minute, n0 and n1 ask others for ${asked} pings. False suspicions: ` +
-        `${falseSuspicions}. False deaths: ${falseDeaths}.`,
+        `In one minute, n0 and n1 request ${asked} indirect pings. False suspicions: ` +
+        `${falseSuspicions}. Wrongly declared dead: ${falseDeaths}.`,
       zh: `一分钟内，n0 和 n1 请其他节点代为探测 ${asked} 次；误怀疑 ${falseSuspicions} 次，误判死亡 ${falseDeaths} 次。`,
     };
   },
@@ -198,12 +198,12 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const [en, zh] =
       locked === undefined
         ? ['gives up waiting for its lock', '一直等不到锁，最终放弃']
-        : [`gets its lock only at ${locked} s`, `直到第 ${locked} 秒才拿到锁`];
+        : [`doesn't get its lock until ${locked} s`, `直到第 ${locked} 秒才拿到锁`];
     return {
       en:
-        `The network heals at ${healed} s. The later write wins: all have C at ${merged} s. ` +
-        `The quorum stops the smaller side: n1 ${en}. ` +
-        'n4 is on the larger side, which can grant locks as soon as it has a leader.',
+        `The network heals at ${healed} s. The last write wins, so every node has C at ` +
+        `${merged} s. The minority side has no quorum, so n1 ${en}. n4 is on the majority ` +
+        'side, which can grant locks as soon as it has a leader.',
       zh:
         `网络在第 ${healed} 秒恢复。后写的胜出，第 ${merged} 秒所有节点的值都是 C。少数一侧凑不齐多数派，n1 ${zh}。` +
         'n4 在多数一侧，这一侧只要有领导者就能加锁。',
@@ -214,7 +214,7 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const [en, zh] =
       nodes === '3'
         ? ['a quorum', '已经过半']
-        : ['no quorum, so only the healing helps', '没有过半，只能等网络恢复'];
+        : ['not a quorum, so it has to wait for the network to heal', '没有过半，只能等网络恢复'];
     return {
       en: `n1 waits ${waited} s for its lock. Its side has 2 of ${nodes} nodes, which is ${en}.`,
       zh: `n1 等了 ${waited} 秒才拿到锁。它这一侧占 ${nodes} 个节点中的 2 个，${zh}。`,
@@ -225,21 +225,23 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const known = seconds(failoverKnown100Ms);
     return {
       en:
-        `All know the new master ${known} s after the power failure. ` +
-        `First, a ping must stay unanswered for ${value} s.`,
+        `Every node knows the new master ${known} s after the power failure. Failover can't ` +
+        `start until a ping has gone unanswered for ${value} s.`,
       zh: `断电 ${known} 秒后，所有节点都知道了新的主节点。心跳要先有 ${value} 秒得不到回应，才会标记 PFAIL。`,
       unit: { en: 'seconds after the power failure', zh: '断电后的秒数' },
       bars: [
         ['first PFAIL', '首次标记 PFAIL', seconds(crashDetectedMs)],
-        ['all know FAIL', '全部得知 FAIL', seconds(crashKnown100Ms)],
-        ['all know the master', '全部得知新主节点', known],
+        ['FAIL everywhere', '全部得知 FAIL', seconds(crashKnown100Ms)],
+        ['new master known', '全部得知新主节点', known],
       ],
     };
   },
   slot([run], value) {
     const known = seconds(run!.measures['slotsKnown100Ms']);
     return {
-      en: `All ${value} nodes know the new owner after ${known} s, because n0 tells them all.`,
+      en:
+        `All ${value} nodes know the new owner after ${known} s, because n0 broadcasts its ` +
+        'claim.',
       zh: `${known} 秒后，${value} 个节点都知道了槽的新归属，因为 n0 会直接通知每个节点。`,
     };
   },
@@ -251,8 +253,8 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const [known, spare] = [seconds(run!.measures['eventKnown100Ms']), fixed(100 - 100 / sent, 0)];
     return {
       en:
-        `All ${count(nodes)} nodes know after ${known} s, and each sends ${sent} messages ` +
-        `before it stops. A node needs one copy, so ${spare} % are redundant.`,
+        `The update reaches all ${count(nodes)} nodes in ${known} s, and each sends ${sent} ` +
+        `messages before it stops. A node only needs one copy, so ${spare}% are redundant.`,
       zh:
         `${known} 秒后 ${count(nodes)} 个节点全部得知，每个节点发满 ${sent} 条消息才停止。` +
         `其实每个节点收到一份就够，所以 ${spare} % 是冗余的。`,
@@ -270,8 +272,8 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const each = Math.round(run!.measures['bytesPerNodePerSecond']!);
     return {
       en:
-        `${count(between)} bytes cross between the zones each second. ` +
-        `Each of the 40 nodes sends ${each} bytes a second.`,
+        `Cross-zone traffic is ${count(between)} bytes per second. Each of the 40 nodes sends ` +
+        `${each} bytes per second.`,
       zh: `每秒有 ${count(between)} 字节跨区传输；40 个节点平均每个每秒发送 ${each} 字节。`,
     };
   },
@@ -283,9 +285,9 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const limit = base * sizeFactor(nodes);
     return {
       en:
-        `In ${minutes} minutes after a write, ${nodes} nodes compare ${count(compared)} times: ` +
-        `on average, each does so every ${interval} s. The wait starts short, to repair ` +
-        `quickly, and can grow to about ${limit} s at this size.`,
+        `In the ${minutes} minutes after a write, ${nodes} nodes run ${count(compared)} ` +
+        `comparisons, an average of one per node every ${interval} s. The interval starts ` +
+        `short so that repairs are fast, and can grow to about ${limit} s at this cluster size.`,
       zh:
         `写入后的 ${minutes} 分钟里，${nodes} 个节点共比对 ${count(compared)} 次，平均每个节点 ${interval} 秒一次。` +
         `间隔起初很短，以便尽快修复；在这个规模下，上限约为 ${limit} 秒。`,
@@ -303,9 +305,12 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const [en, zh] =
       value === '0'
         ? ['The error shrinks exponentially.', '误差按指数缩小。']
-        : ['Lost shares never return, so the error stays.', '丢失的份额找不回来，误差不再缩小。'];
+        : [
+            'Lost shares are never recovered, so some error remains.',
+            '丢失的份额找不回来，误差不再缩小。',
+          ];
     return {
-      en: `After 40 rounds, the worst of 100 estimates is off by ${error} %. ${en}`,
+      en: `After 40 rounds, the worst of 100 estimates is off by ${error}%. ${en}`,
       zh: `40 轮后，100 个估计值中最差的偏离 ${error} %。${zh}`,
     };
   },
@@ -313,8 +318,8 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const known = seconds(run!.measures['stateKnown100Ms']);
     return {
       en:
-        'Nobody knows of the failure until n0 runs its next check. ' +
-        `From then on, the result reaches all ${value} nodes within ${known} s.`,
+        'The failure goes unnoticed until n0 runs its next health check. The result then ' +
+        `reaches all ${value} nodes within ${known} s.`,
       zh: `在 n0 下一次检查之前，没有节点知道故障。从那次检查算起，结果在 ${known} 秒内传到全部 ${value} 个节点。`,
     };
   },
@@ -331,7 +336,7 @@ function moment(fromMs: number, ms: number | null | undefined): number {
 
 /** No sentence here is true if the awaited thing did not happen. */
 function unfinished(): never {
-  throw new UsageError('BAD_OPTION', 'seed: this run ends before it has an answer; give another');
+  throw new UsageError('BAD_OPTION', 'seed: this run ends without an answer; try another seed');
 }
 
 function fixed(value: number, digits = 1): number {

@@ -31,8 +31,8 @@ export function parseLessonLink(link: string): LessonChoice {
   const seed = numberIn(fields, 'seed', [0, LESSON_SEED_MAX]) ?? 1;
   const write = fields.get('write');
   if (write === undefined) return { lesson, step, value, seed };
-  if (step !== 'exchange') throw new UsageError('BAD_OPTION', 'write: only step=exchange has it');
+  if (step !== 'exchange') throw new UsageError('BAD_OPTION', 'write: requires step=exchange');
   if (!new RegExp(`^${WRITE_PATTERN}$`, 'u').test(write))
-    throw new UsageError('BAD_OPTION', 'write: give key=value, each with 1 to 12 characters');
+    throw new UsageError('BAD_OPTION', 'write: expected key=value, with 1 to 12 characters each');
   return { lesson, step, value, seed, write };
 }

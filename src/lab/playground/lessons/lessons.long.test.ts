@@ -58,7 +58,7 @@ test.for([
   ['replicas&value=pull', /agree after (\S+)/, 'version', 1],
   ['rumors&step=repair', /keys at (\S+)/, 'keys', 200],
   ['partition&seed=2', /C at (\S+)/, 'merged', 'B'],
-  ['partition&seed=3', /only at (\S+)/, 'decided', 'waits'],
+  ['partition&seed=3', /lock until (\S+)/, 'decided', 'waits'],
 ] as const)('the run of %s changes when the answer says so', ([link, time, field, old]) => {
   const atMs = 1000 * Number(time.exec(lessonAnswer(choiceOf(link)).en)![1]);
   const { column } = played(link, Math.ceil(atMs) + 100);

@@ -15,7 +15,7 @@ export function keysStory(choice: LessonChoice): Moment[] {
     at(messages * MODEL_STEP_MS, en, zh);
   const differ = after(
     0,
-    `n0 has newer versions of ${a} and ${b}, and n1 of ${c} and ${d}.`,
+    `n0 has newer versions of ${a} and ${b}, while n1 is ahead on ${c} and ${d}.`,
     `n0 的 ${a} 和 ${b} 较新，n1 的 ${c} 和 ${d} 较新。`,
   );
   if (choice.value === 'push') {
@@ -23,12 +23,12 @@ export function keysStory(choice: LessonChoice): Moment[] {
       differ,
       after(
         0.5,
-        'n0 cannot know what n1 lacks, so it sends everything.',
+        "n0 doesn't know what n1 is missing, so it sends everything.",
         'n0 不知道 n1 缺什么，只好全部发过去。',
       ),
       after(
         1,
-        `n1 takes ${a} and ${b}, but n0 learns nothing.`,
+        `n1 updates ${a} and ${b}, but n0 learns nothing.`,
         `n1 更新了 ${a} 和 ${b}，n0 却一无所获。`,
       ),
     ];
@@ -44,7 +44,7 @@ export function keysStory(choice: LessonChoice): Moment[] {
       digest,
       after(
         2,
-        `n1 replies with ${c} and ${d}, but its own ${a} and ${b} stay outdated.`,
+        `n1 replies with ${c} and ${d}, but its own ${a} and ${b} are still stale.`,
         `n1 回复了 ${c} 和 ${d}，但它自己的 ${a} 和 ${b} 仍是旧的。`,
       ),
     ];
@@ -84,7 +84,7 @@ export function pushSumStory(choice: LessonChoice): Moment[] {
     ),
     at(
       within(1),
-      'They are less than 1 apart, though no node has collected the values.',
+      'The estimates now differ by less than 1, though no node has collected all the values.',
       '差距已不到 1，而没有哪个节点汇总过这些数值。',
     ),
     at(

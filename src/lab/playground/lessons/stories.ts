@@ -39,12 +39,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       at(0, 'Each node knows only itself and two peers.', '起初，每个节点只认识自己和两个邻居。'),
       at(
         told,
-        `${told.node} receives the table of ${told.from}, and learns of ${told.about} from it.`,
+        `${told.node} receives ${told.from}'s table and discovers ${told.about}.`,
         `${told.node} 收到 ${told.from} 的表，从中得知了 ${told.about}。`,
       ),
       at(
         { atMs, node },
-        `Fuller tables carry more names, and ${node} is the first to know all 10 nodes.`,
+        `As tables fill up, they spread more names. ${node} is the first to know all 10 nodes.`,
         `表越满，带来的信息越多，${node} 率先认识了全部 10 个节点。`,
       ),
       at(
@@ -68,12 +68,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       isPulled
         ? at(
             first,
-            `${node} has asked n0 for anything newer, and gets version 2: a pull.`,
+            `${node} asks n0 for anything newer and gets version 2. That's a pull.`,
             `${node} 向 n0 询问有无更新，拿到了版本 2：这就是拉。`,
           )
         : at(
             first,
-            `n0 has picked ${node} at random, and sent it version 2: a push.`,
+            `n0 picks ${node} at random and sends it version 2. That's a push.`,
             `n0 随机选中 ${node}，把版本 2 发给了它：这就是推。`,
           ),
       at(
@@ -83,7 +83,7 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       ),
       at(
         search.whenAll('version', 2),
-        'The last replica has version 2, so all agree.',
+        'Version 2 reaches the last replica, and they all agree.',
         '最后一个副本也拿到了版本 2，全体达成一致。',
       ),
     ];
@@ -98,12 +98,13 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       missed === 0
         ? at(
             lastMs,
-            'With luck, the rumor reaches all before it dies out.',
+            'This time the rumor is lucky, and reaches every node before it dies out.',
             '这次运气不错，谣言在停止前传遍了所有节点。',
           )
         : at(
             lastMs,
-            `The rumor finds nobody new after this: it misses ${missed}, but anti-entropy goes on.`,
+            `The rumor spreads no further, missing ${missed} of the nodes. Anti-entropy keeps ` +
+              'going.',
             `此后谣言再没传给新的节点，漏掉了 ${missed} 个；反熵则不会停止。`,
           ),
     ];
@@ -129,7 +130,7 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       ),
       at(
         midway(symbols),
-        `The checksums of n${symbols?.from} and n${symbols?.to} differ, so they find out why.`,
+        `n${symbols?.from} and n${symbols?.to} see a checksum mismatch and look for the cause.`,
         `n${symbols?.from} 和 n${symbols?.to} 的校验和不同，于是开始查找差异。`,
       ),
       at(
@@ -146,12 +147,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         faultMs(search),
-        'n5 loses power, so its heartbeat stops rising.',
+        'n5 loses power, so its heartbeat stops increasing.',
         'n5 断电，它的心跳值不再增长。',
       ),
       at(
         suspect,
-        `${suspect.node} has seen no higher heartbeat for ${value} s, and suspects n5.`,
+        `${suspect.node} hasn't seen a new heartbeat from n5 for ${value} s, so it suspects n5.`,
         `${suspect.node} 已有 ${value} 秒没见到更大的心跳值，开始怀疑 n5。`,
       ),
       at(
@@ -187,12 +188,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       value === 'crash'
         ? at(
             suspect,
-            `The machine of n5 refuses a connection, so ${suspect.node} starts a short timeout.`,
+            `n5's machine refuses a connection, so ${suspect.node} starts a short timer.`,
             `n5 所在的机器拒绝了连接，所以 ${suspect.node} 只设了很短的倒计时。`,
           )
         : at(
             suspect,
-            `${suspect.node} cannot reach n5, so it suspects n5 and starts a timeout.`,
+            `${suspect.node} can't reach n5, so it suspects n5 and starts a timer.`,
             `${suspect.node} 联系不上 n5，于是怀疑它，并开始倒计时。`,
           ),
       at(
@@ -202,7 +203,7 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       ),
       at(
         dead,
-        `The timeout of ${dead.node} runs out without a word from n5, so it declares n5 dead.`,
+        `${dead.node}'s timer expires with no word from n5, so it declares n5 dead.`,
         `${dead.node} 的倒计时结束，n5 仍无音讯，于是被判定死亡。`,
       ),
     ];
@@ -214,12 +215,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         faultMs(search),
-        'n5 pauses, which looks like a failure from outside.',
+        'n5 pauses. To the other nodes, this looks like a failure.',
         'n5 暂停了，在外界看来与故障无异。',
       ),
       at(
         suspect,
-        `${suspect.node} has had no answer in time, so it suspects n5 and starts a timeout.`,
+        `${suspect.node} doesn't get a reply in time, so it suspects n5 and starts a timer.`,
         `${suspect.node} 没有按时收到回应，于是怀疑 n5，并开始倒计时。`,
       ),
       dead.atMs === NEVER
@@ -230,12 +231,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
           )
         : at(
             dead,
-            `The timeout runs out, and ${dead.node} wrongly declares n5 dead.`,
+            `The timer expires, and ${dead.node} wrongly declares n5 dead.`,
             `倒计时结束，${dead.node} 误判 n5 死亡。`,
           ),
       at(
         back,
-        `n5 refutes this with incarnation ${incarnation}, so ${back.node} lists it as alive again.`,
+        `n5 refutes this with incarnation ${incarnation}, so ${back.node} marks it alive again.`,
         `n5 把版本号提高到 ${incarnation} 来反驳，${back.node} 重新将它记为在线。`,
       ),
     ];
@@ -266,17 +267,17 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       lost,
       at(
         midway(request),
-        `No answer comes, so ${a} asks n${helper} for help.`,
+        `${a} gets no reply, so it asks n${helper} to try.`,
         `${a} 等不到回应，便请 n${helper} 帮忙。`,
       ),
       at(
         midway(relayed),
-        `n${helper} pings ${b} over a link that works.`,
+        `n${helper} pings ${b} over a working link.`,
         `n${helper} 通过正常的链路探测 ${b}。`,
       ),
       at(
         midway(ack),
-        `n${helper} passes the answer back to ${a}: ${b} is alive.`,
+        `n${helper} forwards the reply to ${a}: ${b} is alive.`,
         `n${helper} 把回应转给 ${a}：${b} 还活着。`,
       ),
     ];
@@ -287,12 +288,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         SPLIT_MS,
-        'The network splits into sides of two and three nodes.',
+        'The network splits, with two nodes on one side and three on the other.',
         '网络断成两半，一侧两个节点，另一侧三个。',
       ),
       at(
         search.when((ms) => search.column('merged', ms).join('') === 'CCBBB'),
-        'Both sides have accepted a write, so they disagree: C against B.',
+        'Both sides have accepted a write, so one has C and the other has B.',
         '两侧各自接受了写入，于是出现分歧：一侧是 C，另一侧是 B。',
       ),
       lock.atMs < healMs
@@ -320,12 +321,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         SPLIT_MS,
-        `The network splits, and the side of n1 has 2 of ${nodes} nodes.`,
+        `The network splits, leaving 2 of the ${nodes} nodes on n1's side.`,
         `网络断开，n1 这一侧只有 ${nodes} 个节点中的 2 个。`,
       ),
       at(
         LOCK_MS + 1,
-        `n1 asks for a lock, which needs a quorum of ${quorum} nodes.`,
+        `n1 requests a lock, which needs a quorum of ${quorum} nodes.`,
         `n1 申请一把锁，这需要 ${quorum} 个节点同意。`,
       ),
       at(
@@ -341,7 +342,7 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         faultMs(search),
-        'The master n0 loses power, so nobody serves its slots.',
+        'Master n0 loses power, so its slots are unavailable.',
         '主节点 n0 断电，它负责的槽无法访问。',
       ),
       at(
@@ -351,12 +352,12 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       ),
       at(
         dead,
-        `${dead.node} knows that two of the three masters suspect n0, and announces FAIL.`,
+        `${dead.node} learns that two of the three masters suspect n0, and broadcasts FAIL.`,
         `${dead.node} 得知三个主节点中已有两个怀疑 n0，于是宣布 FAIL。`,
       ),
       at(
         search.entry('promoted'),
-        'The replica n3 wins the votes of the masters, and takes over with a higher epoch.',
+        'The masters elect replica n3, which takes over with a higher epoch.',
         '从节点 n3 赢得主节点的投票，以更高的纪元接管了这些槽。',
       ),
     ];
@@ -366,17 +367,17 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         SLOT_MOVES_MS,
-        'n0 claims the slot, and tells every node directly.',
+        'n0 claims the slot and notifies every node directly.',
         'n0 声明接管这个槽，并直接通知每个节点。',
       ),
       at(
         told,
-        `${told.node} sees the higher epoch, and drops the old owner.`,
+        `${told.node} sees the higher epoch and switches to the new owner.`,
         `${told.node} 看到更高的纪元，随即更新了归属。`,
       ),
       at(
         search.whenAll('slotOwner', 'n0'),
-        'Every node now sends the clients of this slot to n0.',
+        'Every node now redirects requests for this slot to n0.',
         '现在，所有节点都会把访问这个槽的客户端引向 n0。',
       ),
     ];
@@ -385,7 +386,7 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     ...spreading(search),
     at(
       search.when((ms) => search.run.knownAt(ms) === Number(nodes)),
-      'All know, but no node can tell, so they keep sending up to their limit.',
+      'Every node has the update, but none can tell, so each keeps sending until its limit.',
       '所有节点都已得知，但谁也不知道这一点，仍会发满规定的次数。',
     ),
   ],
@@ -414,17 +415,17 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         { atMs: firstMs, node: 'n0' },
-        `Soon after its write, n0 waits ${wait(firstMs)} s between two comparisons.`,
+        `Just after the write, n0 waits ${wait(firstMs)} s between comparisons.`,
         `写入后不久，n0 的两次比对相隔 ${wait(firstMs)} 秒。`,
       ),
       at(
         longerMs,
-        `n0 has found no difference, so it has waited longer: ${wait(longerMs)} s.`,
+        `n0 found no differences, so it has backed off to ${wait(longerMs)} s.`,
         `n0 没有发现差异，于是把间隔延长到 ${wait(longerMs)} 秒。`,
       ),
       at(
         longMs,
-        `The cluster stays quiet, and the wait has grown to ${wait(longMs)} s.`,
+        `The cluster is still idle, and the interval has grown to ${wait(longMs)} s.`,
         `集群一直没有变化，间隔已增至 ${wait(longMs)} 秒。`,
       ),
     ];
@@ -434,22 +435,22 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     return [
       at(
         SERVICE_BREAKS_MS,
-        'The service of n0 breaks, but the nodes keep using it.',
+        'The service on n0 fails, but the nodes keep using it.',
         'n0 的服务出了故障，但各节点仍在使用它。',
       ),
       at(
         search.entry('health', ({ about }) => about === 'fails'),
-        'n0 runs its check, and publishes that it has failed.',
+        'n0 runs its health check and publishes the failure.',
         'n0 执行健康检查，并发布了检查失败的结果。',
       ),
       at(
         told,
-        `${told.node} receives the result, and stops using the service.`,
+        `${told.node} receives the result and stops using the service.`,
         `${told.node} 收到结果，不再使用该服务。`,
       ),
       at(
         search.whenAll('health', 'fails'),
-        'All nodes in the table avoid the service, although n0 is alive.',
+        'Every node in the table now avoids the service, even though n0 itself is alive.',
         '表中的节点都避开了该服务，而 n0 本身仍然在线。',
       ),
     ];
@@ -462,10 +463,14 @@ function spreading(search: RunSearch): Moment[] {
   const knownBy = (share: number): number =>
     search.when((ms) => run.knownAt(ms) >= share * run.settings.nodes);
   return [
-    at(0, 'One node has news, and starts a rumor.', '一个节点有了新消息，谣言由此开始。'),
+    at(
+      0,
+      'One node has an update and starts spreading it as a rumor.',
+      '一个节点有了新消息，谣言由此开始。',
+    ),
     at(
       knownBy(0.1),
-      'A tenth have heard the rumor, so most messages still find somebody new.',
+      'A tenth of the nodes have heard the rumor, so most messages still reach a new node.',
       '一成节点听到了谣言，此时大多数消息还能传给不知情的节点。',
     ),
     at(
@@ -482,12 +487,12 @@ function falseSuspicion(search: RunSearch): Moment[] {
   return [
     at(
       suspect,
-      `Without helpers, ${node} suspects the healthy ${about}.`,
+      `Without indirect pings, ${node} suspects ${about}, which is healthy.`,
       `没有节点帮忙，${node} 只好怀疑其实正常的 ${about}。`,
     ),
     at(
       search.entry('alive', (entry) => entry.about === about && entry.node === node),
-      `The others have carried the suspicion to ${about}, and its refutation back to ${node}.`,
+      `Other nodes have relayed the suspicion to ${about}, and its refutation back to ${node}.`,
       `其他节点把怀疑传给了 ${about}，又把它的反驳带回给 ${node}。`,
     ),
   ];
