@@ -109,15 +109,24 @@ test('rates skip the restart of an agent', () => {
   ]);
 });
 
-test('members with a longer round trip are farther away, and silent ones are outside', () => {
-  const { places, rings } = layoutPicture([
-    member('a', { rttMs: 1 }),
-    member('b', { rttMs: 50 }),
-    member('c', { status: 'dead', rttMs: 1 }),
-  ]);
+test.for([1, 5, 50, 500, 5000])('%i members form a ring with an empty centre', (length) => {
+  const members = Array.from({ length }, (_, i) => member(`n${i}`));
+  const { links, places, spacing } = layoutPicture(members, 100);
   const distances = places.map(({ x, y }) => Math.hypot(x, y));
-  expect(distances).toEqual(distances.toSorted((a, b) => a - b));
-  expect(distances[2]).toBeGreaterThan(rings.at(-1)!.radius);
+  expect(Math.min(...distances)).toBeGreaterThan(66);
+  expect(Math.max(...distances)).toBeCloseTo(100);
+  const last = places.at(-1)!;
+  const gaps = places.slice(0, -1).map(({ x, y }) => Math.hypot(x - last.x, y - last.y));
+  expect(Math.min(...gaps)).toBeGreaterThan(0.9 * spacing);
+  // No member looks like a hub.
+  const ends = links.flat();
+  for (const end of ends) expect(ends.filter((other) => other === end).length).toBeLessThan(10);
+});
+
+test('live members are linked to each other, and dead ones to nobody', () => {
+  const members = [member('a'), member('b', { status: 'dead' }), member('c'), member('d')];
+  const { links } = layoutPicture(members, 100);
+  expect(links.map(([a, b]) => a.member.name + b.member.name)).toEqual(['ac', 'ad', 'cd']);
 });
 
 test('a trace counts neither the publisher nor members that joined later', () => {

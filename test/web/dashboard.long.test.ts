@@ -119,6 +119,10 @@ test('the nodes of the demo are controlled from the page', async (context) => {
   const click = async (name: string) => page.getByRole('button', { name }).click();
   await click('Kill ash'); // The page follows this one.
   await member(page, /^ash dead/).waitFor();
+  await page.getByRole('button', { name: 'Restart ash' }).waitFor();
+  expect(await page.locator('button.danger').count()).toBe(0);
+  expect(await page.locator('.demo button.main').allTextContents()).toEqual(['Restart ash']);
+  expect(await page.locator('.picture .placed').count()).toBe(3);
   await click('Restart ash');
   await member(page, /^ash alive/).waitFor();
   await click('Split the network');

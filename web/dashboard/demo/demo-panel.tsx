@@ -66,6 +66,7 @@ export function DemoPanel(): JSX.Element {
   );
 }
 
+/** Highlights only the buttons that repair something. Red is reserved for actual failures. */
 function DemoButton(props: {
   label: string;
   command: { readonly action: string; readonly node?: string };
@@ -80,7 +81,7 @@ function DemoButton(props: {
   return (
     <>
       <button
-        class={['kill', 'partition'].includes(command.action) ? 'danger' : undefined}
+        class={['restart', 'heal'].includes(command.action) ? 'main' : undefined}
         disabled={disabled || action.isRunning}
         onClick={action.run}
       >

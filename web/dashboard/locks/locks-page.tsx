@@ -40,7 +40,7 @@ const TEXTS = {
     idle: '还没有使用过锁。',
     blocked: '目前无法授予任何锁。',
     ready: '可以授予锁。',
-    referee: '由仲裁者决定谁来授予锁。',
+    referee: '由外部仲裁者决定谁来授予锁。',
     leader: '领导者',
     voters: '投票者',
     blockers: '阻塞所有锁的地址',

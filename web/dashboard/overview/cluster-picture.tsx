@@ -1,58 +1,61 @@
 import type { JSX } from 'preact';
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
-import { durationText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
-import { FewMembers, shortName } from './few-members.tsx';
+import { FewMembers } from './few-members.tsx';
 import { ManyMembers } from './many-members.tsx';
 import { HALF, layoutPicture } from './picture-layout.ts';
 
 const TEXTS = {
   en: {
-    label: (name: string, count: number) =>
-      `${count} members around ${name}, by round trip. The table has the same members.`,
-    caption: 'Distance is the round trip from this agent. Outside: no reply, or not probed yet.',
+    label: (name: string) => `The cluster as ${name} sees it. The table lists the same members.`,
+    caption: 'Lines show possible gossip paths, not traffic. This agent is circled.',
     alone: "No other members yet. Start one, passing this agent's address to --join.",
   },
   zh: {
-    label: (name: string, count: number) =>
-      `${name} 周围的 ${count} 个成员，按往返时间排列。表格列出相同的成员。`,
-    caption: '距离表示到本代理的往返时间。最外圈：没有回应，或尚未探测。',
+    label: (name: string) => `${name} 眼中的集群。表格列出相同的成员。`,
+    caption: '连线示意可能的 gossip 路径，并非实际流量。带圈的是本代理。',
     alone: '没有其他成员。用 --join 加上本代理的地址启动一个。',
   },
 };
 
-/** The agent in the middle, the other members at the distance of their round trips. */
+/** Draws all members, including this agent, as equal peers. */
 export function ClusterPicture(props: {
   members: readonly ListedMember[];
   self: string;
 }): JSX.Element {
+  const { members, self } = props;
   const texts = textsOf(TEXTS);
-  const others = props.members.filter(({ name }) => name !== props.self);
-  const { rings, places } = layoutPicture(others);
-  const isLarge = others.length > NAMES_MAX;
+  const { names, radius } = SIZES.find(({ membersMax }) => members.length <= membersMax)!;
+  const { links, places, spacing } = layoutPicture(members, radius);
+  const scale = Math.min(SCALE_MAX, spacing / MARK_SPACING);
+  const own = places.find(({ member }) => member.name === self);
   return (
     <figure class="picture">
       <svg
         viewBox={`${-HALF} ${-HALF} ${2 * HALF} ${2 * HALF}`}
         role="img"
-        aria-label={texts.label(props.self, others.length)}
+        aria-label={texts.label(self)}
       >
-        {rings.map(({ radius, rttMs }) => (
-          <g key={rttMs} class="ring">
-            <circle r={radius} />
-            <text y={-radius - 3}>{durationText(rttMs)}</text>
-          </g>
-        ))}
-        {isLarge ? <ManyMembers places={places} /> : <FewMembers places={places} />}
-        <g class="self">
-          <circle r={9} />
-          <text y={24}>{shortName(props.self)}</text>
-        </g>
+        <path class="links" d={links.map(([a, b]) => `M${a.x} ${a.y}L${b.x} ${b.y}`).join('')} />
+        {own !== undefined && <circle class="self" cx={own.x} cy={own.y} r={7 * scale + 3} />}
+        {names === 'none' ? (
+          <ManyMembers places={places} scale={scale} />
+        ) : (
+          <FewMembers places={places} scale={scale} isRadial={names === 'radial'} />
+        )}
       </svg>
-      <figcaption class="quiet">{others.length === 0 ? texts.alone : texts.caption}</figcaption>
+      <figcaption class="quiet">{members.length > 1 ? texts.caption : texts.alone}</figcaption>
     </figure>
   );
 }
 
-/** More names would overlap. */
-const NAMES_MAX = 32;
+/** How names are drawn so that they don't overlap, and the radius that leaves room for them. */
+const SIZES = [
+  { membersMax: 8, names: 'level', radius: 158 },
+  { membersMax: 32, names: 'radial', radius: 108 },
+  { membersMax: Infinity, names: 'none', radius: 205 },
+] as const;
+/** Room that a mark needs at its normal size. */
+const MARK_SPACING = 20;
+/** Larger marks would touch their names. */
+const SCALE_MAX = 1.5;

@@ -6,13 +6,15 @@ import { memberHref } from '../route.ts';
 import { StatusShape, statusText } from '../status-mark.tsx';
 import type { Place } from './picture-layout.ts';
 
-/** Members with their names, each connected to the agent. */
-export function FewMembers({ places }: { places: readonly Place[] }): JSX.Element {
+/** Members with their names, which are level or point away from the centre. */
+export function FewMembers(props: {
+  places: readonly Place[];
+  scale: number;
+  isRadial: boolean;
+}): JSX.Element {
+  const { isRadial, places, scale } = props;
   return (
     <>
-      {places.map(({ member, x, y }) => (
-        <line key={member.name} class={`spoke ${member.status}`} x2={x} y2={y} />
-      ))}
       {places.map(({ member, x, y }) => (
         <g
           key={member.name}
@@ -21,8 +23,20 @@ export function FewMembers({ places }: { places: readonly Place[] }): JSX.Elemen
           onClick={() => (location.hash = memberHref(member.name))}
         >
           <title>{summaryOf(member)}</title>
-          <StatusShape status={shownStatus(member)} />
-          <text y={y < 0 ? -11 : 20}>{shortName(member.name)}</text>
+          <g transform={`scale(${scale})`}>
+            <StatusShape status={shownStatus(member)} />
+          </g>
+          {isRadial ? (
+            <text
+              class={x < 0 ? 'west' : 'east'}
+              x={x < 0 ? -16 : 16}
+              transform={`rotate(${(Math.atan(y / x) * 180) / Math.PI})`}
+            >
+              {shortName(member.name)}
+            </text>
+          ) : (
+            <text y={y < 0 ? -20 : 30}>{shortName(member.name)}</text>
+          )}
         </g>
       ))}
     </>
@@ -34,7 +48,7 @@ export function summaryOf({ name, rttMs, ...member }: ListedMember): string {
   return `${name}: ${statusText(shownStatus(member))}${rtt}`;
 }
 
-export function shortName(name: string): string {
+function shortName(name: string): string {
   const letters = [...name];
   return letters.length <= NAME_LENGTH ? name : `${letters.slice(0, NAME_LENGTH - 1).join('')}…`;
 }

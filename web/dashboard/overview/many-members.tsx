@@ -8,7 +8,8 @@ import { summaryOf } from './few-members.tsx';
 import { HALF, type Place } from './picture-layout.ts';
 
 /** Members as small marks: one drawing for each status, so that thousands are fast. */
-export function ManyMembers({ places }: { places: readonly Place[] }): JSX.Element {
+export function ManyMembers(props: { places: readonly Place[]; scale: number }): JSX.Element {
+  const { places } = props;
   const pointed = useSignal<string | undefined>(undefined);
   const found = places.find(({ member }) => member.name === pointed.value);
   return (
@@ -21,24 +22,27 @@ export function ManyMembers({ places }: { places: readonly Place[] }): JSX.Eleme
       }}
     >
       <rect x={-HALF} y={-HALF} width={2 * HALF} height={2 * HALF} />
-      <g transform={`scale(${SCALE})`}>
-        {STATUSES.map((status) => (
-          <path key={status} class={`mark ${status}`} d={outlines(places, status)} />
-        ))}
-      </g>
-      {found !== undefined && (
-        <text x={found.x} y={found.y + (found.y < 0 ? 18 : -9)}>
-          {summaryOf(found.member)}
-        </text>
-      )}
+      {STATUSES.map((status) => {
+        // A failure must stand out among thousands of healthy members.
+        const scale = status === 'alive' ? props.scale : Math.max(1, props.scale);
+        return (
+          <path
+            key={status}
+            class={`mark ${status}`}
+            transform={`scale(${scale})`}
+            d={outlines(places, status, scale)}
+          />
+        );
+      })}
+      {found !== undefined && <text>{summaryOf(found.member)}</text>}
     </g>
   );
 }
 
-function outlines(places: readonly Place[], status: Status): string {
+function outlines(places: readonly Place[], status: Status, scale: number): string {
   const shape = STATUS_SHAPES[status];
   const drawn = places.filter(({ member }) => shownStatus(member) === status);
-  const at = (position: number): string => (position / SCALE).toFixed(1);
+  const at = (position: number): string => (position / scale).toFixed(1);
   return drawn.map(({ x, y }) => `M${at(x)} ${at(y)}${shape}`).join('');
 }
 
@@ -54,6 +58,5 @@ function nearest(places: readonly Place[], event: MouseEvent): Place | undefined
   return found !== undefined && distance(found) < REACH ? found : undefined;
 }
 
-const SCALE = 0.6;
 /** Distance from which the mouse finds a member. */
 const REACH = 12;

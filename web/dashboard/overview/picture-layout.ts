@@ -1,10 +1,12 @@
-/** Places members around the agent: the longer the round trip, the farther away. */
+/** Places members on a ring. The centre stays empty, because a cluster has no central server. */
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
 
 export interface PictureLayout {
-  /** Circles of equal round trips. */
-  readonly rings: readonly { readonly radius: number; readonly rttMs: number }[];
   readonly places: readonly Place[];
+  /** Pairs of members that can gossip: all of them in a small cluster, otherwise a sample. */
+  readonly links: readonly (readonly [Place, Place])[];
+  /** Distance between neighbours. */
+  readonly spacing: number;
 }
 
 export interface Place {
@@ -13,33 +15,39 @@ export interface Place {
   readonly y: number;
 }
 
-/** @param others members without the agent itself, in their order around it */
-export function layoutPicture(others: readonly ListedMember[]): PictureLayout {
-  const decades = others.flatMap(({ rttMs }) => (rttMs ? [Math.log10(rttMs)] : []));
-  const low = decades.length === 0 ? 0 : Math.floor(Math.min(...decades));
-  const high = Math.max(low + 1, Math.ceil(Math.max(low, ...decades)));
-  const radiusOf = (rttMs: number): number => {
-    const share = (Math.log10(rttMs) - low) / (high - low);
-    return INNER + share * (OUTER - INNER);
-  };
-  const rings = Array.from({ length: high - low + 1 }, (_, i) => {
-    const rttMs = 10 ** (low + i);
-    return { rttMs, radius: radiusOf(rttMs) };
+/** Goes clockwise from the top. The ring of a large cluster has several lanes. */
+export function layoutPicture(members: readonly ListedMember[], radius: number): PictureLayout {
+  const lanes = Math.max(1, Math.floor(Math.sqrt(members.length / COLUMNS_PER_LANE)));
+  const step = (2 * Math.PI) / Math.max(1, Math.ceil(members.length / lanes));
+  // Lanes are as far apart as neighbours in the innermost one.
+  const spacing = (radius * step) / (1 + (lanes - 1) * step);
+  const places = members.map((member, i) => {
+    const angle = Math.floor(i / lanes) * step;
+    const distance = radius - (i % lanes) * spacing;
+    return { member, x: distance * Math.sin(angle), y: -distance * Math.cos(angle) };
   });
-  const places = others.map((member, i) => {
-    const { status, rttMs } = member;
-    // The top is free for the labels of the rings.
-    const angle = (2 * Math.PI * (i + 0.5)) / others.length - Math.PI / 2;
-    const answers = status === 'alive' || status === 'suspect';
-    const radius = answers && rttMs ? radiusOf(rttMs) : SILENT;
-    return { member, x: radius * Math.cos(angle), y: radius * Math.sin(angle) };
+  const links = pairsOf(places).filter((pair) =>
+    pair.every(({ member }) => member.status === 'alive' || member.status === 'suspect'),
+  );
+  return { places, links, spacing };
+}
+
+function pairsOf(places: readonly Place[]): (readonly [Place, Place])[] {
+  const { length } = places;
+  if ((length * (length - 1)) / 2 <= LINKS_MAX) {
+    return places.flatMap((a, i) => places.slice(i + 1).map((b) => [a, b] as const));
+  }
+  return Array.from({ length: LINKS_MAX }, (_, i) => {
+    const from = Math.floor((i * length) / LINKS_MAX);
+    // Multiples of an irrational number spread evenly, and are the same in every frame.
+    const offset = 1 + Math.floor(((i * Math.SQRT2) % 1) * (length - 1));
+    return [places[from]!, places[(from + offset) % length]!];
   });
-  return { rings, places };
 }
 
 /** Half of the width and height of the picture. */
 export const HALF = 222;
-const INNER = 40;
-const OUTER = 165;
-/** Members without a known round trip are outside the rings. */
-const SILENT = 195;
+/** Keeps the width of the ring below a third of its radius. */
+const COLUMNS_PER_LANE = 13;
+/** More lines would merge into a solid area. */
+const LINKS_MAX = 120;
