@@ -1,7 +1,7 @@
 /** Builds the site for a sub-path, and reads it in a browser. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, describe, expect, test, type TestContext } from 'vitest';
 import { AppProcess } from '../support/app-process.ts';
 import { root } from '../support/ensure-built.ts';
@@ -141,6 +141,18 @@ describe('the site', { timeout: TEST_MS_MAX }, () => {
     await page.locator('html[lang=en]').waitFor();
     await page.getByRole('button', { name: 'Search' }).waitFor();
   });
+
+  test.for(['', 'index.zh-CN.html'])(
+    'home page /%s says what hearsay is',
+    async (path, context) => {
+      const page = await open(context, path);
+      const first = (selector: string): Locator => page.locator(`main ${selector}`).first();
+      expect(await first('h1 + p').textContent()).toMatch(/^hearsay .*TypeScript/);
+      expect(await first('pre').textContent()).toMatch(/npm start.*npm test/s);
+      expect(await first('img').getAttribute('src')).toContain('converge-large');
+      expect(await first('.language-ts').textContent()).toContain('member-failed');
+    },
+  );
 
   test('llms.txt leads to the Markdown of the pages', async (context) => {
     await open(context, '');
