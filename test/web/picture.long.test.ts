@@ -205,3 +205,35 @@ test('a packet to a node without power does not arrive', async (context) => {
   await page.locator('.next-packet').click();
   expect(await page.locator('.packet-card').textContent()).toContain('n1 is down and never gets');
 });
+
+test.for([
+  ['discovery', '.round', /converged in round/],
+  ['rumors', '.run-title', /anti-entropy: converged/],
+  ['failures', '.tables', /(removed.*){5}/],
+  ['sums', '.range', /Round 40/],
+] as const)('skipping %s shows the end of the run', async ([lesson, place, hasText], context) => {
+  const page = await open(context, `#v1&lesson=${lesson}`);
+  await page.getByRole('button', { name: 'Skip to the answer' }).click();
+  await page.locator(place, { hasText }).waitFor();
+  await page.locator('.finding code').waitFor();
+});
+
+test.for([1366, 360])(
+  'Redis nodes show their current role at %i pixels',
+  async (width, context) => {
+    const page = await open(context, '#v1&lesson=redis', { viewport: { width, height: 768 } });
+    await watchTexts(page);
+    const roles = async (): Promise<string> =>
+      (await textsOn(page)).flatMap(({ text }) => text.match(/^(?:master|replica)$/) ?? []).join();
+    await expect.poll(roles, PATIENT).toBe('master,master,master,replica,replica,replica');
+    await page.getByRole('button', { name: 'Skip to the answer' }).click();
+    await expect.poll(roles, PATIENT).toBe('master,master,master,replica,replica');
+  },
+);
+
+test('the tables of the failure lesson say whose view they show', async (context) => {
+  const page = await open(context, '#v1&lesson=failures');
+  await page.getByRole('row', { name: "observer sees n5 as n5's heartbeat" }).waitFor();
+  await page.getByRole('link', { name: 'SWIM' }).click();
+  await page.getByRole('heading', { name: 'Members as n0 sees them' }).waitFor();
+});

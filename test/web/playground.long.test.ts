@@ -283,7 +283,7 @@ test('a small cluster has a member table and a log, with the controls in view', 
   await page.getByRole('row', { name: 'n7 alive' }).waitFor();
   await page.getByLabel('Node', { exact: true }).fill('2');
   await page.getByLabel('Time').fill('30000');
-  await page.getByLabel('Member table of n2').getByRole('row', { name: 'n7 dead' }).waitFor();
+  await page.getByLabel('Members as n2 sees them').getByRole('row', { name: 'n7 dead' }).waitFor();
   await page
     .getByText(/n\d suspects n7 \(via n\d\)/)
     .first()

@@ -166,6 +166,13 @@ export async function finishRuns(isReady = (): boolean => true): Promise<boolean
   return isFinished;
 }
 
+/** Jumps to the end of the shown runs, which is only certain once they have been simulated. */
+export async function skipToEnd(): Promise<void> {
+  const expectedMs = player.endMs.value;
+  player.pauseAt(expectedMs);
+  if ((await finishRuns()) && player.ms.value === expectedMs) player.pauseAt(player.endMs.value);
+}
+
 /** Time from the start or the last crash until all knew; undefined before the shown moment. */
 export function secondsUntilKnown({ session, settings }: ShownRun): string | undefined {
   const { allKnowSinceMs = Infinity } = session.progress.value;

@@ -20,10 +20,12 @@ export function RowTable(props: {
   readonly run: ShownRun;
   readonly caption: string | undefined;
   readonly rows: readonly Row[];
+  /** Replace the usual names of these columns. */
+  readonly headings?: Row | undefined;
   /** True for each row that stands out. */
   readonly marks?: readonly boolean[];
 }): JSX.Element {
-  const { caption, marks = [], rows } = props;
+  const { caption, headings, marks = [], rows } = props;
   const wording = wordingOf(props.run);
   const fields = fieldsOf(rows);
   return (
@@ -32,7 +34,7 @@ export function RowTable(props: {
       <thead>
         <tr>
           {fields.map((field) => (
-            <th key={field}>{fieldName(field, wording)}</th>
+            <th key={field}>{headings?.[field] ?? fieldName(field, wording)}</th>
           ))}
         </tr>
       </thead>

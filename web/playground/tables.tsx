@@ -11,21 +11,23 @@ import { runTitle } from './titles.ts';
 
 const TEXTS = {
   en: {
-    title: (name: string) => `Member table of ${name}`,
+    title: (name: string) => `Members as ${name} sees them`,
     hint: 'Click another node to see its table, or a packet to see its contents.',
     down: 'This node is down, so it has no table.',
     each: 'State of each node',
-    about: 'What each node lists for n5',
+    about: 'How each node sees n5',
+    opinions: { name: 'observer', status: 'sees n5 as', heartbeat: "n5's heartbeat" },
     first: 'First few nodes',
     packet: 'Click a packet to see its contents.',
     isDown: 'down',
   },
   zh: {
-    title: (name: string) => `${name} 的成员表`,
+    title: (name: string) => `${name} 眼中的成员`,
     hint: '点击其他节点可查看它的成员表，点击数据包可查看其内容。',
     down: '它已停机，没有成员表。',
     each: '各节点的现状',
-    about: '各节点表中的 n5',
+    about: '各节点眼中的 n5',
+    opinions: { name: '观察者', status: '认为 n5', heartbeat: 'n5 的心跳' },
     first: '前几个节点',
     packet: '点击数据包可查看其内容。',
     isDown: '已停机',
@@ -90,7 +92,10 @@ function ReadingTable({ run }: { readonly run: ShownRun }): JSX.Element {
     ...(values[node] === NodeState.Down ? down : row),
   }));
   const marks = readings.map((row, node) => JSON.stringify(row) !== JSON.stringify(earlier[node]));
-  return <RowTable run={run} caption={captionOf(run)} rows={rows} marks={marks} />;
+  const headings = run.settings.scene?.name === 'heartbeats' ? textsOf(TEXTS).opinions : undefined;
+  return (
+    <RowTable run={run} caption={captionOf(run)} headings={headings} rows={rows} marks={marks} />
+  );
 }
 
 function captionOf(run: ShownRun): string | undefined {

@@ -6,6 +6,8 @@ import type { Tag } from '../overlay.ts';
 const TEXTS = {
   en: {
     keys: 'keys',
+    master: 'master',
+    replica: 'replica',
     slot: 'slot on',
     waits: 'waiting for lock',
     granted: 'got lock',
@@ -14,6 +16,8 @@ const TEXTS = {
   },
   zh: {
     keys: '个键',
+    master: '主节点',
+    replica: '从节点',
     slot: '槽归',
     waits: '等锁中',
     granted: '已获锁',
@@ -25,14 +29,19 @@ const TEXTS = {
 const COLOURS: Readonly<Record<string, string>> = {
   A: 'quiet',
   B: 'text',
+  master: 'text',
   waits: 'suspect',
   fails: 'dead',
 };
+
+/** With more nodes, roles would crowd out the slot owners. The table always lists both. */
+const ROLES_MAX = 6;
 
 /** The readings of a node in a few letters, which stand beside it. */
 export function badgesOf(row: Row, nodes: number): readonly Tag[] {
   const texts = textsOf(TEXTS);
   const { decided, health, interval, keys, members, merged, slotOwner, value, version } = row;
+  const role = nodes <= ROLES_MAX ? row.role : undefined;
   const badge = (reading: Row['value'], text: string, isFilled = true): Tag[] =>
     reading === undefined || reading === NOTHING
       ? []
@@ -49,6 +58,7 @@ export function badgesOf(row: Row, nodes: number): readonly Tag[] {
     ...badge(keys, `${keys} ${texts.keys}`, Number(keys) > REPAIR.keys),
     ...badge(merged, String(merged)),
     ...badge(decided, decided === 'waits' ? texts.waits : texts.granted),
+    ...badge(role, role === 'master' ? texts.master : texts.replica, role === 'master'),
     ...badge(slotOwner, `${texts.slot} ${slotOwner}`, slotOwner === 'n0'),
     ...badge(health, health === 'fails' ? texts.avoids : texts.uses),
     ...badge(interval, `${interval} s`),

@@ -19,7 +19,7 @@ import { freeLink } from '../address.ts';
 import { ClickList } from '../click-list.tsx';
 import { PlayBar } from '../play-bar.tsx';
 import { RunBar } from '../run-bar.tsx';
-import { hasLog, player, settings } from '../playground.ts';
+import { hasLog, player, settings, skipToEnd } from '../playground.ts';
 import { Stage } from '../stage.tsx';
 import { zh } from './chinese.ts';
 import { en, PROTOCOLS, WORDS } from './english.ts';
@@ -43,6 +43,11 @@ export function Lesson({ choice }: Props): JSX.Element {
   const [revealed, setRevealed] = useState<LessonChoice>();
   const reveal = (): void => setRevealed(choice);
   const isModel = STEPS[choice.step].run === undefined;
+  const skip = (): void => {
+    reveal();
+    if (isModel) modelPlayer.pauseAt(modelPlayer.endMs.value);
+    else void skipToEnd();
+  };
   return (
     <article class="lesson" data-step={choice.step}>
       <header>
@@ -66,7 +71,7 @@ export function Lesson({ choice }: Props): JSX.Element {
       {revealed === choice ? (
         <Answer answer={answer} />
       ) : (
-        <button class="skip" onClick={reveal}>
+        <button class="skip" onClick={skip}>
           {texts.skip}
         </button>
       )}
