@@ -62,7 +62,7 @@ const second = {
   maxWorkers: 4,
   sequence: { groupOrder: 1 },
   // A test can lose the port of a stopped node to another test.
-  retry: { count: 2, condition: /EADDRINUSE|another process uses/ },
+  retry: { count: 2, condition: /EADDRINUSE|another process (uses|is using)/ },
 };
 const built = { ...second, globalSetup: 'test/support/build-first.ts' };
 /** Slow live tests start more processes, such as Chromium. */

@@ -97,7 +97,7 @@ export class KeyvStore {
     const keptMs = ttlMs ? Math.min(Math.max(1, ttlMs), TTL_MS_MAX) : TTL_MS_MAX;
     const options = { ttlMs: keptMs, tags: [this.#prefix] };
     if (ttlMs !== undefined && ttlMs > TTL_MS_MAX)
-      this.#warn('ttl', 'an entry is kept for a day at most: put lasting data into a database');
+      this.#warn('ttl', 'entries are kept for a day at most: store long-lived data in a database');
     await this.#write(this.#cache.setToFill(this, this.#keyOf(key), value, options));
     return true;
   }
@@ -181,7 +181,7 @@ function optionOf(namespace: string | undefined): string {
 }
 
 const LOST =
-  'a write or delete is lost, because this node does not run, so other processes keep the old ' +
-  'value: call leave() only after the last use of the cache';
+  'a write or delete was lost because this node is not running, so other processes keep the ' +
+  'old value: call leave() only after the last use of the cache';
 const SHARED =
   'two namespaces share a store, which mixes their entries: call createKeyvStore for each Keyv';

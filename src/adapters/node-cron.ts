@@ -41,7 +41,7 @@ export function createRunCoordinator(
         throw skipError(`no leader decided on "${key}": ${reason}`);
       }
       const text = `no majority of the voters ${voters.join(', ')} decided on "${key}"`;
-      throw skipError(`${text}: check that they run and reach each other`);
+      throw skipError(`${text}: check that they are running and can reach each other`);
     },
   };
 }
@@ -64,8 +64,8 @@ async function warnIfUnused(): Promise<void> {
   const tasks = [...getTasks().values()];
   if (tasks.length === 0 || !tasks.every(isLocal)) return;
   process.emitWarning(
-    'no task of node-cron uses the coordinator, so each runs in every process: ' +
-      'schedule it with a `name` and `distributed: true`',
+    'no node-cron task uses the coordinator, so each runs in every process: schedule it with a ' +
+      '`name` and `distributed: true`',
     'HearsayWarning',
   );
 }

@@ -182,7 +182,9 @@ test('invalid requests are rejected with a reason', async () => {
   };
   expect(await refused('/v1/join', '{')).toMatch(/^400 .*JSON/);
   expect(await refused('/v1/join', '{}')).toMatch(/^400 seeds: /);
-  expect(await refused('/v1/join', '{"seeds":["x:y:z"]}')).toMatch(/^400 seeds\.0: give host:port/);
+  expect(await refused('/v1/join', '{"seeds":["x:y:z"]}')).toMatch(
+    /^400 seeds\.0: expected host:port/,
+  );
   expect(await refused('/v1/evict', '{"name":1}')).toMatch(/^400 name: /);
   expect(await refused('/v1/leave', '{"now":true}')).toMatch(/^400 body: .*now/);
   const tagsOf = (bytes: number): string => `{"tags":{"x":"${'y'.repeat(bytes)}"}}`;

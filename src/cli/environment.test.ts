@@ -73,5 +73,5 @@ test('the table of variables has those of all flags', () => {
     whyUnused(name, variables, {}, 'named'),
   );
   expect(names.length).toBeGreaterThan(30);
-  expect(reasons.filter((why) => !/^only an agent|^a node with/.test(why ?? ''))).toEqual([]);
+  expect(reasons.filter((why) => !/^only agents read|^a node with/.test(why ?? ''))).toEqual([]);
 });

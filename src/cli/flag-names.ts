@@ -59,8 +59,10 @@ const FLAG_BY_OTHER_NAME: ReadonlyMap<string, string> = new Map([
 
 /** Replaces options in advice by their flags: "set `retry`" becomes "set --retry". */
 export function withFlagNames(text: string): string {
-  return text.replaceAll(OPTION_IN_ADVICE, (whole, option: string) => flagOf(option) ?? whole);
+  const toFlag = (whole: string, option: string): string => flagOf(option) ?? whole;
+  return text.replaceAll(NAMED_OPTION, toFlag).replaceAll(OPTION_IN_ADVICE, toFlag);
 }
 
+const NAMED_OPTION = /the `(\w+)` option/g;
 const OPTION_IN_ADVICE =
   /(?:the option |(?<=(?:\b(?:set|give|give a|this|of|and|or|leave out|raise|same)|`,) ))`(\w+)`/g;

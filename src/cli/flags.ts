@@ -21,7 +21,7 @@ export function integerBetween(low: number, high: number): (text: string) => num
   return (text) => {
     const value = /^[0-9]+$/.test(text) ? Number(text) : Number.NaN;
     if (value >= low && value <= high) return value;
-    throw new InvalidArgumentError(`Give a whole number, ${low} to ${high}.`);
+    throw new InvalidArgumentError(`Expected a whole number, ${low} to ${high}.`);
   };
 }
 
@@ -29,19 +29,21 @@ export function integerBetween(low: number, high: number): (text: string) => num
 export function parseFraction(text: string): number {
   const value = parseShare(text) ?? Number.NaN;
   if (value >= 0 && value < 1) return value;
-  throw new InvalidArgumentError('Give a fraction from 0 to below 1, such as 0.05 or 5%.');
+  throw new InvalidArgumentError('Expected a fraction from 0 to below 1, such as 0.05 or 5%.');
 }
 
 /** Parses `20ms`, `0.5s`, or a number of milliseconds. */
 export function parseMilliseconds(text: string): number {
   const value = parseDuration(text) ?? Number.NaN;
   if (value >= 0) return value;
-  throw new InvalidArgumentError('Give a time such as 20ms or 0.5s.');
+  throw new InvalidArgumentError('Expected a duration such as 20ms or 0.5s.');
 }
 
 /** Parses a number of seconds, or a time such as `500ms` or `2min`. Returns seconds. */
 export function parseSeconds(text: string): number {
   const value = (parseDuration(text, 's') ?? Number.NaN) / 1000;
   if (value > 0 && value <= 86_400) return value;
-  throw new InvalidArgumentError('Give seconds, above 0 and up to 86400, or a time such as 2min.');
+  throw new InvalidArgumentError(
+    'Expected seconds (above 0, up to 86400) or a duration such as 2min.',
+  );
 }

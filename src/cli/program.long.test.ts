@@ -103,7 +103,7 @@ test('an agent that waits for its seeds says so', async () => {
   const flags = ['--bind', '127.0.0.1:0', '--join', seed, '--retry', '--join-timeout', '0.5'];
   const child = program.spawn(['agent', '--name', 'a', ...flags]);
   const [line] = (await once(createInterface(child.stderr), 'line')) as [string];
-  expect(line).toMatch(/warn no seed accepted this node .*; this node keeps trying$/);
+  expect(line).toMatch(/warn no seed accepted this node .*; this node will keep trying$/);
   const members = run(['members', '--name', 'a']);
   expect(members).toMatchObject({ code: 0, out: '', error: expect.stringContaining('no seed') });
 });

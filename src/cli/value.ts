@@ -28,11 +28,11 @@ export function addValueType(command: Command): Command {
 export async function readValue(value: string | undefined, flags: ValueFlags): Promise<Content> {
   const { as, file } = flags;
   if (file === undefined) {
-    if (value === undefined) throw new UsageError('BAD_OPTION', 'value: give a value or --file');
+    if (value === undefined) throw new UsageError('BAD_OPTION', 'value: pass a value or --file');
     return parseValue(value, as);
   }
   if (value !== undefined) {
-    throw new UsageError('BAD_OPTION', 'value: give a value or --file, not both');
+    throw new UsageError('BAD_OPTION', 'value: pass a value or --file, not both');
   }
   const bytes = await loadBytes(file, FILE_BYTES_MAX);
   return as === undefined ? bytes : parseValue(decodeText(bytes, file), as);

@@ -391,12 +391,12 @@ class ClosedPromise {
   }
 }
 
-const MAY_BE_LAST = 'Without a `dataDir`, ending the last process that has the map loses it';
+const MAY_BE_LAST = 'Without a `dataDir`, the map is lost when the last process that has it exits';
 const AWAITS_DATA =
-  'joined, but the state and map of the cluster are still arriving: ' +
-  'await cluster.synced before you write defaults for missing keys';
+  "joined, but the cluster's state and map are still syncing: await cluster.synced before you " +
+  'write defaults for missing keys';
 const WITHOUT_DATA =
-  'joined without the state and the map of the cluster: do not write defaults for missing keys';
+  "joined without the cluster's state and map: do not write defaults for missing keys";
 /** Interval at which a late process checks whether it may warn of a missing one. */
 const HOLD_MS = 1000;
 /** Entries outlast crashed processes. If a running one answers later, the clusters merge. */

@@ -193,7 +193,7 @@ test('a clock that is ahead is named, and stops no later job', async () => {
 test.each([
   ['is down', down, 10_000, /ECONNREFUSED/],
   ['refuses', async () => Promise.reject(new UsageError('REFEREE_FAILED', 'no right')), 0, /right/],
-  ['answers nonsense', async () => 'record', 0, /wrong answer/],
+  ['answers nonsense', async () => 'record', 0, /returned an invalid result/],
 ])('a join fails with the cause if the referee %s', async (_, read, afterMs, cause) => {
   const world = new World();
   const referee = { read, replace: read } as unknown as Referee;

@@ -85,7 +85,7 @@ export class RefereeCalls {
     });
     if (this.#onOutcome !== undefined) return this.#onOutcome(error);
     if (error !== undefined) return this.#warn(error);
-    if (this.#hasWarned) node.logger.info('the referee answers again');
+    if (this.#hasWarned) node.logger.info('the referee is responding again');
     this.#hasWarned = false;
   }
 
@@ -132,20 +132,24 @@ function checked(answer: RefereeAnswer, change: RefereeChange | undefined): Refe
   }
   const advice = 'return { record: { text, version } }, or { record: undefined }';
   const method = change === undefined ? 'read' : 'replace';
-  throw new UsageError('REFEREE_FAILED', `referee: \`${method}\` gave a wrong answer: ${advice}`);
+  throw new UsageError(
+    'REFEREE_FAILED',
+    `referee: \`${method}\` returned an invalid result: ${advice}`,
+  );
 }
 
 /** Keeps an error that has a code already, so that a referee can give its own advice. */
 function toRefereeError(cause: unknown): HearsayError {
   if (cause instanceof HearsayError) return cause;
-  const text = `referee: it has failed (${causeText(cause)}): check that it runs and is reachable`;
+  const text =
+    `referee: request failed (${causeText(cause)}): check that it is ` + 'running and reachable';
   return new HearsayError('REFEREE_FAILED', text, { cause });
 }
 
 class SlowRefereeError extends HearsayError {}
 
 export function slowRefereeError(ms: number): HearsayError {
-  const advice = 'check that it runs and is reachable';
+  const advice = 'check that it is running and reachable';
   return new SlowRefereeError(
     'REFEREE_FAILED',
     `referee: no answer within ${ms / 1000} s: ${advice}`,
@@ -153,9 +157,9 @@ export function slowRefereeError(ms: number): HearsayError {
 }
 
 const BYPASSED =
-  'referee: a process without it has started, so a cut of the network can give a lock two ' +
-  'holders: give all processes this release and the referee; in a rollback, end the locks with a ' +
-  'long `leaseMs` first, and delete the record before the referee is used again';
+  'referee: a process has started without it, so a network partition could give a lock two ' +
+  'holders: run this release with the referee on all processes; to roll back, first release ' +
+  'locks with a long `leaseMs`, and delete the record before using the referee again';
 /** A leader can try again before its leases end. */
 const ANSWER_MS_MAX = 5000;
 const WARNING_INTERVAL_MS = 60_000;

@@ -1,10 +1,12 @@
 /** What each cause of a trouble means. The manual prints this table. */
 export const TROUBLES = {
-  tls: 'its TLS certificate or an authority is not valid now: renew it, or correct the clock',
-  identity: 'its identity is not valid now: renew it, or correct the clock',
+  tls:
+    'its TLS certificate or a CA certificate is expired or not yet valid: renew it, ' +
+    'or fix the clock',
+  identity: 'its identity is expired or not yet valid: renew it, or fix the clock',
   descriptors: 'its process has too many open files: raise `ulimit -n`, or look for a leak',
-  suspected: 'other members suspect it again and again: check its network and CPU',
-  disk: 'its data directory cannot be written: free space, or replace the disk',
+  suspected: 'other members keep suspecting it: check its network and CPU',
+  disk: 'its data directory cannot be written: free up space, or replace the disk',
   clock: 'members reject its map writes, because its clock is ahead: correct the clock',
   refused: 'a node refuses its identity: compare the trust files',
   'tcp-in': 'other members cannot open TCP connections to it: open the port for TCP',

@@ -11,28 +11,30 @@ export function badArgument(what: string, advice: string): UsageError {
 
 export function checkName(what: string, name: unknown, bytesMax: number): void {
   const bytes = typeof name === 'string' && !/\p{Surrogate}/u.test(name) ? textBytes(name) : 0;
-  if (bytes < 1 || bytes > bytesMax) throw badArgument(what, `give text of 1 to ${bytesMax} bytes`);
+  if (bytes < 1 || bytes > bytesMax)
+    throw badArgument(what, `expected a string of 1 to ${bytesMax} bytes`);
 }
 
 /** @throws UsageError KEY_UNUSABLE if a JavaScript program gives another type than string */
 export function checkText(what: string, key: unknown): void {
   if (typeof key === 'string') return;
   const type = key === null ? 'null' : typeof key;
-  throw new UsageError('KEY_UNUSABLE', `${what}: give a string, not ${type}`);
+  throw new UsageError('KEY_UNUSABLE', `${what}: expected a string, not ${type}`);
 }
 
 export function checkFunction(what: string, value: unknown): void {
-  if (typeof value !== 'function') throw badArgument(what, `give a function, not ${shown(value)}`);
+  if (typeof value !== 'function')
+    throw badArgument(what, `expected a function, not ${shown(value)}`);
 }
 
 export function checkCount(what: string, value: number, min: number): void {
   if (Number.isInteger(value) && value >= min) return;
-  throw badArgument(what, `give a whole number from ${min}, not ${shown(value)}`);
+  throw badArgument(what, `expected a whole number of at least ${min}, not ${shown(value)}`);
 }
 
 export function checkTimeout(what: string, ms: unknown): void {
   if (typeof ms === 'number' && ms >= 1 && ms <= TIMEOUT_MS_MAX) return;
-  throw badArgument(`${what}: timeoutMs`, `give 1 to ${TIMEOUT_MS_MAX}, not ${shown(ms)}`);
+  throw badArgument(`${what}: timeoutMs`, `expected 1 to ${TIMEOUT_MS_MAX}, not ${shown(ms)}`);
 }
 
 /** Refuses unknown options, because a misspelled one would silently drop a guarantee. */
@@ -43,7 +45,7 @@ export function checkOptionNames(what: string, options: unknown, known: readonly
 
 /** Says what is wrong with the names of the options, if anything. */
 export function optionProblem(options: unknown, known: readonly string[]): string | undefined {
-  if (!isObject(options)) return `give the options as an object: { ${known.join(', ')} }`;
+  if (!isObject(options)) return `pass the options as an object: { ${known.join(', ')} }`;
   for (const name of Object.keys(options))
     if (!known.includes(name)) return `unknown option ${name}: use ${known.join(', ')}`;
   return undefined;

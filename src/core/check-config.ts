@@ -21,12 +21,15 @@ export function checkConfig<C extends { readonly name: string }>(
 ): C {
   const nameBytes = textBytes(config.name);
   if (nameBytes < 1 || nameBytes > NAME_BYTES_MAX) {
-    throw new UsageError('BAD_OPTION', `name: give 1 to ${NAME_BYTES_MAX} bytes, not ${nameBytes}`);
+    throw new UsageError(
+      'BAD_OPTION',
+      `name: expected 1 to ${NAME_BYTES_MAX} bytes, not ${nameBytes}`,
+    );
   }
   for (const [option, [low, high]] of Object.entries<readonly [number, number]>(ranges as never)) {
     const value = config[option as keyof C] as number;
     if (!(value >= low && value <= high)) {
-      throw new UsageError('BAD_OPTION', `${option}: give ${low} to ${high}, not ${value}`);
+      throw new UsageError('BAD_OPTION', `${option}: expected ${low} to ${high}, not ${value}`);
     }
   }
   return config;
@@ -56,7 +59,10 @@ export function checkedConfig<C>(
     if (wanted === 'number' && typeof value === 'string') checked[option] = parseShare(value);
     if (wanted === 'string' && Number.isInteger(value)) checked[option] = String(value);
     if (typeof checked[option] !== wanted) {
-      throw new UsageError('BAD_OPTION', `config.${option}: give a ${wanted}, not ${typeof value}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `config.${option}: expected a ${wanted}, not ${typeof value}`,
+      );
     }
   }
   return checked as GivenOptions<C>;
@@ -69,6 +75,6 @@ function checkSeeds(value: unknown): void {
   if (isRight) return;
   throw new UsageError(
     'BAD_OPTION',
-    'config.seeds: give a list of addresses such as 10.0.0.4:7946',
+    'config.seeds: expected a list of addresses such as 10.0.0.4:7946',
   );
 }

@@ -17,7 +17,7 @@ test('a comma separates tags only if another tag follows', () => {
 });
 
 test.each(['role', '=x', ' = x'])('the tag %j is refused everywhere in the same words', (text) => {
-  const message = `give tags as key=value, not ${text.trim()}`;
+  const message = `write tags as key=value, not ${text.trim()}`;
   expect(() => parseTags(['zone=b', text])).toThrow(withCode('BAD_OPTION', message));
   for (const tags of [text, [text]]) {
     expect(() => checkOptions({ name: 'a', tags: tags as never })).toThrow(

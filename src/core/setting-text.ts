@@ -28,7 +28,7 @@ export function parseTagEntries(texts: readonly string[]): (readonly [string, st
       const at = text.indexOf('=');
       const key = text.slice(0, Math.max(0, at)).trim();
       if (key !== '') return [key, text.slice(at + 1).trim()] as const;
-      throw new UsageError('BAD_OPTION', `give tags as key=value, not ${text}`);
+      throw new UsageError('BAD_OPTION', `write tags as key=value, not ${text}`);
     });
 }
 

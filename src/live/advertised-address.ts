@@ -119,7 +119,7 @@ export class AdvertisedAddress {
     if (first !== undefined) return ipOf(first);
     throw new HearsayError(
       'ADDRESS_UNAVAILABLE',
-      `advertise: ${host} ${why ?? 'has no address'}: correct the name or give an IP address`,
+      `advertise: ${host} ${why ?? 'has no address'}: fix the name or use an IP address`,
     );
   }
 
@@ -179,8 +179,8 @@ export class AdvertisedAddress {
     const { address, connectedIp } = host;
     if (this.#silentChecks === CHECKS_UNTIL_WARNING) {
       this.#options.logger?.warn(
-        `other members cannot reach this node at ${address}: ` +
-          'set `advertise` or `bind` to an address that they reach, or open its port',
+        `other members cannot reach this node at ${address}: set \`advertise\` or \`bind\` to ` +
+          'an address that they can reach, or open its port',
       );
     }
     if (this.#silentChecks < CHECKS_UNTIL_CHANGE || this.#wildcard === undefined) return;
@@ -226,8 +226,8 @@ function noInterfaceText(wildcard: string): string {
   const [family, other, otherBind] =
     wildcard === '::' ? [6, '0.0.0.0', '0.0.0.0'] : [4, '::', '[::]'];
   return isLoopback(reachableIp(other))
-    ? 'this machine has only loopback addresses, so others cannot reach this node: ' +
-        'it waits for a network interface, or set `advertise`'
+    ? 'this machine has only loopback addresses, so others cannot reach this node: wait for a ' +
+        'network interface to come up, or set `advertise`'
     : `this machine has no IPv${family} address, so others cannot reach this node: ` +
         `set \`bind\` to ${otherBind}`;
 }

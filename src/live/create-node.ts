@@ -29,18 +29,18 @@ export async function joinNode(node: LiveCluster, given: DiscoveryOptions): Prom
 function withNameAdvice(error: unknown, name: string): unknown {
   if (!(error instanceof HearsayError) || error.code !== 'WRONG_CLUSTER') return error;
   const text =
-    `${error.message}. This node is in the cluster ${name}: ` +
-    'give all processes the same HEARSAY_CLUSTER, or spell HEARSAY_JOIN in the same way';
+    `${error.message}. This node is in the cluster ${name}: use the same HEARSAY_CLUSTER on ` +
+    'all processes, or spell HEARSAY_JOIN identically';
   return new HearsayError(error.code, text, { cause: error });
 }
 
 /** Returns a node that has not joined yet. */
 export function createNode(given: DiscoveryOptions): LiveCluster {
   if (given?.secret !== undefined && given.secretFile !== undefined) {
-    throw new UsageError('BAD_OPTION', 'secret: give `secret` or `secretFile`, not both');
+    throw new UsageError('BAD_OPTION', 'secret: set `secret` or `secretFile`, not both');
   }
   if (given?.name !== undefined && given.oneMachine !== undefined) {
-    const text = 'oneMachine: a node with `name` finds others only by `seeds`: remove `name`';
+    const text = 'oneMachine: a node with `name` finds others only through `seeds`: remove `name`';
     throw new UsageError('BAD_OPTION', text);
   }
   const isNamed = given?.name !== undefined;
@@ -66,5 +66,5 @@ function discoverAsGuest(given: DiscoveryOptions): Discovery {
 }
 
 const FAKE_TIMERS =
-  'joinCluster: the timers are fake, so this call may never finish: join before you fake them, ' +
-  'or use the simulated time of hearsay/testing';
+  'joinCluster: fake timers are active, so this call may never finish: join before enabling ' +
+  'them, or use simulated time from hearsay/testing';

@@ -22,7 +22,7 @@ export function warnOfEarlyExit(cluster: Cluster, calls: CallCounts, logger?: Lo
 }
 
 const TEXT =
-  'the process exits, so its last events, messages and writes may be lost: ' +
-  'call `await cluster.leave()` before `process.exit()`';
+  'the process is exiting, so its last events, messages and writes may be lost: call ' +
+  '`await cluster.leave()` before `process.exit()`';
 /** A round of gossip, by which a write has usually reached another member. */
 const SENDING_MS = 200;

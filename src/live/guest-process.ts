@@ -26,12 +26,12 @@ export function leaveBeforeExit(
 ): void {
   const leave = async (): Promise<void> => {
     const advice = hasMissing()
-      ? 'run it again when the application answers'
-      : 'check that the application runs in the same cluster';
+      ? 'run it again once the application is responding'
+      : 'check that the application is running in the same cluster';
     const { undelivered } = await cluster.leave();
     if (undelivered === undefined || undelivered.events + undelivered.map.length === 0) return;
     const lost = undeliveredText({ ...undelivered, state: [], tags: false });
-    warn(`this guest has ended, but ${lost}: ${advice}`);
+    warn(`this guest has finished, but ${lost}: ${advice}`);
   };
   beforeExit.add(cluster, () => void leave());
 }

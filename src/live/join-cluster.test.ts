@@ -153,11 +153,11 @@ test('the error names the wrong option', async () => {
   await refuses({ name: '' }, 'BAD_OPTION', /^name: /);
   await refuses({ name: 'a', nmae: 'b' }, 'BAD_OPTION', /nmae/);
   await refuses({ name: 'a', bind: 'localhost:1' }, 'BAD_OPTION', /^bind: .*localhost:1/);
-  await refuses({ name: 'a', bind: 21030 }, 'BAD_OPTION', /^bind: give .*127\.0\.0\.1:7946/);
+  await refuses({ name: 'a', bind: 21030 }, 'BAD_OPTION', /^bind: expected .*127\.0\.0\.1:7946/);
   await refuses(
     { name: 'a', tuning: 5 },
     'BAD_OPTION',
-    /^tuning: give an object with options, not 5$/,
+    /^tuning: expected an object with options, not 5$/,
   );
   await refuses({ name: 'a', bind: '127.0.0.1:99999' }, 'BAD_OPTION', /^bind: /);
   await refuses({ name: 'a', seeds: ['x:y:z'] }, 'BAD_OPTION', /^seeds\.0: .*x:y:z/);
@@ -188,7 +188,7 @@ test('events are written to the logger', async () => {
     'joined the cluster, live members: 1',
     `${member} joined at ${b.self.address}`,
     `${member} left`,
-    'this node knows no other live member',
+    'this node knows of no other live members',
   ]);
 });
 

@@ -398,7 +398,7 @@ const liveClusters = new WeakMap<Cluster, LiveCluster>();
 export function liveClusterOf(what: string, cluster: Cluster): LiveCluster {
   const live = liveClusters.get(cluster);
   if (live !== undefined) return live;
-  throw new UsageError('BAD_OPTION', `${what}: give the result of joinCluster on a real network`);
+  throw new UsageError('BAD_OPTION', `${what}: pass the result of joinCluster on a real network`);
 }
 
 /** An agent gives both options, because it has read the file already. */

@@ -45,6 +45,6 @@ function placeOf(stack: string): string {
 }
 
 const TEXT =
-  'joinCluster: this process is a member already, so it now handles each event once more, and ' +
-  'old code keeps running: use `shareCluster` if a framework evaluates the module again, or give ' +
-  'each member its own `tags` if you want several';
+  'joinCluster: this process is already a member, so it will now handle each event an extra ' +
+  'time, and old code keeps running: use `shareCluster` if a framework reloads the module, or ' +
+  'give each member its own `tags` if you want several';

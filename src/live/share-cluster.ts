@@ -37,7 +37,7 @@ export async function shareCluster(key: string, ...rest: readonly unknown[]): Pr
   const [options, setup] = (rest.length > 1 ? rest : [{}, ...rest]) as [ShareOptions, ClusterSetup];
   checkText('shareCluster: key', key);
   if (!isObject(options) || 'signal' in options) {
-    throw badArgument('shareCluster', 'give the options before the function, and without `signal`');
+    throw badArgument('shareCluster', 'pass the options before the function, and without `signal`');
   }
   checkFunction('shareCluster: setup', setup);
   const shared = sharedNode(options);

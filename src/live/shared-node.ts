@@ -68,7 +68,8 @@ export class SharedNode {
     for (const name of Object.keys({ ...this.#options, ...options }) as (keyof ShareOptions)[]) {
       if (name === 'logger') continue;
       const [first, later] = [this.#options[name], options[name]];
-      const advice = 'give each shareCluster and createCacheHandler the same options, and restart';
+      const advice =
+        'pass the same options to every shareCluster and createCacheHandler call, and restart';
       if ((first === undefined) !== (later === undefined)) {
         throw badArgument(
           name,

@@ -63,4 +63,5 @@ function fileOf(site: NodeJS.CallSite): string {
 const MODULE_NAME = /^(eval|module evaluation)?$/;
 const LOADER = /^node:internal\/(modules|process)|module-runner|(turbopack|webpack).*runtime/;
 const TEXT =
-  'and the old listener still runs: move the call into the function of `shareCluster`, and restart';
+  'and the old listener is still active: move the call into the `shareCluster` ' +
+  'callback, and restart';

@@ -53,7 +53,7 @@ test('without a logger, the process warns of an iterator that drops items', asyn
   for (let i = 0; i < 4; i++) await cluster.map.set('k', i);
   await vi.waitFor(() =>
     expect(emitWarning.mock.calls).toEqual([
-      [expect.stringContaining('an iterator drops'), 'HearsayWarning'],
+      [expect.stringContaining('an iterator is dropping'), 'HearsayWarning'],
     ]),
   );
 });

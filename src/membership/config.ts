@@ -226,7 +226,7 @@ function tombstoneOptions(
     );
     if (Object.is(value, other)) return value;
     const conflict = `its old name ${oldName} has another value (${other}, not ${value})`;
-    throw new UsageError('BAD_OPTION', `${name}: ${conflict}: give only ${name}`);
+    throw new UsageError('BAD_OPTION', `${name}: ${conflict}: set only ${name}`);
   };
   const tombstoneMs = valueOf('tombstoneMs', 'certificateMs');
   const tombstonesMax = valueOf('tombstonesMax', 'certificatesMax');
@@ -236,11 +236,14 @@ function tombstoneOptions(
 /** @throws UsageError TAGS_TOO_LARGE, or BAD_OPTION for another type, such as a Map */
 export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX, what = 'tags'): void {
   if (Object.prototype.toString.call(tags) !== '[object Object]') {
-    throw new UsageError('BAD_OPTION', `${what}: give an object such as { role: 'db' }`);
+    throw new UsageError('BAD_OPTION', `${what}: expected an object such as { role: 'db' }`);
   }
   for (const [key, value] of Object.entries(tags)) {
     if (typeof value !== 'string') {
-      throw new UsageError('BAD_OPTION', `${what}.${key}: give a string, not a ${typeof value}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `${what}.${key}: expected a string, not a ${typeof value}`,
+      );
     }
     if (key === '__proto__')
       throw new UsageError('BAD_OPTION', `${what}: __proto__ cannot be a key`);

@@ -104,7 +104,10 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
   constructor(options: SimulationOptions<C, M, E, S, P>) {
     const { corrupt, design, seed, network } = options;
     if (!Number.isSafeInteger(seed) || seed < 0) {
-      throw new UsageError('BAD_OPTION', `seed: give an integer from 0 to 2^53 − 1, not ${seed}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `seed: expected an integer from 0 to 2^53 − 1, not ${seed}`,
+      );
     }
     const startMs = options.startMs ?? new Xoshiro128(seed, 'start').float() * START_MS_MAX;
     this.#snapshotEveryMs = options.snapshotEveryMs;
@@ -261,7 +264,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
   /** Runs a function after a delay. */
   after(delayMs: number, run: () => void): void {
     if (!(delayMs >= 0 && delayMs < Infinity)) {
-      throw new UsageError('BAD_OPTION', `give milliseconds from 0, not ${delayMs}`);
+      throw new UsageError('BAD_OPTION', `expected milliseconds from 0, not ${delayMs}`);
     }
     this.#world.runAfter(delayMs, run);
   }

@@ -88,7 +88,9 @@ test('what would fail in silence gives a warning', async ({ onTestFinished }) =>
   const guest = await joinCluster({ name: 'guest', bind: '127.0.0.1:0', guest: true });
   await guest.cache('x').delete('k');
   await guest.leave();
-  expect(JSON.stringify(warn.mock.calls)).toMatch(/1 MiB.*a day.*new Keyv.*reached no member/);
+  expect(JSON.stringify(warn.mock.calls)).toMatch(
+    /1 MiB.*a day.*new Keyv.*could not reach any member/,
+  );
 });
 
 test.for(['keyv', 'keyv6'])('%s warns only of a wrong namespace', async (version, context) => {

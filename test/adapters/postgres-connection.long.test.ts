@@ -46,7 +46,7 @@ describe.concurrent('a connection of hearsay', () => {
     t.onTestFinished(async () => standby.remove());
     const url = urlOf(server);
     for (const [words, connectionString] of Object.entries({
-      'refuses the password': url.replace('%2F', ''),
+      'rejected the password': url.replace('%2F', ''),
       'database does not exist': `${url}2`,
       'cannot use the connection string': `${url}?sslrootcert=missing.pem`,
       'remove `sslrootcert=system`': `${url}?sslrootcert=system`,

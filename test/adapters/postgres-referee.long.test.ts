@@ -227,11 +227,11 @@ describe.concurrent('a failure names its cause', () => {
   /** Words of the message, statements that set the fault up, and the client. */
   const FAULTS: readonly (readonly [string, string, PoolConfig])[] = [
     [
-      'refuses the password',
+      'rejected the password',
       `CREATE ROLE guarded LOGIN PASSWORD 'a'`,
       { user: 'guarded', password: 'b' },
     ],
-    ['refuses the login', '', { user: 'nobody' }],
+    ['rejected the login', '', { user: 'nobody' }],
     ['database does not exist', '', { database: 'nowhere' }],
     ['Postgres has no free', 'CREATE ROLE many LOGIN CONNECTION LIMIT 0', { user: 'many' }],
     ['is read-only', '', { options: '-c default_transaction_read_only=on' }],
@@ -303,14 +303,14 @@ describe.concurrent('a failure names its cause', () => {
 
   test('a table of the application with the same name', async (t) => {
     await admin.query('CREATE TABLE orders (id int)');
-    await expectFailures(t, server.queryOf(t), 'other columns', 'orders');
+    await expectFailures(t, server.queryOf(t), 'does not have the columns', 'orders');
   });
 
   test('a pool that is full or has ended', async (t) => {
     const pool = server.pool({ max: 1, connectionTimeoutMillis: 2000 });
     const query: PostgresQuery = async (text, values) => pool.query(text, values);
     const taken = await pool.connect();
-    await expectFailures(t, query, 'check that Postgres answers, and if it does');
+    await expectFailures(t, query, 'check that Postgres is responding, and');
     taken.release();
     await pool.end();
     await expectFailures(t, query, 'ended the pool');

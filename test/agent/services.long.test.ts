@@ -165,9 +165,9 @@ test('Prometheus scrapes an instance while it is healthy', async (context) => {
 });
 
 test.each([
-  ['port: 70000', ':4:11: services.1.port: give a number'],
+  ['port: 70000', ':4:11: services.1.port: expected a number'],
   ['prot: 81', ':4:5: services.1: unknown option `prot`'],
-  ['port: 80', ':3:5: services.1: this node offers it on port 80 already'],
+  ['port: 80', ':3:5: services.1: this node already offers it on port 80'],
 ])('a config file with `%s` is refused at its line', (line, error) => {
   const file = join(program.folder, 'wrong.yaml');
   writeFileSync(file, `services:\n  - { name: web, port: 80 }\n  - name: web\n    ${line}\n`);

@@ -32,9 +32,9 @@ test.concurrent.for(['before', 'after'])(
       expect([await echo(b, c), await echo(c, b)]).toEqual([SIZES, SIZES]);
       await new Promise((resolve) => setTimeout(resolve, 2000));
     }
-    const oneWarning = [expect.stringMatching(/n1.* relays/)];
+    const oneWarning = [expect.stringMatching(/n1.* is relaying/)];
     const reports = [relay, b, c].map(({ warnings }) =>
-      warnings.filter((text) => /relays|UDP|failed/.test(text)),
+      warnings.filter((text) => /relaying|UDP|failed/.test(text)),
     );
     expect(reports).toEqual([[], oneWarning, oneWarning]);
 

@@ -23,7 +23,7 @@ export function report(error) {
 }
 
 function debug(text) {
-  if (text.includes('leads the locks')) console.log(text);
+  if (text.includes('is the lock leader')) console.log(text);
 }
 
 function postgresOptions() {

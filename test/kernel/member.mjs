@@ -4,7 +4,7 @@ import { joinCluster } from 'hearsay';
 
 const warn = (text) => process.send({ type: 'warning', text });
 // The end of a problem is no warning, but tests wait for it.
-const info = (text) => /works? again/.test(text) && warn(text);
+const info = (text) => /work(s|ing)? again/.test(text) && warn(text);
 const logger = { debug() {}, info, warn, error: warn };
 
 /** With PGHOST, Postgres is the referee. */

@@ -42,7 +42,9 @@ test.concurrent('a closed port gives warnings, and no false success', async (con
     [second, 1],
   ] as const) {
     const address = `${ipOf(other)}:${PORT}`;
-    await eventually(() => expect(member.warnings.join()).toContain(`${address} runs, but this`));
+    await eventually(() =>
+      expect(member.warnings.join()).toContain(`${address} is running, but this`),
+    );
     expect(await unconfirmedAt(member)).toEqual([address]);
   }
   await lab.router.filter([]);

@@ -23,7 +23,7 @@ describePage('docs/guide/leader-election.md', {
     await app.line(/^imported$/);
     await app.kill('SIGTERM');
     expect(await app.ended()).toBe(0);
-    expect(app.lines.join('\n')).not.toContain('still runs');
+    expect(app.lines.join('\n')).not.toContain('still running');
   },
 
   stepDown: async (sample) => {

@@ -62,7 +62,7 @@ test('data that arrives too slowly can be awaited', async () => {
   });
   await world.run(60_000);
   expect(sizes).toEqual([undefined, 3_000_000]);
-  expect(world.log.map(({ text }) => text)).toContainEqual(expect.stringContaining('still arriv'));
+  expect(world.log.map(({ text }) => text)).toContainEqual(expect.stringContaining('still sync'));
 });
 
 test('the first member gets earlier events as a replay if it restarts alone', async () => {

@@ -58,7 +58,7 @@ test.concurrent('a Deployment lives through deploys and faults', LIMIT, async (c
   await settle();
   const { atMs: firstLockMs } = await history.next(/^holds migrations/, 0);
   // The API server of a busy machine can be slow.
-  const warnings = history.matching(/^warns(?!.*has not answered)/);
+  const warnings = history.matching(/^warns(?!.*(did not answer within|has not answered))/);
   expect(warnings.filter(({ atMs }) => atMs < firstLockMs)).toEqual([]);
 
   const members = await exec([PROGRAM, 'members']);

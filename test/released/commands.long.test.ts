@@ -70,7 +70,7 @@ async function watchEviction(socket: string, evict: () => Promise<unknown>): Pro
     'data',
   );
   await evict();
-  await vi.waitFor(() => expect(out).toMatch(/ b .*not listed/), 60_000);
+  await vi.waitFor(() => expect(out).toMatch(/ b .*no longer listed/), 60_000);
   expect(out).not.toMatch(GARBAGE);
 }
 

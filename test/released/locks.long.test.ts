@@ -51,7 +51,7 @@ test.concurrent('Postgres, first with DNS and then alone', { timeout }, async (c
 test.concurrent('DNS, and a referee at once', { timeout }, async (context) => {
   const { deployment, both } = await openWithPostgres(context);
   await deployment.start(released(VOTERS));
-  const warnings = () => deployment.history.matching(/in a rollback/);
+  const warnings = () => deployment.history.matching(/(in a rollback|to roll back)/);
   await deployment.rollTo(both);
   context.expect(warnings()).toEqual([]);
   // A leader with the referee must see the old process before the rollback replaces that leader.

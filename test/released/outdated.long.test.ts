@@ -90,7 +90,7 @@ test.concurrent('an old member that takes no lock is named by its batches', asyn
   const { app } = openShell(context);
   const young = await app('new', 'write');
   await app('old', 'write');
-  const [warning] = await young.line(/runs a release before 0\.4, which does not work.*/);
+  const [warning] = await young.line(/is running a release before 0\.4, which is incompatible.*/);
   context.expect(warning).toContain('to 0.4 first');
 });
 

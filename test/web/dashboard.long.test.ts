@@ -19,7 +19,7 @@ test('a member that loses most packets is shown as unsound', async (context) => 
   await member(page, /^f unsound/)
     .getByRole('link')
     .click({ timeout: 120_000 });
-  await page.getByText(/^f is unsound: it runs/).waitFor();
+  await page.getByText(/^f is unsound: it is running/).waitFor();
   expect(await accessibilityProblems(page)).toEqual([]);
 });
 
@@ -298,7 +298,7 @@ test('an agent that joins after a failure shows the timelines of the others', as
   await member(page, /^b dead/).waitFor();
   const late = await program.agent('late', ['--http', '0', '--join', a!.address]);
   await page.goto(`${late.http}/#/members/b`);
-  await page.getByText('Ask an agent that has run longer.').waitFor();
+  await page.getByText('Ask an agent that has been running longer.').waitFor();
   await page.locator('.timeline-bar .dead').first().waitFor();
 });
 

@@ -50,7 +50,7 @@ export function createMetrics(cluster: Cluster, options: MetricsOptions = {}): M
     contentType: METRICS_TYPE,
     async text(others = '') {
       if (typeof others !== 'string')
-        throw badArgument('metrics.text', 'give a text, such as `await register.metrics()`');
+        throw badArgument('metrics.text', 'expected a string, such as `await register.metrics()`');
       const taken = new Set(others.match(/^\w+/gm));
       const reading = (await group?.read()) ?? readMetrics(live);
       return (

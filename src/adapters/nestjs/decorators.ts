@@ -52,7 +52,7 @@ export function ClusterJob(
 ): DecoratorFor<ScheduledRun> {
   checkName('ClusterJob: name', name, LOCK_NAME_BYTES_MAX);
   const what = `ClusterJob ${JSON.stringify(name)}`;
-  if (typeof cron !== 'string') throw badArgument(what, 'give a name, then a cron expression');
+  if (typeof cron !== 'string') throw badArgument(what, 'pass a name, then a cron expression');
   checkOptionNames(what, options, ['timeZone', 'timeoutMs']);
   const { timeZone, timeoutMs } = options;
   if (timeoutMs !== undefined) checkTimeout(what, timeoutMs);

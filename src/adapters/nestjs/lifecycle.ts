@@ -57,7 +57,7 @@ export class Lifecycle implements OnApplicationBootstrap, OnModuleDestroy, OnApp
     clearTimeout(timer);
     for (const label of new Set(this.#unfinished.values())) {
       const advice = this.#cluster.lockStatus.why ?? UNFINISHED;
-      logger.warn(`the shutdown goes on, although ${label} has not finished: ${advice}`);
+      logger.warn(`shutdown is continuing, although ${label} has not finished: ${advice}`);
     }
   }
 
@@ -93,7 +93,7 @@ export class Lifecycle implements OnApplicationBootstrap, OnModuleDestroy, OnApp
     prepareJobs(label, this.#cluster);
     return work.schedule.follow((due, hasMissed) => {
       if (hasMissed)
-        this.#options.logger.warn(`this process has missed times of ${label}${MISSED}`);
+        this.#options.logger.warn(`this process missed scheduled runs of ${label}${MISSED}`);
       this.#track(label, this.#runJob(work, due));
     });
   }
@@ -114,5 +114,5 @@ export class Lifecycle implements OnApplicationBootstrap, OnModuleDestroy, OnApp
   }
 }
 
-const UNFINISHED = 'end it when its signal is aborted, or raise `leaveTimeoutMs`';
+const UNFINISHED = 'return when its signal is aborted, or raise `leaveTimeoutMs`';
 const MISSED = ', which only others can have run: check what blocks its event loop';

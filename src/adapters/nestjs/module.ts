@@ -91,7 +91,7 @@ function placeOutermost(modules: ModulesContainer): void {
 }
 
 function withLogger(options: DiscoveryOptions): DiscoveryOptions & LifecycleOptions {
-  if (!isObject(options)) throw badArgument('HearsayModule', 'give the options as an object');
+  if (!isObject(options)) throw badArgument('HearsayModule', 'pass the options as an object');
   return { ...options, logger: options.logger ?? nestLogger() };
 }
 

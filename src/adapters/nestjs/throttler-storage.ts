@@ -45,7 +45,7 @@ export function createThrottlerStorage(
   return {
     async increment(key, ttl, givenLimit, blockDuration, throttlerName) {
       const limit = Math.min(Math.floor(givenLimit), HITS_MAX);
-      if (!(limit >= 0)) throw badArgument('throttler: limit', 'give a number from 0');
+      if (!(limit >= 0)) throw badArgument('throttler: limit', 'expected a non-negative number');
       const count = await owners.call({
         type: 'increment',
         key: hashedKey(JSON.stringify([throttlerName, key])),

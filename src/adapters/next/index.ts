@@ -44,7 +44,7 @@ export function createCacheHandler(options?: Options): CacheHandler;
 export function createCacheHandler(options: CacheHandlerOptions): CacheHandler;
 export function createCacheHandler(options: Options = {}): CacheHandler {
   if (typeof options !== 'object' || options === null || 'signal' in options) {
-    throw badArgument('createCacheHandler', 'give the options of joinCluster, without signal');
+    throw badArgument('createCacheHandler', 'pass joinCluster options, without signal');
   }
   const globals = globalThis as Record<symbol, CacheHandler | undefined>;
   return (globals[Symbol.for('hearsay/next')] ??= start(options));

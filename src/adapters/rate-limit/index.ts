@@ -88,7 +88,7 @@ export function createStore(
   checkCluster('createStore', cluster);
   checkOptionNames('createStore', options, ['name', 'exact', 'syncMs', 'countersMax']);
   const { name = 'default', exact = false } = options;
-  if (typeof exact !== 'boolean') throw badArgument('createStore: exact', 'give a boolean');
+  if (typeof exact !== 'boolean') throw badArgument('createStore: exact', 'expected a boolean');
   const hits = new SharedHits(cluster, { name, exact, ...sharingOf('createStore', options) });
   const counting: Counting<boolean> = exact ? countAtOwner(cluster, name, hits) : countHere(hits);
   let givenWindow: unknown = hits.windowMs;
@@ -117,7 +117,7 @@ export function sharingOf(
   { syncMs = 100, countersMax = 100_000 }: RateLimitStoreOptions,
 ): { syncMs: number; countersMax: number } {
   checkCount(`${what}: syncMs`, syncMs, 1);
-  if (syncMs > SYNC_MS_MAX) throw badArgument(`${what}: syncMs`, `give at most ${SYNC_MS_MAX}`);
+  if (syncMs > SYNC_MS_MAX) throw badArgument(`${what}: syncMs`, `expected at most ${SYNC_MS_MAX}`);
   checkCount(`${what}: countersMax`, countersMax, 1);
   return { syncMs, countersMax };
 }
@@ -182,7 +182,7 @@ function countAtOwner(cluster: Cluster, name: string, hits: SharedHits): Countin
 export function parseWindow(given: unknown, what = 'rateLimit: windowMs'): number {
   const ms = typeof given === 'string' ? Number(given) : given;
   if (typeof ms === 'number' && ms >= 1 && ms <= WINDOW_MS_MAX) return Math.ceil(ms);
-  const advice = `give milliseconds from 1 to ${WINDOW_MS_MAX}, not ${String(given)}`;
+  const advice = `expected milliseconds from 1 to ${WINDOW_MS_MAX}, not ${String(given)}`;
   throw badArgument(what, advice);
 }
 

@@ -35,7 +35,8 @@ export function routeHandlers(
   checkCluster('clusterRoutes', cluster);
   checkOptionNames('clusterRoutes', options, ['members', 'metrics']);
   const { members = true, metrics = false } = options;
-  if (typeof members !== 'boolean') throw badArgument('clusterRoutes: members', 'give a boolean');
+  if (typeof members !== 'boolean')
+    throw badArgument('clusterRoutes: members', 'expected a boolean');
   const health = (isUp: boolean) => jsonReply(isUp ? 200 : 503, healthOf(cluster));
   const handlers = new Map<string, Handler>([
     ['/v1/health/live', () => health(true)],
@@ -48,7 +49,7 @@ export function routeHandlers(
 
 function metricsHandler(cluster: Cluster, options: true | MetricsOptions): Handler {
   if (options !== true && !isObject(options))
-    throw badArgument('clusterRoutes: metrics', 'give a boolean, or an object with `group`');
+    throw badArgument('clusterRoutes: metrics', 'expected a boolean, or an object with `group`');
   const metrics = createMetrics(cluster, options === true ? {} : options);
   return async () => reply(200, await metrics.text(), metrics.contentType);
 }
@@ -57,7 +58,7 @@ function membersReply({ members }: Cluster, url: string): Reply {
   const all = new URLSearchParams(url.split('?')[1]).get('all')?.toLowerCase() ?? 'false';
   const wantsAll = ['', 'true', '1'].includes(all);
   if (!wantsAll && !['false', '0'].includes(all)) {
-    const { code, message: detail } = badArgument('all', 'give true or false');
+    const { code, message: detail } = badArgument('all', 'expected true or false');
     const problem = { type: 'about:blank', title: 'Bad Request', status: 400, detail, code };
     return jsonReply(400, problem, 'application/problem+json');
   }

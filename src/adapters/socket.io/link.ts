@@ -222,7 +222,7 @@ export class Link {
   #drop(isDropped: () => boolean): void {
     const dropped = this.#removeWhile(isDropped);
     if (dropped === 0 || !this.isCounted) return;
-    const text = `too many messages wait for the server "${this.server}": emit less`;
+    const text = `too many messages are queued for the server "${this.server}": emit less`;
     this.#host.report(new HearsayError('QUEUE_FULL', text, { cause: { dropped } }));
   }
 

@@ -42,7 +42,7 @@ export class Namespaces implements TransportListener {
       const options = io.opts.connectionStateRecovery;
       this.recovery = options ? new Recovery(options.maxDisconnectionDuration, this) : undefined;
     } else if (io !== this.#io) {
-      const advice = 'call createAdapter for each server, with its own option "name"';
+      const advice = 'call createAdapter for each server, with its own "name" option';
       throw new UsageError('HANDLER_TAKEN', `socket.io: this adapter is in use: ${advice}`);
     }
     const known = this.#byName.get(name);
@@ -96,7 +96,7 @@ export class Namespaces implements TransportListener {
   missed(server: string): void {
     this.recovery?.log.miss(server);
     this.added(server); // Its greetings may be among the missed messages.
-    const text = `this server has missed messages of "${server}": let its clients reload`;
+    const text = `this server missed messages from "${server}": have its clients reload`;
     this.report(new HearsayError('MESSAGES_MISSED', text));
   }
 

@@ -76,7 +76,7 @@ export class AgentConnection {
       headers: { accept: '*/*', ...this.#headers, ...type, ...headers },
       ...(body === undefined ? {} : { body: encoded }),
     }).catch((error: unknown) => {
-      const text = `no agent answers at ${this.url}: ${whyUnreachable(error)}`;
+      const text = `no agent is responding at ${this.url}: ${whyUnreachable(error)}`;
       // `fetch` repeats a URL or a header that it refuses.
       const isSafe = withoutSecrets(String(error)) === String(error);
       throw new HearsayError('NO_AGENT', text, isSafe ? { cause: error } : {});
@@ -102,7 +102,7 @@ export class AgentConnection {
         yield JSON.parse(data) as T;
       }
     } catch (error) {
-      const text = `the connection to the agent at ${this.url} has broken`;
+      const text = `the connection to the agent at ${this.url} was lost`;
       throw new HearsayError('NO_AGENT', text, { cause: error });
     }
   }
@@ -138,7 +138,7 @@ export class AgentConnection {
 
   #foreignAnswer(text: string): HearsayError {
     const start = text.slice(0, 200).replaceAll(/\s+/g, ' ');
-    return new HearsayError('NO_AGENT', `another program answers at ${this.url}: ${start}`);
+    return new HearsayError('NO_AGENT', `another program is responding at ${this.url}: ${start}`);
   }
 }
 

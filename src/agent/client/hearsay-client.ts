@@ -285,7 +285,7 @@ export class HearsayClient {
   ): Promise<Awaited<T> | undefined>;
   async lock(name: string, ...rest: unknown[]): Promise<unknown> {
     const [options = {}, fn] = rest.length > 1 ? rest : [{}, rest[0]];
-    if (typeof fn !== 'function') throw new UsageError('BAD_OPTION', 'lock: give a function');
+    if (typeof fn !== 'function') throw new UsageError('BAD_OPTION', 'lock: expected a function');
     const route = `/v1/locks/${pathSegment('lock', name)}`;
     const call = new RemoteLock(this.#connection, name);
     return call.run(route, options as LockOptions, fn as (lease: Lease) => unknown);

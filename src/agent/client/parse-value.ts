@@ -26,7 +26,7 @@ export function parseValue(text: string, as?: ValueType): Json {
   for (const [token] of text.matchAll(STRING_OR_NUMBER)) {
     if (token.startsWith('"') || plainNumber(token) === plainNumber(String(Number(token))))
       continue;
-    const advice = 'write it in quotes, or give the whole value as text';
+    const advice = 'quote it, or pass the whole value as text';
     throw new UsageError(
       'BAD_OPTION',
       `value: JSON would change ${token} to ${Number(token)}: ${advice}`,

@@ -34,7 +34,7 @@ export function checkPathLength(path: string): void {
   if (path === '') {
     throw new UsageError(
       'SOCKET_UNUSABLE',
-      'the path of the control socket is empty: give one with --socket',
+      'the control socket path is empty: set one with --socket',
     );
   }
   const bytes = excessBytes(path);
@@ -76,5 +76,5 @@ export function createSocketFolder(path: string): void {
 export function checkPrivate(folder: string): void {
   if (!existsSync(folder) || isPrivateFolder(folder)) return;
   const why = ownerText(folder) ?? `${folder} must belong to this user with mode 0700`;
-  throw new UsageError('SOCKET_UNUSABLE', `${why}: correct that or give --socket`);
+  throw new UsageError('SOCKET_UNUSABLE', `${why}: fix that or pass --socket`);
 }

@@ -62,7 +62,9 @@ test('a command that hangs is killed before the query times out', async () => {
     notice?.type === 'answer' && notice.error !== undefined ? [notice.error.text] : [],
   );
   expect(texts.filter((text) => text.startsWith('killed: it took longer'))).toHaveLength(16);
-  expect(texts.filter((text) => text.startsWith('16 commands are running'))).toHaveLength(1);
+  expect(texts.filter((text) => text.startsWith('16 commands are already running'))).toHaveLength(
+    1,
+  );
   expect(warnings.join()).toMatch(/query "hang" threw: CommandError: killed/);
   expect(agent.info().handlers).toMatchObject({ hung: 16, dropped: 1 });
 });
@@ -141,7 +143,7 @@ test.for([
   const topic = agent.cluster.topic('t');
   for (let i = 0; i < waiting + 4; i++) await topic.publish(new Uint8Array(bytes));
   await vi.waitUntil(() => agent.info().handlers.dropped === 3, 20_000); // One runs.
-  const text = 'more than 256 events or 16 MiB wait for the command of event:t: further events';
+  const text = 'more than 256 events or 16 MiB are queued for the event:t command: further events';
   expect(warnings).toEqual([`${text} are dropped until it has caught up`]);
 });
 

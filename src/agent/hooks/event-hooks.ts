@@ -67,7 +67,7 @@ export class EventHooks {
     try {
       for (const [name, command] of Object.entries(on)) {
         if (command.trim() === '') {
-          throw new UsageError('BAD_OPTION', `on: give a command for ${name}`);
+          throw new UsageError('BAD_OPTION', `on: specify a command for ${name}`);
         }
         if (!this.#hooks.has(name)) added.set(name, this.#addHook(name, command));
       }
@@ -112,7 +112,7 @@ export class EventHooks {
         if (notice.type !== 'gap') return push(topicCall(topic.name, notice));
         const count = notice.to - notice.from + 1;
         logger.warn(
-          `${count} events of ${notice.origin} are lost, possibly of topic ${topic.name}`,
+          `${count} events from ${notice.origin} were lost, possibly on topic ${topic.name}`,
         );
       });
     } else {
@@ -131,7 +131,7 @@ export class EventHooks {
         limit === 'hook'
           ? [`${limits.countMax} events or ${limits.bytesMax / 2 ** 20} MiB`, 'further events']
           : [`${SUBJECT_EVENTS_MAX} events about one member or zone`, 'the oldest'];
-      const text = `more than ${amount} wait for the command of ${name}`;
+      const text = `more than ${amount} are queued for the ${name} command`;
       this.#options.logger.warn(`${text}: ${dropped} are dropped until it has caught up`);
     });
     return (call) => {
@@ -146,7 +146,7 @@ export class EventHooks {
       this.#counts.dropped++;
       throw new HearsayError(
         'FAILED',
-        `${RUNNING_MAX} commands are running already: try again later`,
+        `${RUNNING_MAX} commands are already running: try again later`,
       );
     }
     this.#runningQueries++;

@@ -88,7 +88,7 @@ export function foreignOrigin({ headers }: Request, names: readonly string[]): s
   const isOwn = origin !== null && (from === host || names.includes(hostName(from)));
   const site = headers.get('sec-fetch-site') ?? 'none';
   if (isOwn || (origin === null && ['same-origin', 'none'].includes(site))) return undefined;
-  return 'requests of other websites are not allowed';
+  return 'requests from other websites are not allowed';
 }
 
 /** Returns the host in lower case, without port and brackets. */

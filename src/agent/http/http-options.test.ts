@@ -31,7 +31,7 @@ test('other machines need tokens and a certificate, or the option insecure', () 
   expect(httpSettings({ http, insecure: true })?.tls).toBeUndefined();
   const warning = (given: HttpOptions) => exposureOf(httpSettings({ ...given, insecure: true })!);
   expect(warning({ http })).toMatch(/^everyone on the network is an admin/);
-  expect(warning({ http, httpTokens })).toMatch(/^the tokens .* are sent unencrypted/);
+  expect(warning({ http, httpTokens })).toMatch(/^HTTP API tokens are sent unencrypted/);
   expect([warning(options), warning({ http: '0' })]).toEqual([undefined, undefined]);
   expect(refusal({ http })).toMatch(/^http: .*10\.0\.0\.4: .*`httpTokens`/);
   expect(refusal({ ...options, httpTokens: undefined })).toMatch(/^http: other machines/);
@@ -49,8 +49,8 @@ test('the other options need http', () => {
 test('an invalid token is refused without showing it', () => {
   const given = (...httpTokens: string[]) => refusal({ http: '0', httpTokens });
   expect(given(`read:${TOKEN}`, `write ${TOKEN}=`, `admin: ${TOKEN}`)).toBe('none');
-  expect(given('# none', '')).toMatch(/^httpTokens: there is none/);
-  expect(given()).toMatch(/^httpTokens: there is none/);
+  expect(given('# none', '')).toMatch(/^httpTokens: the list is empty/);
+  expect(given()).toMatch(/^httpTokens: the list is empty/);
   for (const text of [TOKEN, `root:${TOKEN}`, `none:${TOKEN}`, 'read:short', `read:${TOKEN} x`]) {
     const message = given(`read:${TOKEN}`, text);
     expect(message).toMatch(/^httpTokens: line 2 .*read, write or admin/);

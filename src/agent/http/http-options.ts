@@ -50,10 +50,16 @@ export function httpSettings(
   const address = parseHttpAddress(http);
   const tokens = new Tokens(httpTokens ?? []);
   if (httpTokens !== undefined && tokens.size === 0) {
-    throw new UsageError('BAD_OPTION', 'httpTokens: there is none: give a token or leave it out');
+    throw new UsageError(
+      'BAD_OPTION',
+      'httpTokens: the list is empty: add a token or omit the option',
+    );
   }
   if ((httpCert === undefined) !== (httpKey === undefined)) {
-    throw new UsageError('BAD_OPTION', 'httpCert: give the certificate and `httpKey`, or neither');
+    throw new UsageError(
+      'BAD_OPTION',
+      'httpCert: set both the certificate and `httpKey`, or neither',
+    );
   }
   const tls =
     httpCert === undefined || httpKey === undefined
@@ -66,8 +72,8 @@ export function httpSettings(
   if (!isProtected && insecure !== true && !isLoopback(address.host)) {
     throw new UsageError(
       'NOT_LOOPBACK',
-      `http: other machines can reach ${address.host}: give \`httpTokens\`, \`httpCert\` ` +
-        'and `httpKey`, use 127.0.0.1, or set `insecure` if you trust the whole network',
+      `http: other machines can reach ${address.host}: set \`httpTokens\`, \`httpCert\` and ` +
+        '`httpKey`, use 127.0.0.1, or set `insecure` if you trust the whole network',
     );
   }
   const hosts = httpHosts.map((host) => host.toLowerCase());
@@ -90,7 +96,7 @@ export function exposureOf({ host, tls, tokens }: HttpSettings): string | undefi
     return 'everyone on the network is an admin of this agent, because its HTTP API has no tokens';
   }
   if (tls !== undefined) return undefined;
-  return 'the tokens of the HTTP API are sent unencrypted, because it has no TLS certificate';
+  return 'HTTP API tokens are sent unencrypted, because no TLS certificate is configured';
 }
 
 /** Parses `IP:PORT`, or `PORT` for this machine only. */
@@ -100,7 +106,8 @@ function parseHttpAddress(text: string): { readonly host: string; readonly port:
   if (host !== undefined && port !== undefined && isIP(host) !== 0) return { host, port };
   throw new UsageError(
     'BAD_OPTION',
-    `http: give a port such as 8080, or an IP address and port such as 127.0.0.1:8080, not ${text}`,
+    'http: expected a port such as 8080, or an IP address and port such as ' +
+      `127.0.0.1:8080, not ${text}`,
   );
 }
 

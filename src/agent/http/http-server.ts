@@ -79,15 +79,15 @@ export function checkCertificate({ tls }: HttpSettings): void {
   try {
     checkedSecureContext(tls);
   } catch (error) {
-    const text = `httpCert: certificate and key do not work: ${(error as Error).message}`;
+    const text = `httpCert: cannot use this certificate and key: ${(error as Error).message}`;
     throw new UsageError('BAD_OPTION', text, { cause: error });
   }
 }
 
 function listenError(error: NodeJS.ErrnoException, { host, port }: HttpSettings): HearsayError {
   const code = error.code === 'EADDRINUSE' ? 'PORT_IN_USE' : 'ADDRESS_UNAVAILABLE';
-  const why = code === 'PORT_IN_USE' ? 'another process uses it' : error.message;
-  const text = `http: cannot listen at ${host}, port ${port}: ${why}: choose another address`;
+  const why = code === 'PORT_IN_USE' ? 'another process is using it' : error.message;
+  const text = `http: cannot listen on ${host}, port ${port}: ${why}: choose another address`;
   return new HearsayError(code, text, { cause: error });
 }
 

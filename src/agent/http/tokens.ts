@@ -59,7 +59,7 @@ function parseLines(lines: readonly string[]): HashedToken[] {
     const hex = /^sha256:([\da-f]{64})$/.exec(token)?.[1];
     if (role !== undefined && hex !== undefined) return { hash: Buffer.from(hex, 'hex'), role };
     if (role !== undefined && TOKEN.test(token)) return { hash: hashOf(token), role };
-    const advice = 'give read, write or admin, a colon, and a token from `hearsay keygen`';
+    const advice = 'expected read, write or admin, a colon, and a token from `hearsay keygen`';
     throw new UsageError('BAD_OPTION', `httpTokens: line ${i + 1} is not valid: ${advice}`);
   });
 }

@@ -56,14 +56,16 @@ test('errors have a line, a column and advice', () => {
   );
   expect(refusal('name:\n')).toMatch(/^1:6: name: /);
   expect(refusal('tags:\n  role: x\n  zone: [1]\n')).toMatch(/^3:9: tags\.zone: /);
-  expect(refusal('seeds:\n  - a:1\n  - x:y:z\n')).toMatch(/^3:5: seeds\.1: give host:port.*x:y:z/);
+  expect(refusal('seeds:\n  - a:1\n  - x:y:z\n')).toMatch(
+    /^3:5: seeds\.1: expected host:port.*x:y:z/,
+  );
   expect(refusal('bind: 127.0.0.1:99999\n')).toMatch(/^1:7: bind: /);
   expect(refusal('httpHosts: [{a: b}]\n')).toMatch(/^1:13: httpHosts\.0: .*object/);
   expect(refusal('httpTokens: [{a: b}]\n')).toMatch(/^1:14: httpTokens\.0: .*role/);
   expect(refusal('log: loud\n')).toMatch(/^1:6: log: .*debug/);
   expect(refusal('joinTimeoutMs: soon\n')).toMatch(/^1:16: joinTimeoutMs: .*number/);
   expect(refusal('signal: {}\n')).toMatch(/^1:1: unknown option `signal`/);
-  expect(refusal('- a\n')).toMatch(/^1:1: give options, each as `name: value`/);
+  expect(refusal('- a\n')).toMatch(/^1:1: expected options, each as `name: value`/);
   expect(refusal('name: a\nname: b\n')).toMatch(/^2:1: .*unique/);
   expect(refusal('name: a\n bind: b\n')).toMatch(/^1:7: check the indentation/);
   expect(refusal('name: a\ncluster:\u00A0b\n')).toMatch(/^2:9: .*no-break space/);

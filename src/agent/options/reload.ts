@@ -130,8 +130,8 @@ function checkReloadedKeys(secrets: readonly string[], keys: Keys, members: numb
   if (members === 1 && own[0] === NO_ENCRYPTION.fingerprint) return; // The first key of a cluster.
   throw new UsageError(
     'BAD_KEY',
-    `secret: has no key in common with this agent, which uses ${usedKey(keys)} and would be cut ` +
-      'off: give the current key too, or change it with `hearsay keys`',
+    `secret: has no key in common with this agent, which uses ${usedKey(keys)} and would be ` +
+      'cut off: include the current key too, or change it with `hearsay keys`',
   );
 }
 

@@ -39,7 +39,7 @@ const checkSchema = settingsObject({
   command: textSetting,
 }).refine(
   (check) => Object.values(check).filter(Boolean).length === 1,
-  'give one of http, tcp, command',
+  'set one of http, tcp, command',
 );
 
 /** `checkOffer` checks the ranges. */
@@ -47,7 +47,7 @@ export const servicesSetting = groupSetting(
   z.array(
     settingsObject({
       name: requiredText('give the service a name'),
-      port: numberSetting.pipe(z.number('give the port of the service')),
+      port: numberSetting.pipe(z.number('specify the service port')),
       host: textSetting,
       tags: tagsSetting,
       weight: numberSetting,

@@ -215,7 +215,7 @@ function readSecrets(
 ): readonly string[] | undefined {
   if (path === undefined) return given;
   if (given !== undefined) {
-    throw new UsageError('BAD_OPTION', 'secret: give --secret or --secret-file, not both');
+    throw new UsageError('BAD_OPTION', 'secret: pass --secret or --secret-file, not both');
   }
   return readSecretFile(option, path);
 }
@@ -225,7 +225,7 @@ function environmentSwitch(variable: string): boolean | undefined {
   const text = process.env[variable] ?? '';
   const value = parseSwitch(text);
   if (value !== undefined || text === '') return value;
-  throw new UsageError('BAD_OPTION', `${variable}: give 1 or 0, not ${text}`);
+  throw new UsageError('BAD_OPTION', `${variable}: expected 1 or 0, not ${text}`);
 }
 
 /** Reads the options of an agent again, applies them and logs the result in one line. */

@@ -44,7 +44,7 @@ export function zoneOptions(
   const isOn = file.tuning?.['zones'];
   if (byOption === undefined && isOn !== true) return {};
   for (const { zone, option } of [byOption, byTag].filter((each) => each !== undefined)) {
-    if (zone === '') refuse(option, 'the zone is empty: give a name such as eu-1');
+    if (zone === '') refuse(option, 'the zone is empty: use a name such as eu-1');
   }
   if (byOption !== undefined && isOn === false) {
     if (flags.zone === undefined) refuse('zone', 'tuning.zones is false: remove one of the two');
@@ -52,7 +52,7 @@ export function zoneOptions(
   }
   const chosen = byOption && byTag ? choose(byOption, byTag, logger) : (byOption ?? byTag);
   if (chosen === undefined)
-    refuse('tuning.zones', 'this node has no zone: add `zone: NAME`, or give --zone');
+    refuse('tuning.zones', 'this node has no zone: add `zone: NAME`, or pass --zone');
   const withZone = { ...tags, zone: chosen.zone };
   const problem = zoneProblem(withZone);
   if (problem !== undefined) refuse(chosen.option, problem);

@@ -269,10 +269,10 @@ function parseEventCommand(
   before: Readonly<Record<string, string>>,
 ): Record<string, string> {
   const at = text.indexOf('=');
-  if (at < 1) throw new InvalidArgumentError('Give NAME=COMMAND, such as uptime=uptime.');
+  if (at < 1) throw new InvalidArgumentError('Expected NAME=COMMAND, such as uptime=uptime.');
   const name = text.slice(0, at);
   if (Object.hasOwn(before, name))
-    throw new InvalidArgumentError(`Give only one command for ${name}.`);
+    throw new InvalidArgumentError(`Specify only one command for ${name}.`);
   return { ...before, [name]: text.slice(at + 1) };
 }
 
@@ -283,6 +283,7 @@ function parseEventCommand(
 function notifySystemd(logger: Logger): void {
   if (process.env['NOTIFY_SOCKET'] === undefined) return;
   execFile('systemd-notify', ['--ready'], (error) => {
-    if (error !== null) logger.warn(`systemd does not learn that it is ready: ${error.message}`);
+    if (error !== null)
+      logger.warn(`could not notify systemd that the agent is ready: ${error.message}`);
   });
 }

@@ -223,7 +223,7 @@ function fileOf(name: string, extension: string): string {
 function parseValidity(text: string): number {
   const ms = /[a-z]$/i.test(text) ? Math.round(parseDuration(text) ?? 0) : 0;
   if (ms > 0) return ms;
-  throw new InvalidArgumentError('Give a time with its unit, such as 12h or 90d.');
+  throw new InvalidArgumentError('Expected a duration with a unit, such as 12h or 90d.');
 }
 
 function parseKeyFlag(text: string): Uint8Array {

@@ -51,7 +51,11 @@ Examples:
     .action(async (flags: ImpairFlags) => {
       const wanted = parseImpairments(flags);
       if (flags.off === true && wanted !== undefined) {
-        exitWithUsageError(command, '--off', 'ends all impairments, so give no other option');
+        exitWithUsageError(
+          command,
+          '--off',
+          'clears all impairments, so it cannot be combined with other options',
+        );
       }
       const settings = await withAgent(flags, async (client) =>
         wanted === undefined && flags.off !== true

@@ -30,7 +30,7 @@ test('an agent with another key, or none, cannot join and prints the reason', as
   for (const env of [{}, { HEARSAY_SECRET: other }]) {
     const refused = run(join, { env });
     expect(refused.code).toBe(7);
-    expect(refused.error).toMatch(/another key.*--secret/);
+    expect(refused.error).toMatch(/different key.*--secret/);
   }
   expect((await a.client.members()).map(({ name }) => name)).toEqual(['a']);
   const plain = await agent('p');
@@ -111,7 +111,7 @@ test('a key is not used before, and not removed after, all others have changed',
   const old = (await a.client.keys())[0]!.fingerprint;
   const fresh = await a.client.addKey(second);
   const onA = (...args: string[]) => run(['keys', ...args, '--name', 'a']);
-  expect(onA('add').error).toMatch(/^hearsay: secret: is empty: give .*`hearsay keygen`/);
+  expect(onA('add').error).toMatch(/^hearsay: secret: is empty: expected .*`hearsay keygen`/);
   const lacking = onA('use', fresh);
   expect(lacking).toMatchObject({ code: 2, out: '' });
   expect(lacking.error).toMatch(/^hearsay: b .*`hearsay keys add`.*--force$/m);

@@ -81,7 +81,10 @@ async function lock(name: string, words: readonly string[], flags: LockFlags): P
 
 function adviseUpgrade(error: unknown): never {
   if (!(error instanceof HearsayError) || !error.message.startsWith('unknown route')) throw error;
-  throw new UsageError('LOCKS_UNAVAILABLE', 'the release of this agent has no locks: upgrade it');
+  throw new UsageError(
+    'LOCKS_UNAVAILABLE',
+    "this agent's release does not support locks: upgrade it",
+  );
 }
 
 /** @throws UsageError BAD_OPTION or LOCK_NESTED */
@@ -90,7 +93,7 @@ function checkCommand(name: string, words: readonly string[]): void {
   const dashes = process.argv.indexOf('--');
   if (!words[0] || dashes < 0 || process.argv.length - dashes - 1 !== words.length) {
     const example = 'hearsay lock backup -- ./backup.sh';
-    throw new UsageError('BAD_OPTION', `give a name, then -- and a command: ${example}`);
+    throw new UsageError('BAD_OPTION', `expected a name, then -- and a command: ${example}`);
   }
   if (outerLocks().includes(name)) {
     const text = `lock ${JSON.stringify(name)} would wait for the command that started it`;

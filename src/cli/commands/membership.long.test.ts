@@ -29,8 +29,8 @@ test('tags shows, sets and removes tags, and other agents see the change', async
     error: expect.stringContaining('tag zone'),
   });
   const refused: [string[], RegExp][] = [
-    [['role'], /^hearsay: give tags as key=value, not role\n$/],
-    [['=x'], /^hearsay: give tags as key=value, not =x\n$/],
+    [['role'], /^hearsay: write tags as key=value, not role\n$/],
+    [['=x'], /^hearsay: write tags as key=value, not =x\n$/],
     [['__proto__=1'], /^hearsay: tags: .*__proto__ cannot be a key\n$/],
     [['role=x', '--remove', 'role'], /^hearsay: --remove: set role or remove it, not both\n$/],
     [['--remove'], /^hearsay: option '--remove <key>' argument missing\n$/],

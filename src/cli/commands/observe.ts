@@ -78,7 +78,7 @@ function parseSystem(text: string): ObservedSystem {
   const name = text.toLowerCase();
   if (Object.hasOwn(OTHER_NAMES, name)) return OTHER_NAMES[name]!;
   const system = OBSERVED_SYSTEMS.find((one) => one === name);
-  if (system === undefined) throw new InvalidArgumentError(`Give ${SYSTEMS_TEXT}.`);
+  if (system === undefined) throw new InvalidArgumentError(`Expected ${SYSTEMS_TEXT}.`);
   return system;
 }
 

@@ -84,7 +84,7 @@ function nameAmongFlags(flags: QueryFlags): { readonly name: string; readonly fl
     return { name: lastNode, flags: { ...flags, node: node.slice(0, -1) } };
   }
   const example = 'such as `hearsay query disk --node web-1 web-2`';
-  throw new UsageError('BAD_OPTION', `query: give its name before the options, ${example}`);
+  throw new UsageError('BAD_OPTION', `query: put its name before the options, ${example}`);
 }
 
 function queryExitCode({ acknowledged, answered, refused, why }: SummaryNotice): number {

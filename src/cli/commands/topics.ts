@@ -79,7 +79,7 @@ async function followTopic(
   flags: EventFlags,
 ): Promise<void> {
   if (value !== undefined) {
-    throw new UsageError('BAD_OPTION', '--follow: publishes nothing, so give no value');
+    throw new UsageError('BAD_OPTION', '--follow: does not publish, so it takes no value');
   }
   await withCluster(flags, async (client) => {
     for await (const message of client.follow(topic, flags.replay === true)) {

@@ -29,11 +29,10 @@ export async function choiceText(
   const [{ name, cluster }, members] = await Promise.all([client.info(), client.members()]);
   const addresses = processes.flat().map(({ address }) => address);
   if (members.some(({ address }) => addresses.includes(address))) return undefined;
-  const advice = role === undefined ? 'this command needs an agent' : 'give --app to use it';
+  const advice = role === undefined ? 'this command needs an agent' : 'pass --app to use it';
   return (
-    `using the agent ${JSON.stringify(name)} of the cluster ${cluster}, not the application of ` +
-    `this folder (cluster ${clusterNameOf(other)}): ${advice}; ` +
-    'with --name, this note is not shown'
+    `using the agent ${JSON.stringify(name)} in the cluster ${cluster}, not the application in ` +
+    `this folder (cluster ${clusterNameOf(other)}): ${advice}; pass --name to hide this note`
   );
 }
 

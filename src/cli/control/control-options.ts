@@ -52,12 +52,12 @@ function preferFlags(command: Command): void {
   const isGiven = (key: string): boolean => command.getOptionValueSource(key) === 'cli';
   const selecting = ['agent', 'socket', 'name'].find(isGiven);
   if (isGiven('app') && selecting !== undefined) {
-    throw new UsageError('BAD_OPTION', `--app uses no agent: remove it or --${selecting}`);
+    throw new UsageError('BAD_OPTION', `--app does not use an agent: remove it or --${selecting}`);
   }
   const given = ['agent', 'socket'].filter(isGiven);
   if (given.length === 0) return;
   if (given.length > 1) {
-    throw new UsageError('BAD_OPTION', '--agent and --socket each select an agent: give only one');
+    throw new UsageError('BAD_OPTION', '--agent and --socket each select an agent: pass only one');
   }
   for (const key of ['agent', 'socket', 'name']) {
     if (command.getOptionValueSource(key) === 'env') command.setOptionValue(key, undefined);
@@ -133,7 +133,9 @@ export async function withCluster<T>(
   const explain = (error: unknown): never => {
     const isMissing = error instanceof HearsayError && error.code === 'NO_AGENT';
     if (wantsApp || !isMissing) throw withMemberAdvice(error);
-    throw new HearsayError('NO_AGENT', `no agent runs, and ${error.message}`, { cause: error });
+    throw new HearsayError('NO_AGENT', `no agent is running, and ${error.message}`, {
+      cause: error,
+    });
   };
   // Loading takes most of the time of a command.
   const { findApplication, noApplicationError } = await import('./find-application.ts');
@@ -149,7 +151,7 @@ export async function withCluster<T>(
   }
   const { visitApplication } = await import('./visit-application.ts');
   const { cluster } = application.discovery.options;
-  if (application.isStopped) writeError(`no process runs here: using the cluster ${cluster}`);
+  if (application.isStopped) writeError(`no process is running here: using the cluster ${cluster}`);
   return visitApplication(application, async (agent) => {
     if (role === 'observer') writeError(`cluster ${cluster}, as a guest sees it`);
     return run(agent.client());

@@ -42,23 +42,22 @@ export async function selectionHint(
   }
   hints.push(
     others.length === 0
-      ? 'start one with `hearsay agent`, or give its --socket'
+      ? 'start one with `hearsay agent`, or pass its --socket'
       : `agents started here: ${others.join(', ')}; choose one with --name`,
   );
   if (socket === undefined && !existsSync(path)) {
     hints.push(
-      'a program that calls `joinCluster()` needs no agent: run `hearsay members` in its folder ' +
-        'while it runs',
+      'a program that calls `joinCluster()` needs no agent: run `hearsay members` in its ' +
+        'folder while it is running',
     );
   }
   return hints.join('; ');
 }
 
 const APPLICATION_HINT =
-  'a new agent would not join the application of this folder; while the application runs, ' +
-  'commands that have the option --app work with it, such as members, event and map; ' +
-  'for other tasks, use the API in the application, or in a script with ' +
-  '`joinCluster({ guest: true })`';
+  'a new agent would not join the application in this folder; while the application is ' +
+  'running, you can use commands that accept --app, such as members, event and map; for other ' +
+  'tasks, use the API in the application, or in a script with `joinCluster({ guest: true })`';
 
 /** Inverse of `socketPaths`. */
 function agentName(path: string): string {

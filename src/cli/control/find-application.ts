@@ -44,10 +44,13 @@ export async function findApplication(role: GuestRole): Promise<FoundApplication
 }
 
 export function noApplicationError(): HearsayError {
-  const text = `no application runs in ${process.cwd()}`;
+  const text = `no application is running in ${process.cwd()}`;
   const hidden = hiddenClustersText();
   if (hidden !== undefined) return new HearsayError('NO_AGENT', `${text} ${hidden}`);
-  return new HearsayError('NO_AGENT', `${text}: start it, or change to its folder and its user`);
+  return new HearsayError(
+    'NO_AGENT',
+    `${text}: start it, or run this command in its folder as the same user`,
+  );
 }
 
 async function onlyRunning(
@@ -86,7 +89,7 @@ function discoverKnown(known: FoundCluster, role: GuestRole, variables: Variable
   const { application, givenName, hasGivenSecret, source } = known;
   const { HEARSAY_SECRET: secret, HEARSAY_SECRET_FILE: secretFile } = variables;
   if (hasGivenSecret && (secret ?? secretFile) === undefined) {
-    const text = `${application.root} gives \`joinCluster\` a secret: set HEARSAY_SECRET to it`;
+    const text = `${application.root} passes a secret to \`joinCluster\`: set HEARSAY_SECRET to it`;
     throw new UsageError('NO_SECRET', text);
   }
   const keys = hasGivenSecret ? (secret === undefined ? { secretFile } : { secret }) : {};
@@ -114,10 +117,10 @@ function hasNetwork(variables: Variables): boolean {
 
 function networkText({ root }: Application): string {
   return (
-    `${root} found its processes through seeds or a referee at its last start: ` +
-    'set HEARSAY_JOIN, HEARSAY_SECRET and HEARSAY_CLUSTER as for the application; ' +
-    'with a referee, set HEARSAY_REFEREE instead of HEARSAY_JOIN; with a function as seeds, ' +
-    'join the address of a process, with HEARSAY_CLUSTER=default; ' +
-    'if it is back on one machine, start it once that way'
+    `${root} found its processes through seeds or a referee when it last started: set ` +
+    'HEARSAY_JOIN, HEARSAY_SECRET and HEARSAY_CLUSTER to match the application; with a ' +
+    'referee, set HEARSAY_REFEREE instead of HEARSAY_JOIN; with a seeds function, join any ' +
+    "process's address, with HEARSAY_CLUSTER=default; if it is back on one machine, start it " +
+    'once that way'
   );
 }

@@ -27,7 +27,7 @@ test('--agent with a token and the authority of the certificate', async (context
   });
   expect(members()).toMatchObject({ code: 3 });
   expect(members().error).toMatch(
-    /self-signed certificate(; .* --use-system-ca)?: give .* with --ca\n$/,
+    /self-signed certificate(; .* --use-system-ca)?: pass .* with --ca\n$/,
   );
   const plain = http.replace('https:', 'http:');
   expect(program.run(['info', '--agent', plain]).error).toMatch(/TLS.* https:/);
@@ -38,7 +38,9 @@ test('--agent with a token and the authority of the certificate', async (context
   const { http: open } = (await program.agent('b', ['--http', '0'])) as unknown as { http: string };
   const wrong = program.run(['info', '--agent', open.replace('http:', 'https:')]);
   expect(wrong.error).toMatch(/TLS.* http:\/\/\n$/);
-  expect(program.run(['info', '--agent', 'a:1']).error).toMatch(/^hearsay: --agent: give a URL/);
+  expect(program.run(['info', '--agent', 'a:1']).error).toMatch(
+    /^hearsay: --agent: expected a URL/,
+  );
 });
 
 test('a command never acts on another agent than the selected one', async () => {

@@ -19,7 +19,7 @@ export interface RemoteFlags {
  */
 export function remoteClient(url: string, { ca, tokenFile }: RemoteFlags): HearsayClient {
   if (!/^https?:\/\/[^/]/.test(url) || !URL.canParse(url)) {
-    throw new UsageError('BAD_OPTION', `--agent: give a URL such as https://10.0.0.4:8443`);
+    throw new UsageError('BAD_OPTION', '--agent: expected a URL such as https://10.0.0.4:8443');
   }
   const [line] =
     tokenFile === undefined
@@ -32,10 +32,10 @@ export function remoteClient(url: string, { ca, tokenFile }: RemoteFlags): Hears
 
 /** @param message contains the URL */
 function connectionAdvice(reason: string, message: string): string | undefined {
-  if (/CERT|VERIFY/.test(reason)) return 'give the certificate of its authority with --ca';
+  if (/CERT|VERIFY/.test(reason)) return 'pass its CA certificate with --ca';
   // A TLS server closes a connection without TLS.
-  if (reason === 'ECONNRESET' && message.includes(' http:')) return 'if it uses TLS, give https://';
-  return /SSL|EPROTO/.test(reason) ? 'give http://' : undefined;
+  if (reason === 'ECONNRESET' && message.includes(' http:')) return 'if it uses TLS, use https://';
+  return /SSL|EPROTO/.test(reason) ? 'use http://' : undefined;
 }
 
 /** Adds to an error of a remote agent what to do. */
@@ -44,7 +44,7 @@ export function withRemoteAdvice(error: unknown): unknown {
   const { cause, code, message } = error;
   const reason = (cause as { readonly code?: string } | undefined)?.code ?? '';
   if (code === 'NO_ACCESS') {
-    const advice = 'set HEARSAY_TOKEN, or give --token-file';
+    const advice = 'set HEARSAY_TOKEN, or pass --token-file';
     return new HearsayError(code, `${message}: ${advice}`, { cause: error });
   }
   const advice = connectionAdvice(reason, message);

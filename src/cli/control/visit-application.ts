@@ -60,7 +60,7 @@ async function handOver({ cluster }: Agent): Promise<void> {
   const { events = 0, map = [] } = (await cluster.leave()).undelivered ?? {};
   if (events + map.length === 0) return;
   const lost = undeliveredText({ events, map, state: [], tags: false });
-  throw new HearsayError('NO_AGENT', `${lost}: check that the application still runs`);
+  throw new HearsayError('NO_AGENT', `${lost}: check that the application is still running`);
 }
 
 /** Agents do not count, because a check of a stopped agent must fail although its peers run. */
@@ -72,5 +72,5 @@ async function hasApplication({ cluster }: Agent, source: Source): Promise<boole
 }
 
 const ADVICE =
-  'check that it runs, does not block its event loop, ' +
-  'and calls joinCluster without a name and without certificates';
+  'check that it is running, is not blocking its event loop, and calls joinCluster without a ' +
+  'name or certificates';

@@ -28,7 +28,7 @@ export function followLine(notice: FollowNotice, now: number): string {
       return `${time}  … ${notice.dropped} events missed`;
     case 'gap': {
       const { from, origin, to } = notice;
-      return `${time}  … events ${from} to ${to} of ${origin} were lost`;
+      return `${time}  … events ${from} to ${to} from ${origin} were lost`;
     }
     case 'event': {
       const key = notice.key === undefined ? '' : `  ${notice.key}`;

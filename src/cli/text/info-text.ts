@@ -125,7 +125,7 @@ const USED_STATES = ['blocked', 'ready'];
 const NONE = 'none';
 const QUALITY_TEXTS = {
   sound: 'sound',
-  unsound: 'UNSOUND: it owns no keys of a ring while a sound member can',
+  unsound: 'UNSOUND: it owns no ring keys while a sound member is available',
 };
 const LATE_TEXT = 'by more than 20 ms: this process was paused or short of CPU';
 

@@ -17,7 +17,8 @@ export function lockLines({ locks, ...status }: LockReport, columns: number): St
   if (locks.length === 0) return [...head, [], [span('No lock is held.')]];
   const shown = shownLocks(locks, columns === Infinity ? Infinity : LOCKS_SHOWN);
   const more = locks.length - shown.length;
-  const rest = more > 0 ? paragraph('', `and ${more} more; a pipe gets all`, columns) : [];
+  const rest =
+    more > 0 ? paragraph('', `and ${more} more; pipe the output to see them all`, columns) : [];
   return [...head, [], ...lockTable(shown, columns), ...rest];
 }
 
@@ -40,7 +41,7 @@ export function lockFields(status: LockStatus): Field[] {
 export function waitText(name: string, { blockers, locks, why }: LockReport): string {
   const start = `waiting for lock ${JSON.stringify(name)}`;
   const { holder, token } = locks?.find((lock) => lock.name === name) ?? {};
-  if (token === 0) return `${start}: it is reserved until the lease of a silent process ends`;
+  if (token === 0) return `${start}: it is reserved until an unresponsive process's lease expires`;
   if (holder !== undefined) return `${start}: ${holder} holds it`;
   const [first, ...others] = blockers;
   if (first === undefined) return why === undefined ? start : `${start}: ${why}`;

@@ -58,7 +58,7 @@ function lastProbeText(probe: ProbeRecord | undefined, now: number): string {
   const results = {
     direct: `reply after ${took}`,
     indirect: `reply through ${via ?? 'another member'} after ${took}`,
-    stream: `reply by TCP after ${took}`,
+    stream: `reply over TCP after ${took}`,
     silence: `no reply within ${took}`,
     refused: `connection refused after ${took}`,
     gone: `reply from another instance after ${took}`,

@@ -29,7 +29,7 @@ const STATUS_TEXTS = {
   'member-unsound': 'is unsound',
   'member-sound': 'is sound again',
   'member-left': 'left',
-  'member-removed': 'is not listed any more',
+  'member-removed': 'is no longer listed',
 } as const;
 
 /** One line for each member on which the nodes disagree. */

@@ -19,7 +19,7 @@ export function lastCopyWarning(
   if (keys.length === 0) return undefined;
   const map = `the map (${keys.length} ${keys.length === 1 ? 'key' : 'keys'})`;
   return isLast
-    ? `this node left, and knows of no other member with ${map}: to keep it, set \`dataDir\`, ` +
+    ? `this node left, and no other member is known to have ${map}: to keep it, set \`dataDir\`, ` +
         'or stop the last old process only after a new one is ready'
     : `this node left before ${unsynced[0]} had finished copying ${map}, so keys may be lost: ` +
         'raise `leaveTimeoutMs`, or stop old processes only after a new one is ready';

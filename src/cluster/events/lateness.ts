@@ -85,8 +85,8 @@ const NO_PAUSES = { ms: 0, count: 0, hasBlock: false };
 /** More than a start, a garbage collection or one long task causes. */
 const SHORTAGE = { ms: 10_000, count: 3 };
 const PAUSE_ADVICE =
-  'look for a slow listener, other long work, a paused process, or a lack of CPU';
-const SHORT = 'this process is short of CPU, or does long work';
+  'look for a slow listener, other blocking work, a paused process, or CPU starvation';
+const SHORT = 'this process is short of CPU, or is running blocking work';
 const SHORT_ADVICE = 'give it more CPU, or move the work to a worker thread';
 /** Minimum time between two reports. */
 const INTERVAL_MS = 60_000;

@@ -51,7 +51,7 @@ test.each<[string, ClusterEvent]>([
     { type: 'member-failed', member, accusers, own: true, afterMs: 4000 },
   ],
   [
-    'info other members suspected this node (no reply to a); it refuted that; health score 2',
+    'info other members suspected this node (no reply to a); it refuted the claim; health score 2',
     { type: 'accused', status: 'suspect', accusers: accusers.slice(0, 1), health: 2 },
   ],
   [
@@ -74,7 +74,7 @@ test.each<[string, ClusterEvent]>([
     { type: 'value-refused', name: 'a', key: 'k', length: 9 },
   ],
   [
-    'warn rejected input from 10.0.0.3:7946: a reply from a node with another key, or with none ' +
+    'warn rejected input from 10.0.0.3:7946: a reply from a node with a different key, or no key ' +
       '(wrong-key, 7 times)',
     { type: 'rejected', reason: 'wrong-key', source, count: 7 },
   ],
@@ -111,5 +111,5 @@ test('a logger can receive the events themselves, and its errors are ignored', (
     },
   });
   logEvent(logger, { type: 'isolated' });
-  expect(received).toEqual(['warn', 'this node knows no other live member', 'isolated']);
+  expect(received).toEqual(['warn', 'this node knows of no other live members', 'isolated']);
 });

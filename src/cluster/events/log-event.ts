@@ -85,36 +85,36 @@ function eventText(event: ClusterEvent, local?: LocalNode): string {
   if ('member' in event) return memberEventText(event, local);
   switch (event.type) {
     case 'zone-lost':
-      return `zone ${event.zone} is lost: none of its members answers`;
+      return `zone ${event.zone} is lost: none of its members are responding`;
     case 'zone-returned':
       return `zone ${event.zone} has a live member again`;
     case 'accused': {
       const claim = event.status === 'dead' ? 'declared this node dead' : 'suspected this node';
       const reasons = event.accusers.length > 0 ? ` (${accusersText(event.accusers)})` : '';
-      return `other members ${claim}${reasons}; it refuted that; health score ${event.health}`;
+      return `other members ${claim}${reasons}; it refuted the claim; health score ${event.health}`;
     }
     case 'name-conflict': {
-      const result = event.yields ? 'this node stops; ' : '';
+      const result = event.yields ? 'this node is stopping; ' : '';
       return `another live node has the name ${event.name}: ${result}rename one of them`;
     }
     case 'isolated':
-      return 'this node knows no other live member';
+      return 'this node knows of no other live members';
     case 'slept': {
       const minutes = Math.round(event.forMs / 60_000);
       return `offline or paused for at least ${minutes} min: member list cleared, rejoining`;
     }
     case 'streams-blocked': {
       const direction = event.direction === 'out' ? 'to' : 'from';
-      const result = event.blocked ? 'are blocked: open the port for TCP, too' : 'work again';
+      const result = event.blocked ? 'are blocked: open the port for TCP as well' : 'work again';
       return `TCP connections ${direction} other members ${result}`;
     }
     case 'packets-blocked':
       return event.blocked
-        ? `UDP to or from ${event.address} is blocked: packets to such members use TCP; ` +
-            'open the port for UDP, too'
-        : 'UDP works again';
+        ? `UDP to or from ${event.address} is blocked: falling back to TCP for affected members; ` +
+            'open the port for UDP as well'
+        : 'UDP is working again';
     case 'saving-blocked':
-      return event.blocked ? `cannot save data: ${event.why}` : 'data is saved again';
+      return event.blocked ? `cannot save data: ${event.why}` : 'data is being saved again';
     case 'rejected':
       return rejectedText(event);
     case 'state-changed':
@@ -171,7 +171,8 @@ function clockText(event: Extract<ClusterEvent, { type: 'stamp-refused' }>): str
   const { own, source, count, key, aheadMs } = event;
   const ahead = `is ${secondsText(aheadMs)} ahead: correct it`;
   return own
-    ? `${source} rejected ${count} map writes of this node (last key: ${key}): its clock ${ahead}`
+    ? `${source} rejected ${count} map writes from this node (last key: ${key}): its ` +
+        `clock ${ahead}`
     : `rejected ${count} map writes from ${source} (last key: ${key}): the writer's clock ${ahead}`;
 }
 

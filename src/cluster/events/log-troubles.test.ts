@@ -64,6 +64,8 @@ test('an outdated member is named once, however many features report it', () => 
   logTroubles(events, SILENT, platform, new Warnings(platform, undefined));
   for (const name of ['a', 'b', 'a']) events.dispatch({ type: 'member-outdated', name });
   expect(lines).toEqual(
-    ['a', 'b'].map((name) => expect.stringContaining(`member ${name} runs a release before 0.4`)),
+    ['a', 'b'].map((name) =>
+      expect.stringContaining(`member ${name} is running a release before 0.4`),
+    ),
   );
 });

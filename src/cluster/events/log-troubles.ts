@@ -42,24 +42,28 @@ export function logTroubles(
     joinedMs.setNewest(member.name, platform.now());
   });
   events.on('mail-dropped', ({ name }) => {
-    const text = `member ${name} takes writes too slowly, so it gets them later by a sync`;
+    const text =
+      `member ${name} is receiving writes too slowly, so it will catch up ` + 'in a later sync';
     if (platform.now() - (joinedMs.get(name) ?? -Infinity) < START_MS) logger.info(text);
     else logTimeout(`${text}: check its CPU, listeners and network`);
   });
   events.on('values-overdue', ({ count }) => {
-    const text = `no member delivers the values above 512 bytes that this node lacks (${count})`;
+    const text = `cannot fetch missing values larger than 512 bytes from any member (${count})`;
     warnings.showTimeout(
-      `${text}: check that TCP works between members, and that their writer runs`,
+      `${text}: check that TCP works between members, and that the member that wrote ` +
+        'them is running',
     );
   });
   const outdated = new ReportLimit(Infinity, OUTDATED_MAX);
   events.on('member-outdated', ({ name }) => {
     if (!outdated.isFirst(name)) return;
-    const text = `member ${name} runs a release before 0.4, which does not work with this release`;
+    const text =
+      `member ${name} is running a release before 0.4, which is ` + 'incompatible with this one';
     warnings.show(`${text}: upgrade all processes to 0.4 first, one release at a time`);
   });
   events.on('relay-used', ({ name, relay }) => {
-    const text = `member ${name} does not answer directly in time, so ${relay} relays messages`;
+    const text =
+      `member ${name} is not answering direct messages in time, so ${relay} ` + 'is relaying them';
     logTimeout(`${text}: check its CPU, and the network between the two`);
   });
 }
@@ -102,16 +106,17 @@ export function logGaps(
 
 const LAGS: Readonly<Record<ReceiverLags['why'], string>> = {
   slow:
-    'takes events too slowly, so this node does not wait for it: ' +
-    'it may get gaps; check its CPU, listeners and network',
-  behind:
-    'takes events too slowly or was away, and is left behind: this node keeps at most 32 MiB ' +
-    'of its events, or `tuning.eventBytesMax` if that is less, so that member gets a gap; ' +
+    'is consuming events too slowly, so this node no longer waits for it: it may miss events; ' +
     'check its CPU, listeners and network',
-  'no-channel': 'gets a gap in the place of each event above 63 KiB: leave `tuning.channels` on',
+  behind:
+    'is consuming events too slowly or was offline, and has been left behind: this node keeps ' +
+    'at most 32 MiB of its own events (or `tuning.eventBytesMax`, if lower), so that member ' +
+    'will see a gap; check its CPU, listeners and network',
+  'no-channel': 'will see a gap instead of each event above 63 KiB: leave `tuning.channels` on',
   'no-tcp':
-    'asks for an event that does not reach it, and gets no later ones of that publisher: ' +
-    'check that the TCP port is open between the two nodes, and that no MTU drops full packets',
+    'keeps requesting an event that never reaches it, which blocks later events from that ' +
+    'publisher: check that the TCP port is open between the two nodes, and that full-size ' +
+    'packets fit the MTU',
 };
 
 function streamTroubleText(event: Extract<HostEvent, { type: 'stream-trouble' }>): string {
@@ -121,8 +126,8 @@ function streamTroubleText(event: Extract<HostEvent, { type: 'stream-trouble' }>
 }
 
 const STREAM_TROUBLES: Readonly<Record<StreamTrouble, string>> = {
-  silent: 'was replaced, because it got no answer: a firewall may have forgotten it',
-  unread: 'was closed, because that node took no data for ten seconds: check its CPU and network',
+  silent: 'was replaced because it stopped responding: a firewall may have dropped it',
+  unread: 'was closed because that node read no data for ten seconds: check its CPU and network',
   descriptors:
     'cannot be opened or accepted, because there are too many open files: raise `ulimit -n`',
   limit: 'was not opened, because too many connections are in use',

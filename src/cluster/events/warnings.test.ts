@@ -83,7 +83,10 @@ test('a blocked port is a warning if it lasts, and its end is none', () => {
     vi.advanceTimersByTime(forMs);
     log.add({ ...UDP, blocked: false });
   }
-  expect([warned, told]).toEqual([[expect.stringMatching(/^UDP.*blocked/)], ['UDP works again']]);
+  expect([warned, told]).toEqual([
+    [expect.stringMatching(/^UDP.*blocked/)],
+    ['UDP is working again'],
+  ]);
 });
 
 test('a late process warns of a blocked port later, but does warn', () => {

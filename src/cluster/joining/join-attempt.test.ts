@@ -157,7 +157,7 @@ test('if TCP to every seed stays blocked, the error at the deadline says so', as
   fail(second, 'STREAM_BLOCKED');
   expire();
   expect(await outcome).toMatch(
-    /^STREAM_BLOCKED: 10\.0\.0\.1:7946 answers by UDP but not by TCP, /,
+    /^STREAM_BLOCKED: 10\.0\.0\.1:7946 answers over UDP but not over TCP, /,
   );
   expect(state.stopped).toBe(true);
 });
@@ -199,7 +199,7 @@ test('with `retry`, warnings say what the node waits for', async () => {
   const { expire } = await attempt({ retry: true, logger });
   expire();
   expire();
-  const text = /^no seed accepted this node .* has not answered yet.*; this node keeps trying$/;
+  const text = /^no seed accepted this node .* has not answered yet.*; this node will keep trying$/;
   expect(warnings).toEqual([expect.stringMatching(text), expect.stringMatching(text)]);
 });
 
@@ -211,8 +211,9 @@ test('the advice fits the reason of a seed, also with `retry`', async () => {
   fail(second, 'UNREACHABLE');
   expire();
   expect(warnings.at(-1)).toBe(
-    `no seed accepted this node within 5 s: ${first} has another key, or none, ${second} does ` +
-      'not answer; check the option `secret` and the keys of the seeds; this node keeps trying',
+    `no seed accepted this node within 5 s: ${first} has a different key, or no key, ` +
+      `${second} does not answer; ` +
+      "check that the `secret` option matches the seeds' keys; this node will keep trying",
   );
 });
 
@@ -221,7 +222,8 @@ test('the log says that the seeds lead only to this node', async () => {
   const logger = { ...SILENT, info: (text: string) => lines.push(text) };
   const alone = await attempt({ seeds: [first], logger }, { [first]: [own] });
   alone.emit({ type: 'joined', members: 1 });
-  const isNew = /^this node started a new cluster, because its seeds .* of a member$/;
+  const isNew =
+    /^this node started a new cluster, because it found no other node .* address as a seed$/;
   expect(lines).toEqual([expect.stringMatching(isNew)]);
   const others = await attempt({ logger }, { [first]: [own], [second]: [second] });
   others.emit({ type: 'joined', members: 1 }); // `isolated` reports that.
@@ -278,7 +280,7 @@ test('the timeout error lists names that were never resolved', async () => {
   expire();
   expect(await outcome).toBe(
     `JOIN_TIMEOUT: no seed accepted this node within 5 s: ${first} ${UNKNOWN}, ${second} ` +
-      `${UNKNOWN}; correct these names, or the DNS server or file that defines them, or set ` +
+      `${UNKNOWN}; fix these names, or the DNS server or file that defines them, or set ` +
       '`startAloneAfterMs` to start a new cluster, or set `retry` to keep trying',
   );
 });

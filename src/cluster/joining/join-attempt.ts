@@ -166,10 +166,10 @@ export class JoinAttempt implements SeedsListener {
       if (this.#resolved.has(FUNCTION)) return;
       const slow = this.#options.asksReferee
         ? slowRefereeError(waitMs)
-        : seedsError(`has not answered within ${waitMs / 1000} s`);
+        : seedsError(`did not answer within ${waitMs / 1000} s`);
       const error = this.#seedsFailure ?? slow;
       if (!this.#options.retry) return this.#fail(error);
-      this.#options.logger.warn(`${error.message}; this node keeps trying`);
+      this.#options.logger.warn(`${error.message}; this node will keep trying`);
       this.#awaitSeedsFunction(Math.min(waitMs * 2, REPORT_WAIT_MS_MAX));
     });
   }
@@ -364,12 +364,12 @@ export class JoinAttempt implements SeedsListener {
       const codes = [...this.#problems.values()].map(({ code }) => code);
       const advice = adviceForSeeds(codes, this.#options.cluster);
       if (codes.some(isRefusal))
-        logger.warn(`${start}, because the members that it knew reject it: ${advice}`);
+        logger.warn(`${start}, because its previous peers rejected it: ${advice}`);
     } else if (this.#seeds.includes(FUNCTION)) {
-      logger.info(`${start}: no other listed node answers`);
+      logger.info(`${start}: no other listed node answered`);
     } else if (this.#addresses.every((seed) => seed === self.address)) {
-      const advice = 'to join a cluster, give the address of a member';
-      logger.info(`${start}, because its seeds lead to no other node: ${advice}`);
+      const advice = "to join an existing cluster, use a member's address as a seed";
+      logger.info(`${start}, because it found no other node through its seeds: ${advice}`);
     }
   }
 
@@ -399,7 +399,7 @@ export class JoinAttempt implements SeedsListener {
     const { retry, startAloneAfterMs } = this.#options;
     const canStartAlone = startAloneAfterMs === undefined && !this.#isRejected();
     const alone = canStartAlone ? ', or set `startAloneAfterMs` to start a new cluster' : '';
-    const next = retry ? '; this node keeps trying' : ', or set `retry` to keep trying';
+    const next = retry ? '; this node will keep trying' : ', or set `retry` to keep trying';
     const seeds = this.#describeSeeds(this.#advice() + alone + next);
     return `no seed accepted this node within ${waitMs / 1000} s: ${seeds}`;
   }

@@ -54,7 +54,7 @@ function oneLine(text: string): string {
 
 /** The seeds of a referee fail with its code, so that one cause has one code. */
 const SOURCE_CODES = new Set(['SEEDS_FAILED', 'REFEREE_FAILED']);
-const SOURCE_ADVICE = 'check that its source runs and is reachable';
+const SOURCE_ADVICE = 'check that its source is up and reachable';
 /** The largest cluster that hearsay is made for. */
 const SEEDS_MAX = 10_000;
 const TEXT_LENGTH_MAX = 200;

@@ -127,7 +127,7 @@ test('an outage empties the list, later ends the entry, and warns once a minute'
   expect([list.addresses(), list.mayVote]).toEqual([[], true]);
   await world.run(6000);
   expect([list.listedForMs(), list.mayVote]).toEqual([0, false]);
-  expect(list.problem).toContain('has not answered');
+  expect(list.problem).toContain('did not answer');
   await world.run(80_000);
   expect(warnings).toHaveLength(2 * 2);
   expect(a.last!.liveAddresses()).toEqual([B]);

@@ -142,7 +142,7 @@ export class SeedCalls {
       const what = `lists a second process at ${entry.address}, the address of this node`;
       throw seedsError(
         what,
-        'if it still runs, set `advertise` to an address that all nodes reach',
+        'if it is still running, set `advertise` to an address that all nodes can reach',
       );
     }
     this.#list?.handleList(sentMs, addresses, entry.address);
@@ -151,7 +151,11 @@ export class SeedCalls {
   #handleRenewal(entry: Entry, sentMs: number, ownEntries: number): void {
     if (ownEntries === 0) {
       const what = `has \`expiryMs\`, but did not return ${entry.address}`;
-      throw seedsError(what, 'store the address of the request, then read all', UsageError);
+      throw seedsError(
+        what,
+        "store the request's address first, then return all addresses",
+        UsageError,
+      );
     }
     this.#list?.handleRenewal(sentMs);
     if (this.#outdated !== undefined) void this.#remove(this.#outdated);
@@ -201,7 +205,7 @@ export class SeedCalls {
       const what = `took ${Math.round(tookMs / 1000)} s, and ${limit}`;
       return this.#warn(seedsError(what, SLOW_ADVICE).message);
     }
-    if (this.#hasWarned) this.#options.logger.info('seeds: the function works again');
+    if (this.#hasWarned) this.#options.logger.info('seeds: the function is working again');
     this.#hasWarned = false;
   }
 
@@ -211,7 +215,7 @@ export class SeedCalls {
     if (this.#list?.addresses().length === 0) this.#listProcesses([]);
     const joining = this.#options.joining();
     if (joining !== undefined) return joining.handleSeedsFailure(error);
-    this.#warn(`${error.message}; this node keeps its members, and tries again`);
+    this.#warn(`${error.message}; this node keeps its current members and will retry`);
   }
 
   #warn(text: string): void {
@@ -240,7 +244,7 @@ export class SeedCalls {
     } catch (error) {
       if (this.#addresses.length === 0) return; // The failed join has reported the cause.
       const why = toSeedsError(error).message;
-      this.#options.logger.warn(`${why}; the entry of ${entry.address} stays until it expires`);
+      this.#options.logger.warn(`${why}; the entry for ${entry.address} stays until it expires`);
     }
   }
 
@@ -254,7 +258,7 @@ export class SeedCalls {
           const error =
             this.#options.seeds === this.#options.referee?.seeds
               ? slowRefereeError(limitMs)
-              : seedsError(`has not answered within ${limitMs / 1000} s`, SLOW_ADVICE);
+              : seedsError(`did not answer within ${limitMs / 1000} s`, SLOW_ADVICE);
           this.#timeoutsInRow++;
           reject(error);
           controller.abort(error);
@@ -285,8 +289,8 @@ export class SeedCalls {
 
 const INCOMPLETE: NoProcessList = {
   refusal:
-    'the function of `seeds` may omit processes: if it returns all of them, set `seedsStaleMs` ' +
-    'to the time that its source needs to show a new one',
+    'the `seeds` function may omit processes: if it returns all of them, set `seedsStaleMs` to ' +
+    'how long a new process takes to appear in its source',
 };
 const FIRST_INTERVAL_MS = 1000;
 /** Five timeouts outlast the default expiry of `hearsay/postgres`, so no lock depends on more. */

@@ -10,13 +10,15 @@ export interface SeedProblem {
 export const PROBLEMS = {
   UNRESOLVED: 'cannot be resolved',
   UNREACHABLE: 'does not answer',
-  STREAM_CLOSED: 'closes TCP connections without a reply: it has stopped, or only it uses TLS',
-  STREAM_BLOCKED: 'answers by UDP but not by TCP',
+  STREAM_CLOSED:
+    'closes TCP connections without a reply: it has stopped, or it uses TLS and this node does not',
+  STREAM_BLOCKED: 'answers over UDP but not over TCP',
   TLS_SUSPECTED:
-    'closes TCP connections without a reply: a proxy or node is slow, or only it uses TLS',
+    'closes TCP connections without a reply: a proxy or node is slow, or it uses TLS and ' +
+    'this node does not',
   TLS_REFUSED: 'cannot be used',
   IDENTITY_REFUSED: 'refuses this node',
-  WRONG_KEY: 'has another key, or none',
+  WRONG_KEY: 'has a different key, or no key',
   WRONG_CLUSTER: 'belongs to another cluster',
 };
 export type ProblemCode = keyof typeof PROBLEMS;
@@ -57,7 +59,7 @@ export function adviceForSeeds(
   );
   if (hints.length > 0) return [...new Set(hints)].join(', and ');
   return codes.includes('STREAM_CLOSED')
-    ? `check that a seed is running, also behind a proxy, and ${COMPARE_TLS}`
+    ? `check that a seed is running (not just its proxy), and ${COMPARE_TLS}`
     : 'check that a seed is running and that its port is open for UDP and TCP';
 }
 
@@ -65,7 +67,7 @@ export function adviceForSeeds(
 export function adviceForNames(problems: readonly SeedProblem[]): string {
   return problems.some(({ why }) => why.includes('`bind`'))
     ? 'set `bind` to an address of their IP family: 0.0.0.0 is IPv4, and [::] is IPv6'
-    : 'correct these names, or the DNS server or file that defines them';
+    : 'fix these names, or the DNS server or file that defines them';
 }
 
 const COMPARE_TLS = 'compare the TLS options of this node and the seeds';
@@ -73,16 +75,16 @@ const COMPARE_TLS = 'compare the TLS options of this node and the seeds';
 /** A seed sends only a hash of the name of its cluster. */
 function clusterHint(cluster: string): string {
   return (
-    `this node is in the cluster "${cluster}": check the addresses of the seeds, ` +
-    'or set the option `cluster` to the name that `hearsay info` shows at a seed ' +
-    '(agents and applications choose different names by default)'
+    `this node is in the cluster "${cluster}": check the seed addresses, or set the ` +
+    '`cluster` option to the name that `hearsay info` shows on a seed (agents and applications ' +
+    'have different default names)'
   );
 }
 
 const HINTS: Readonly<Record<Exclude<Refusal, 'WRONG_CLUSTER'>, string>> = {
-  WRONG_KEY: 'check the option `secret` and the keys of the seeds',
-  IDENTITY_REFUSED: 'check the option `identity` and the clock, here and at the seeds',
-  STREAM_BLOCKED: 'open the TCP port of the seeds, too, or allow more time if a node is overloaded',
+  WRONG_KEY: "check that the `secret` option matches the seeds' keys",
+  IDENTITY_REFUSED: 'check the `identity` option and the clock, both here and on the seeds',
+  STREAM_BLOCKED: "open the seeds' TCP port as well, or allow more time if a node is overloaded",
   TLS_SUSPECTED: COMPARE_TLS,
   TLS_REFUSED: COMPARE_TLS,
 };

@@ -58,7 +58,7 @@ export async function waitForMember(
         reject(
           new HearsayError(
             'JOIN_TIMEOUT',
-            text + (keepSeeds ? '; this node keeps trying' : ': check the address'),
+            text + (keepSeeds ? '; this node will keep trying' : ': check the address'),
           ),
         );
       };

@@ -67,15 +67,12 @@ export function checkOptions(given: NamedOptions): CheckedOptions {
   if (!isEncrypted && !insecure && publicBind !== undefined) {
     throw new UsageError(
       'NOT_LOOPBACK',
-      `bind: other machines can reach ${publicBind}, but there is no encryption: give a ` +
-        '`secret`, bind 127.0.0.1, or set `insecure` if you trust the whole network',
+      `bind: other machines can reach ${publicBind}, but traffic is not encrypted: set ` +
+        '`secret`, bind to 127.0.0.1, or set `insecure` if you trust the whole network',
     );
   }
   if (options.compress && (secret ?? secretFile) === undefined) {
-    throw new UsageError(
-      'BAD_OPTION',
-      'compress: only encrypted connections can agree on it: give a `secret`',
-    );
+    throw new UsageError('BAD_OPTION', 'compress: requires encrypted connections: set `secret`');
   }
   return options;
 }
@@ -132,7 +129,7 @@ function withMethods<T>(methods: readonly string[], what: string): z.ZodType<T> 
       typeof value === 'object' &&
       value !== null &&
       methods.every((method) => typeof (value as Record<string, unknown>)[method] === 'function'),
-    `give ${what}`,
+    `expected ${what}`,
   );
 }
 
@@ -153,15 +150,15 @@ const tuningSchema = settingsObject(
 );
 
 export const tlsSchema = settingsObject({
-  cert: requiredText('give the PEM file with the certificate of this node'),
-  key: requiredText('give the PEM file with the key of the certificate'),
-  ca: requiredText('give the PEM file with the certificate of the authority'),
+  cert: requiredText("specify the PEM file with this node's certificate"),
+  key: requiredText("specify the PEM file with the certificate's private key"),
+  ca: requiredText('specify the PEM file with the CA certificate'),
 });
 
 export const identitySchema = settingsObject({
-  key: requiredText('give the file with the key of this node'),
+  key: requiredText("specify this node's key file"),
   cert: textSetting,
-  trust: requiredText('give the trust file'),
+  trust: requiredText('specify the trust file'),
 });
 
 /** Locks wait this long after a start. More is probably milliseconds that were read as seconds. */
@@ -197,8 +194,8 @@ export const optionsSchema = settingsObject({
   )
     .transform(withoutErrors)
     .optional(),
-  secret: secretsSetting('give a key in base64'),
-  secretFile: requiredText('give the path of a file with keys').optional(),
+  secret: secretsSetting('expected a base64 key'),
+  secretFile: requiredText('expected the path of a key file').optional(),
   tls: tlsSchema.optional(),
   identity: identitySchema.optional(),
   compress: switchSetting,

@@ -74,7 +74,7 @@ export function splitReferee<T extends { readonly referee?: unknown }>(
   if (referee === undefined || isReferee(referee)) return [rest, referee];
   throw badArgument(
     'referee',
-    'give postgresReferee({ connectionString }), or an object with read and replace',
+    'pass postgresReferee({ connectionString }), or an object with read and replace',
   );
 }
 

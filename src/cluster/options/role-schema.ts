@@ -13,7 +13,7 @@ export const BUILT_IN_ROLES = {
   reader: { ...BLANK_ROLE, jobs: [], rings: [], adapters: [] },
 } as const satisfies Record<string, Role>;
 
-const pattern = z.string().regex(/^[^*]*\*?$/, 'write * only at the end');
+const pattern = z.string().regex(/^[^*]*\*?$/, '* is only allowed at the end');
 const [granted, limited] = [listSetting(pattern), protectingList(pattern)];
 
 /** `publish`, `write` and `evict` grant nothing if they are left out. The others allow all. */

@@ -63,7 +63,7 @@ export function withNotes(
 /** @throws UsageError BAD_OPTION */
 export function checkExpiry(what: string, ms: unknown): void {
   if (typeof ms === 'number' && ms >= EXPIRY_MS_MIN && ms <= EXPIRY_MS_MAX) return;
-  throw badArgument(`${what}: expiryMs`, `give ${EXPIRY_MS_MIN} to ${EXPIRY_MS_MAX}`);
+  throw badArgument(`${what}: expiryMs`, `expected ${EXPIRY_MS_MIN} to ${EXPIRY_MS_MAX}`);
 }
 
 /**

@@ -26,13 +26,13 @@ function setting<T extends z.ZodType>(parse: (text: string) => unknown, type: T)
 function instead(advice: string) {
   const error = ({ input }: { readonly input?: unknown }): string => {
     if (typeof input === 'object' && input !== null) {
-      return `give ${advice}, not ${Array.isArray(input) ? 'a list' : 'an object'}`;
+      return `expected ${advice}, not ${Array.isArray(input) ? 'a list' : 'an object'}`;
     }
     // A secret that is cut off has lost its form. An address can have a password before `@`.
     const hidden = withoutSecrets(String(input));
     const text = hidden.replace(/^([^:]*:)(?!\/\/).*@/s, '$1[hidden]@').slice(0, TEXT_LENGTH_MAX);
-    if (input === undefined) return `is missing: give ${advice}`;
-    return `give ${isBareIpv6(text) ? `[${text}], with brackets` : advice}, not ${text}`;
+    if (input === undefined) return `is missing: expected ${advice}`;
+    return `expected ${isBareIpv6(text) ? `[${text}], with brackets` : advice}, not ${text}`;
   };
   return { error };
 }
@@ -59,7 +59,7 @@ const TYPES: Readonly<Record<string, string>> = {
   number: 'a number',
   object: 'an object',
   record: 'an object',
-  string: 'a text',
+  string: 'a string',
 };
 
 function isBareIpv6(text: string): boolean {
@@ -68,7 +68,7 @@ function isBareIpv6(text: string): boolean {
 
 const trimmed = (text: string): string => text.trim();
 
-export const textSetting = setting(trimmed, z.string(instead('a text')));
+export const textSetting = setting(trimmed, z.string(instead('a string')));
 export const numberSetting = setting(parseNumber, z.number(instead('a number')));
 export const switchSetting = setting(parseSwitch, z.boolean(instead('true or false')));
 
@@ -95,7 +95,11 @@ export function checkedTextSetting(isValid: (text: string) => boolean, advice: s
 
 /** Returns a list. One item needs no list, and a text can hold several, separated by commas. */
 export function listSetting(item: z.ZodString, countMax = Infinity) {
-  const list = z.array(item).max(countMax, `give at most ${countMax} values`).readonly().optional();
+  const list = z
+    .array(item)
+    .max(countMax, `expected at most ${countMax} values`)
+    .readonly()
+    .optional();
   const read = (value: unknown): unknown => {
     const items = splitItems(value);
     return Array.isArray(items) && items.length === 0 ? undefined : items;
@@ -134,7 +138,11 @@ export const tagsSchema = z
     '__proto__ cannot be a key',
   )
   .pipe(
-    z.record(z.string(), z.string(instead('a text')), instead('`key: value` pairs, or key=value')),
+    z.record(
+      z.string(),
+      z.string(instead('a string')),
+      instead('`key: value` pairs, or key=value'),
+    ),
   );
 
 /** Returns tags: an object, or `key=value` pairs. */
@@ -169,7 +177,7 @@ export function settingsObject<S extends z.core.$ZodLooseShape>(shape: S) {
 
 function unknownNameText(name: string, known: readonly string[]): string {
   const other = FLAG_NAMES[name] ?? '';
-  if (known.length === 0) return `unknown option \`${name}\`: there is none`;
+  if (known.length === 0) return `unknown option \`${name}\`: no options are accepted here`;
   const isZone = /^zones?$/.test(name);
   if (known.includes('tuning') && (isZone || Object.hasOwn(PRESETS.lan, name))) {
     const advice = isZone ? '`tags.zone` and `tuning.zones`' : `\`tuning.${name}\``;

@@ -26,10 +26,16 @@ export class BandwidthQueue {
 
   constructor({ bitsPerSecond, queueBytesMax }: Bandwidth) {
     if (!(bitsPerSecond > 0 && bitsPerSecond < Infinity)) {
-      throw new UsageError('BAD_OPTION', `bandwidth: give bits per second, not ${bitsPerSecond}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `bandwidth: expected bits per second, not ${bitsPerSecond}`,
+      );
     }
     if (queueBytesMax !== undefined && !(queueBytesMax >= 0)) {
-      throw new UsageError('BAD_OPTION', `bandwidth: give a queue in bytes, not ${queueBytesMax}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `bandwidth: expected a queue in bytes, not ${queueBytesMax}`,
+      );
     }
     this.#bytesPerMs = bitsPerSecond / 8_000;
     const bytesMax = queueBytesMax ?? Math.max(QUEUE_BYTES_MIN, this.#bytesPerMs * QUEUE_MS);

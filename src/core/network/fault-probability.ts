@@ -20,7 +20,7 @@ export class FaultProbability<Place> {
     if (!(fraction >= 0 && fraction <= 1)) {
       throw new UsageError(
         'BAD_OPTION',
-        `${this.#name}: give a fraction from 0 to 1, not ${fraction}`,
+        `${this.#name}: expected a fraction from 0 to 1, not ${fraction}`,
       );
     }
     if (place === undefined) this.#everywhere = fraction;

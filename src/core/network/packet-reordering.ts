@@ -28,7 +28,7 @@ export class PacketReordering<Place> {
   /** Sets the fraction of delayed packets. Each delay is a random time below `byMs`. */
   setReordering(fraction: number, byMs: number, place?: Place): void {
     if (!(byMs >= 0 && byMs < Infinity)) {
-      throw new UsageError('BAD_OPTION', `reordering: give milliseconds from 0, not ${byMs}`);
+      throw new UsageError('BAD_OPTION', `reordering: expected milliseconds from 0, not ${byMs}`);
     }
     this.#reordering.set(fraction, place);
     if (place === undefined) this.#heldMsMax = byMs;

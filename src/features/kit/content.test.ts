@@ -29,7 +29,7 @@ test('the writer of a value reads the same as other members, or both refuse it',
   const unusable = fc.property(
     values.filter((value) => findJsonLoss(value) !== undefined),
     (value) => {
-      expect(() => toValue('set', value)).toThrow('JSON cannot keep this value');
+      expect(() => toValue('set', value)).toThrow('cannot serialize this value');
     },
   );
   fc.assert(usable, { numRuns: 1000, examples: examples.map((value): [unknown] => [value]) });

@@ -82,7 +82,7 @@ export function fromValue({ bytes, kind }: EncodedValue): Content {
 function unusableError(what: string, why: string): UsageError {
   return new UsageError(
     'VALUE_UNUSABLE',
-    `${what}: JSON cannot keep this value: ${why}: give JSON or a Uint8Array`,
+    `${what}: cannot serialize this value as JSON: ${why}: pass JSON data or a Uint8Array`,
   );
 }
 

@@ -25,8 +25,8 @@ export function streamOptions(
   what: string,
   node: Pick<NodeHandle, 'warnOfUse' | 'wrapPromise'>,
 ): Pick<EventStreamOptions, 'onOverflow' | 'wrapPromise'> {
-  const advice = 'read it faster, raise `bufferMax`, or end it';
-  const text = `${what}: an iterator drops its oldest unread items: ${advice}`;
+  const advice = 'read it faster, raise `bufferMax`, or close it';
+  const text = `${what}: an iterator is dropping its oldest unread items: ${advice}`;
   return { onOverflow: () => node.warnOfUse(text), wrapPromise: node.wrapPromise };
 }
 

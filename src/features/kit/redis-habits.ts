@@ -9,11 +9,11 @@ export function warnOfWildcard(node: Node, what: string, name: unknown, advice: 
 }
 
 export function warnOfPrefix(node: Node, what: string, prefix: unknown): void {
-  warnOfWildcard(node, what, prefix, 'give only the start of the keys');
+  warnOfWildcard(node, what, prefix, 'pass just the key prefix');
 }
 
 /** The `forEach` of a Set passes each key twice. */
 export function warnOfSecondKey(node: Node, what: string, key: string, second: unknown): void {
   if (typeof second === 'string' && second !== key)
-    node.warnOfUse(`${what}: only the first key is deleted: delete each key by itself`);
+    node.warnOfUse(`${what}: only the first key is deleted: delete each key separately`);
 }

@@ -129,16 +129,16 @@ export function missingText(processes: readonly (MissingProcess | ShownProcess)[
   const { address, sign } = processes[0]!;
   const names = processes.map(({ name, address }) => (name ? `${name} at ${address}` : address));
   const isOne = names.length === 1;
-  const [noun, runs, does, it] = isOne
-    ? ['process', 'runs', 'does', 'it']
-    : ['processes', 'run', 'do', 'them'];
-  const start = `the ${noun} ${listedNames(names)} ${runs}, but`;
+  const [noun, is, does, it] = isOne
+    ? ['process', 'is', 'does', 'it']
+    : ['processes', 'are', 'do', 'them'];
+  const start = `the ${noun} ${listedNames(names)} ${is} running, but`;
   const pids = processes.flatMap((one) => ('pid' in one && one.pid ? `${one.pid}` : []));
-  const end = pids.length > 0 ? `end ${it} (pid ${listedNames(pids)})` : `end ${it}`;
+  const stop = pids.length > 0 ? `stop ${it} (pid ${listedNames(pids)})` : `stop ${it}`;
   return sign === 'accepts'
-    ? `${start} ${does} not answer: look for a blocked event loop or a debugger, or ${end}`
-    : `${start} this node cannot reach ${it}: open port ${portOf(address)} for UDP and TCP, ` +
-        'or set `advertise` to an address that all processes reach';
+    ? `${start} ${does} not answer: look for a blocked event loop or a debugger, or ${stop}`
+    : `${start} this node cannot reach ${it}: open port ${portOf(address)} for UDP and TCP, or ` +
+        'set `advertise` to an address that all processes can reach';
 }
 
 /** Reasons for rejected input that show another secret, another cluster or another program. */

@@ -37,7 +37,9 @@ describe('beside the only process with the map', () => {
     start('d');
     await world.run(seed === 1 ? 3_600_000 : 60_000);
     expect([...owners.keys()]).toEqual(['a']);
-    expect(warnings('b').filter((text) => text.includes('10.0.0.1:7946 runs'))).toHaveLength(1);
+    expect(warnings('b').filter((text) => text.includes('10.0.0.1:7946 is running'))).toHaveLength(
+      1,
+    );
     world.apply({ type: 'resume', node: 'a' });
     await world.until(() => owners.size === 4);
     expect([...owners.values()]).toEqual(['a', 'a', 'a', 'a']);
@@ -85,7 +87,9 @@ describe('beside the only process with the map', () => {
     world.apply({ type: 'pause', node: 'a' });
     await started('b', { startAloneAfterMs: 4000 });
     expect(owners.get('b')).toBe('b');
-    expect(warnings('b').join()).toMatch(/without the state.*10\.0\.0\.1:7946 runs/);
+    expect(warnings('b').join()).toMatch(
+      /without the cluster's state.*10\.0\.0\.1:7946 is running/,
+    );
   });
 });
 
@@ -108,7 +112,7 @@ test('a paused guest is not missing', async (context) => {
   const a = await started('a');
   await world.run(20_000);
   expect(await a.cache('rows').delete('key')).toMatchObject({ unconfirmed: [] });
-  expect(warnings('a').join()).not.toContain('runs');
+  expect(warnings('a').join()).not.toContain('running, but');
 });
 
 test('a cache treats a process that it has never reached as cut off', async (context) => {
@@ -168,7 +172,7 @@ test('a script warns if its invalidation has reached no process that runs', asyn
   world.apply({ type: 'pause', node: 'a' });
   const script = await started('script', { guest: true, startAloneAfterMs: 500 });
   await world.until(script.cache('rows').delete('key'));
-  expect(warnings('script').join()).toContain('10.0.0.1:7946 may keep the old value');
+  expect(warnings('script').join()).toContain('10.0.0.1:7946 may still have the old value');
 });
 
 test('an old member that was cut off gets the events of a script in that time', async (context) => {
@@ -199,9 +203,9 @@ test('a pause of this node does not count as time in which another is missing', 
   await world.run(60_000);
   world.apply({ type: 'resume', node: 'a' });
   await world.run(3000);
-  expect(warnings('a').join()).not.toContain('runs');
+  expect(warnings('a').join()).not.toContain('running, but');
   await world.run(10_000);
-  expect(warnings('a').join()).toContain('10.0.0.2:7946 runs');
+  expect(warnings('a').join()).toContain('10.0.0.2:7946 is running');
 });
 
 test.for([

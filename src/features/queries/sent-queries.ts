@@ -67,7 +67,8 @@ export class SentQueries {
     checkQuerySpec(spec);
     this.#view.self.signer?.checkRole('query', spec.name);
     if (this.#queries.size >= SENT_QUERIES_MAX) {
-      const text = `query: ${SENT_QUERIES_MAX} are open: wait for one to end, or cancel one`;
+      const text =
+        `query: ${SENT_QUERIES_MAX} are already open: wait for one to ` + 'finish, or cancel one';
       throw new UsageError('TOO_MANY_QUERIES', text);
     }
     const { name, payload, where = {}, deadlineMs, acknowledge = true } = spec;
@@ -246,7 +247,7 @@ function checkQuerySpec(spec: QuerySpec): void {
     throw new UsageError('QUERY_TOO_LARGE', text);
   }
   if (!isWithinRange(deadlineMs, QUERY_MS_MAX)) {
-    const text = `query: give a deadline of 1 to ${QUERY_MS_MAX} ms, not ${deadlineMs}`;
+    const text = `query: expected a deadline of 1 to ${QUERY_MS_MAX} ms, not ${deadlineMs}`;
     throw new UsageError('BAD_OPTION', text);
   }
   if (!isWithinRange(answersMax, Infinity)) {
@@ -264,7 +265,7 @@ function isWithinRange(value: number, max: number): boolean {
 export function checkQueryName(name: string): void {
   const bytes = typeof name === 'string' ? textBytes(name) : 0;
   if (bytes >= 1 && bytes <= QUERY_NAME_BYTES_MAX) return;
-  const text = `query: give a name of 1 to ${QUERY_NAME_BYTES_MAX} bytes, not ${bytes}`;
+  const text = `query: expected a name of 1 to ${QUERY_NAME_BYTES_MAX} bytes, not ${bytes}`;
   throw new UsageError('BAD_OPTION', text);
 }
 

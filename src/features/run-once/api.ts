@@ -120,7 +120,7 @@ export class RunOnceApi {
   #warn({ key, dueMs }: JobRun, decision: JobDecision): void {
     const isSkipped = decision.result === 'no-majority';
     if (isSkipped ? decision.why === undefined : (decision.dueMs ?? dueMs) === dueMs) return;
-    const why = isSkipped ? `is skipped here: ${decision.why}` : OTHER_DUE;
+    const why = isSkipped ? `was skipped here: ${decision.why}` : OTHER_DUE;
     // After a leave, there is no later warning that could sum up the suppressed ones.
     const count = isSkipped && decision.isAbandoned ? 1 : this.#warnings.add(this.#now(), why);
     const more = count > 1 ? ` (and ${count - 1} before it)` : '';
@@ -133,7 +133,7 @@ export class RunOnceApi {
     if (outcome.result === 'voters-differ') {
       const [own, other] = [JSON.stringify(job.voters), JSON.stringify(outcome.voters)];
       const text = `this call has the voters ${own}, but ${outcome.member} uses ${other}`;
-      const advice = 'use one list for all jobs, and restart the members that have used another';
+      const advice = 'use one list for all jobs, and restart any members that used a different one';
       throw new UsageError('VOTERS_DIFFER', `runOnce: ${text}: ${advice}`);
     }
     if (outcome.result !== 'no-majority') return outcome;
@@ -147,7 +147,7 @@ export function sortedVoters(voters: readonly string[]): string[] {
   const names: string[] = Array.isArray(voters) ? [...voters] : [];
   for (const name of names) checkName(`${what}: each name`, name, NAME_BYTES_MAX);
   if (names.length < 1 || names.length > VOTERS_MAX) {
-    throw badArgument(what, `give a list of 1 to ${VOTERS_MAX} member names`);
+    throw badArgument(what, `expected a list of 1 to ${VOTERS_MAX} member names`);
   }
   if (new Set(names).size < names.length) throw badArgument(what, 'name each member once');
   if (textBytes(names.join('')) > VOTERS_BYTES_MAX) {
@@ -159,12 +159,12 @@ export function sortedVoters(voters: readonly string[]): string[] {
 function dueMsOf(due: RunOnceOptions['due'] | undefined): number {
   const ms: unknown = due?.valueOf();
   if (typeof ms === 'number' && ms >= 0 && Number.isFinite(ms)) return Math.floor(ms);
-  throw badArgument('runOnce: due', 'give the scheduled time as a Date or in ms since 1970');
+  throw badArgument('runOnce: due', 'pass the scheduled time as a Date or in ms since 1970');
 }
 
 const OTHER_DUE =
-  'was decided with another due time: give the same `due` everywhere, and each run of a job a ' +
-  'key of its own';
+  'was already decided with a different due time: pass the same `due` everywhere, and use a ' +
+  'unique key for each run of a job';
 const WARNING_MS = 10_000;
 /** Outlasts most pauses and short partitions. */
 const TIMEOUT_MS = 30_000;

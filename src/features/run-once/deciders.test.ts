@@ -45,7 +45,7 @@ describe.each(['named voters', 'voters', 'referee'] as const)('with %s', (decide
     await settle(call('a'));
     await world.run(60_000);
     expect(await settle(call('b', { due: due + 60_000 }))).toEqual(['elsewhere']);
-    expect(warnings).toEqual([expect.stringMatching(/"job".*a key of its own/)]);
+    expect(warnings).toEqual([expect.stringMatching(/"job".*a unique key/)]);
   });
 
   test('a call that is cut off ends at its timeout, with a warning', async () => {
@@ -59,7 +59,7 @@ describe.each(['named voters', 'voters', 'referee'] as const)('with %s', (decide
       world.elapsedMs - calledMs,
     ]);
     expect(await world.until(ended)).toEqual(['no-majority', expect.closeTo(1000)]);
-    expect(warnings).toContainEqual(expect.stringContaining('job "job" is skipped here'));
+    expect(warnings).toContainEqual(expect.stringContaining('job "job" was skipped here'));
   });
 
   test('a leaving node leaves its waiting job to the others', async () => {

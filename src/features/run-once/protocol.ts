@@ -287,7 +287,7 @@ export class RunOnceFeature implements Feature {
 
 function checkDueTime({ key, dueMs }: JobSpec, wallMs: number): void {
   if (Math.abs(dueMs - wallMs) <= VOTE_MS) return;
-  const advice = 'give `due` as a Date or in ms since 1970, near `cluster.wallMs`';
+  const advice = 'pass `due` as a Date or in ms since 1970, near `cluster.wallMs`';
   throw dueMs < wallMs
     ? new UsageError('JOB_TOO_OLD', `runOnce: "${key}" was due over 24 hours ago: ${advice}`)
     : new UsageError('BAD_OPTION', `runOnce: "${key}" is due in over 24 hours: ${advice}`);

@@ -131,8 +131,8 @@ export class SendApi {
     }
     const unknown = 'the handler may have run';
     const errors = {
-      'too-large': ['MESSAGE_TOO_LARGE', 'the result of the handler exceeds 1 MiB'],
-      'no-handler': ['NO_HANDLER', 'it has no handler: call receive() there'],
+      'too-large': ['MESSAGE_TOO_LARGE', "the handler's result exceeds 1 MiB"],
+      'no-handler': ['NO_HANDLER', 'it has no handler: call receive() on that member'],
       busy: ['QUEUE_FULL', 'it has too many unanswered messages: try again later'],
       unreachable: ['MEMBER_UNREACHABLE', `it has failed, left or restarted: ${unknown}`],
       timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms: ${unknown}`],
@@ -209,7 +209,7 @@ export class SendApi {
     const fail = (error: unknown, kind: ReplyKind = 'failed'): void => {
       if (number === NO_REPLY_ID)
         return node.listeners.errors.add(`notify "${name}"`, handler, error);
-      node.logger.warn(`the handler of message "${name}" failed: ${describeError(error)}`);
+      node.logger.warn(`the handler for message "${name}" failed: ${describeError(error)}`);
       reply(kind, encodeError(error));
     };
     const answer = (result: unknown): void => {
@@ -255,7 +255,7 @@ export class SendApi {
 function receiverOf(what: string, member: Receiver | undefined): string {
   const name = typeof member === 'string' ? member : member?.name;
   if (typeof name === 'string') return name;
-  const advice = 'give a member or its name; `ownerOf` returns none while its ring is empty';
+  const advice = 'pass a member or its name; `ownerOf` returns undefined while its ring is empty';
   throw new UsageError('NO_SUCH_MEMBER', `${what}: no receiver: ${advice}`);
 }
 

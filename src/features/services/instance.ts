@@ -89,28 +89,31 @@ export function pickInstance(
 /** Names the first wrong field of an entry, and says what to give. */
 export function entryProblem(entry: unknown): string | undefined {
   const { host, port, tags, weight, load, why = '' } = Object(entry) as Record<string, unknown>;
-  if (!Number.isInteger(port) || !isBetween(port, 1, 65_535))
-    return `port: give a number from 1 to 65535${typeof port === 'string' ? ', not a text' : ''}`;
+  if (!Number.isInteger(port) || !isBetween(port, 1, 65_535)) {
+    const hint = typeof port === 'string' ? ', not a string' : '';
+    return `port: expected a number from 1 to 65535${hint}`;
+  }
   if (
     host !== undefined &&
     !(typeof host === 'string' && /^([\w.-]{1,253}|(?=.*:.*:)[\da-f:.]{2,45})$/i.test(host))
   ) {
-    return 'host: give a host name or an IP address, without port and brackets';
+    return 'host: expected a host name or an IP address, without a port or brackets';
   }
   const areTexts =
     isObject(tags) &&
     !Array.isArray(tags) &&
     Object.values(tags).every((tag) => typeof tag === 'string');
   if (!areTexts || JSON.stringify(tags).length > TAGS_LENGTH_MAX) {
-    return `tags: give an object of texts, with at most ${TAGS_LENGTH_MAX} characters as JSON`;
+    return `tags: expected an object of strings, at most ${TAGS_LENGTH_MAX} characters as JSON`;
   }
-  if (!isBetween(weight, 0, Number.MAX_SAFE_INTEGER)) return 'weight: give a number from 0';
-  if (typeof why !== 'string' || why.length > WHY_LENGTH_MAX) return 'why: give a text';
+  if (!isBetween(weight, 0, Number.MAX_SAFE_INTEGER))
+    return 'weight: expected a non-negative number';
+  if (typeof why !== 'string' || why.length > WHY_LENGTH_MAX) return 'why: expected a string';
   return loadProblem(load);
 }
 
 export function loadProblem(load: unknown): string | undefined {
-  return isBetween(load, 0, Number.MAX_VALUE) ? undefined : 'load: give a number from 0';
+  return isBetween(load, 0, Number.MAX_VALUE) ? undefined : 'load: expected a non-negative number';
 }
 
 function isEntry(entry: unknown): entry is ServiceEntry {

@@ -438,11 +438,17 @@ const REMOVED_USAGE: readonly ResourceUsage[] = [
 function checkStateKey(key: string): void {
   const bytes = typeof key === 'string' ? textBytes(key) : 0;
   if (bytes < 1 || bytes > KEY_BYTES_MAX) {
-    throw new UsageError('KEY_UNUSABLE', `key: give 1 to ${KEY_BYTES_MAX} bytes, not ${bytes}`);
+    throw new UsageError('KEY_UNUSABLE', `key: expected 1 to ${KEY_BYTES_MAX} bytes, not ${bytes}`);
   }
   if (isReserved(key)) {
-    throw new UsageError('KEY_UNUSABLE', 'key: begins with a zero character, as reserved ones do');
+    throw new UsageError(
+      'KEY_UNUSABLE',
+      'key: a leading NUL character is reserved for internal keys',
+    );
   }
   if (!/\p{Surrogate}/u.test(key)) return;
-  throw new UsageError('KEY_UNUSABLE', 'key: holds half a surrogate pair, which is no text');
+  throw new UsageError(
+    'KEY_UNUSABLE',
+    'key: contains a lone surrogate, which is not valid Unicode',
+  );
 }

@@ -91,6 +91,9 @@ export class EventPublisher {
     const { origins, view } = this.#topics;
     const own = origins.getOrCreate(view.self.info.nodeId);
     if (own !== undefined) return own;
-    throw new HearsayError('QUEUE_FULL', `publish: ${ORIGINS_MAX} other members publish already`);
+    throw new HearsayError(
+      'QUEUE_FULL',
+      `publish: ${ORIGINS_MAX} other members are already publishing`,
+    );
   }
 }

@@ -379,5 +379,5 @@ test('a newcomer that hangs does not shorten the patience with a slow member', a
   await world.run(1000);
   world.bandwidth(64e6, 'b');
   await shop.publish('a', 700, 50_000);
-  expect(JSON.stringify(world.log)).not.toContain('member b takes events too slowly');
+  expect(JSON.stringify(world.log)).not.toContain('member b is consuming events too slowly');
 });

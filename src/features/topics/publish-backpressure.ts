@@ -95,7 +95,7 @@ function unofferedShare({ log, offeredTo }: OriginLog, bytesMax: number): number
 }
 
 export const QUEUE_FULL_TEXT =
-  'publish: the send queue is full: give { wait: true }, or await drained() and publish again';
+  'publish: the send queue is full: pass { wait: true }, or await drained() and publish again';
 /** The grace lasts for 8,192 events or 6 MiB, which is a quarter of what a publisher keeps. */
 const GRACE_QUEUES = 8;
 const CHECK_INTERVAL_MS = 50;

@@ -88,7 +88,7 @@ export function checkTopic(topic: string): void {
   if (bytes >= 1 && bytes <= TOPIC_BYTES_MAX && !/\p{Surrogate}/u.test(topic)) return;
   throw new UsageError(
     'BAD_TOPIC',
-    `topic: give 1 to ${TOPIC_BYTES_MAX} bytes of text, not ${bytes} bytes of ${typeof topic}`,
+    `topic: expected 1 to ${TOPIC_BYTES_MAX} bytes of text, not ${bytes} bytes of ${typeof topic}`,
   );
 }
 
@@ -96,7 +96,7 @@ export function checkTopic(topic: string): void {
 export function checkKey(key: string): void {
   const isText = typeof key === 'string' && !/\p{Surrogate}/u.test(key);
   if (isText && textBytes(key) <= KEY_BYTES_MAX) return;
-  throw new UsageError('BAD_OPTION', `key: give at most ${KEY_BYTES_MAX} bytes of text`);
+  throw new UsageError('BAD_OPTION', `key: expected a string of at most ${KEY_BYTES_MAX} bytes`);
 }
 
 /** @throws UsageError EVENT_TOO_LARGE */
@@ -104,7 +104,7 @@ export function checkBody(body: Uint8Array): void {
   if (body.length <= BODY_BYTES_MAX) return;
   throw new UsageError(
     'EVENT_TOO_LARGE',
-    `an event of ${body.length} bytes exceeds ${BODY_BYTES_MAX}: keep larger things in ` +
+    `an event of ${body.length} bytes exceeds ${BODY_BYTES_MAX}: store larger values in ` +
       'cluster.map or cluster.state, and watch their key',
   );
 }

@@ -180,12 +180,15 @@ function* freshTimes(options: AdviceOptions, knob: Knob, value: number): Steps<n
 
 function check({ detectWithinMs, nodes, rttMs }: AdviceOptions, { nodesMin }: Knob): void {
   if (!Number.isInteger(nodes) || nodes < nodesMin)
-    throw new UsageError('BAD_OPTION', `nodes: give a whole number from ${nodesMin}, not ${nodes}`);
+    throw new UsageError(
+      'BAD_OPTION',
+      `nodes: expected a whole number from ${nodesMin}, not ${nodes}`,
+    );
   if (detectWithinMs < 4 * rttMs)
     throw new UsageError(
       'BAD_OPTION',
       `detectWithin: ${detectWithinMs} ms is less than four round trips of ${rttMs} ms: ` +
-        'give more, such as 5s',
+        'allow more time, such as 5s',
     );
 }
 

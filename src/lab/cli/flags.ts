@@ -58,7 +58,7 @@ export function measureOption(names: readonly string[]): Option {
     if (names.includes(name)) return name;
     const nearest = nearestName(name, names);
     throw new InvalidArgumentError(
-      nearest ? `Use ${nearest}.` : `Give one of ${names.join(', ')}.`,
+      nearest ? `Use ${nearest}.` : `Expected one of ${names.join(', ')}.`,
     );
   });
 }

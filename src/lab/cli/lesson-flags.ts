@@ -30,17 +30,17 @@ export function addLessonFlags(command: Command): void {
 export function answerLesson(command: Command): boolean {
   const { json, lang, lesson: step, seed = 1, value: given } = command.opts<LessonFlags>();
   if (step === undefined) {
-    if (given !== undefined) exitWithUsageError(command, '--value', 'give it with --lesson');
+    if (given !== undefined) exitWithUsageError(command, '--value', 'requires --lesson');
     return false;
   }
   const other = command.args[0] ?? otherFlag(command);
-  if (other !== undefined) exitWithUsageError(command, '--lesson', `give it without ${other}`);
+  if (other !== undefined) exitWithUsageError(command, '--lesson', `cannot be used with ${other}`);
   const { values } = STEPS[step];
   const value = given ?? values[0]!;
   if (!values.includes(value))
-    exitWithUsageError(command, '--value', `give one of ${values.join(', ')}`);
+    exitWithUsageError(command, '--value', `expected one of ${values.join(', ')}`);
   if (seed > LESSON_SEED_MAX)
-    exitWithUsageError(command, '--seed', `give at most ${LESSON_SEED_MAX} with --lesson`);
+    exitWithUsageError(command, '--seed', `expected at most ${LESSON_SEED_MAX} with --lesson`);
   const choice = { ...COURSE.find((each) => each.step === step)!, value, seed };
   const answer = lessonAnswer(choice);
   if (json === true) writeJson([{ ...choice, ...answer }], 2);

@@ -36,7 +36,7 @@ export function writePlayground(folder: string): void {
     throw new HearsayError('FAILED', 'the playground is not built: run `npm run build`');
   }
   if (existsSync(folder) && readdirSync(folder).length > 0 && !hasPlayground(folder)) {
-    throw new UsageError('BAD_OPTION', `--out: ${folder} has other files: give an empty folder`);
+    throw new UsageError('BAD_OPTION', `--out: ${folder} has other files: choose an empty folder`);
   }
   cpSync(source, folder, { recursive: true });
   process.stdout.write(`The playground is in ${folder}. Any web server can serve it.\n`);

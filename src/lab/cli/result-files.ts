@@ -50,18 +50,17 @@ export function checkOutputFlags(
     if (!existsSync(dirname(file)))
       exitWithUsageError(command, `--${flag}`, `there is no folder ${dirname(file)}`);
     if (used.has(fullPath(file)))
-      exitWithUsageError(command, `--${flag}`, `${file} would be overwritten: give another name`);
+      exitWithUsageError(command, `--${flag}`, `${file} would be overwritten: choose another name`);
     used.add(fullPath(file));
   }
   const isChart = chart === undefined || ['.svg', '.png'].includes(extname(chart).toLowerCase());
-  if (!isChart)
-    exitWithUsageError(command, '--chart', 'give a file name that ends in .svg or .png');
+  if (!isChart) exitWithUsageError(command, '--chart', 'the file name must end in .svg or .png');
   if (chart !== undefined && extname(chart).toLowerCase() === '.png') {
     const problem = pngProblem(lang);
     if (problem !== undefined) exitWithUsageError(command, '--chart', problem);
   }
   if (report !== undefined && !/\.html?$/i.test(report))
-    exitWithUsageError(command, '--report', 'give a file name that ends in .html');
+    exitWithUsageError(command, '--report', 'the file name must end in .html');
 }
 
 const FORMATS = ['csv', 'chart', 'report'] as const;

@@ -42,7 +42,7 @@ export const detect: Experiment<DetectSetting, DetectResult> = {
   complete(setting) {
     const { crash, nodes } = setting;
     if (crash < nodes) return checkSetting(setting);
-    return refuse(`crash: give 0 to ${nodes - 1}: one of the ${nodes} nodes must survive`);
+    return refuse(`crash: expected 0 to ${nodes - 1}: one of the ${nodes} nodes must survive`);
   },
   warnings: ignoredSettings,
   theory: (setting) =>

@@ -32,7 +32,7 @@ export const redis: Experiment<ClusterSetting & { readonly timeout: number }, Re
   complete: (setting) =>
     setting.timeout >= 500 && setting.timeout <= 120_000
       ? setting
-      : refuse('timeout: give a time from 500ms to 2min'),
+      : refuse('timeout: expected a duration from 500ms to 2min'),
 };
 
 export function measureRedis(options: ClusterOptions & { readonly timeoutMs: number }): RedisTimes {

@@ -49,7 +49,7 @@ export const sync: Experiment<SyncSetting, MeasuredSync[]> = {
   complete(setting) {
     const { differences, facts, strategy } = setting;
     if (differences > 2 * facts)
-      refuse(`differences: give at most ${2 * facts}, twice the number of --facts`);
+      refuse(`differences: expected at most ${2 * facts}, twice the number of --facts`);
     if (waysOf(setting).length > 0) return setting;
     return refuse(`mode: ${strategy} has no push, but pull and push-pull`);
   },

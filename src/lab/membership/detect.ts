@@ -64,7 +64,7 @@ export function detect(options: DetectOptions): DetectResult {
   if (!(crash >= 0 && crash < nodes)) {
     throw new UsageError(
       'BAD_OPTION',
-      `crash: give 0 to ${nodes - 1} of ${nodes} nodes, not ${crash}`,
+      `crash: expected 0 to ${nodes - 1} of ${nodes} nodes, not ${crash}`,
     );
   }
   const trial = open({ design, nodes, loss, latency, seed, start: 'converged', tuning });

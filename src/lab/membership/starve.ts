@@ -42,7 +42,7 @@ const END_MS = 300_000;
 export function starve(options: StarveOptions): StarveResult {
   const { design, seed, nodes = 100, starved = 10, tuning = {} } = options;
   if (!(starved >= 0 && starved < nodes - 1)) {
-    throw new UsageError('BAD_OPTION', `starved: give 0 to ${nodes - 2} of ${nodes} nodes`);
+    throw new UsageError('BAD_OPTION', `starved: expected 0 to ${nodes - 2} of ${nodes} nodes`);
   }
   const trial = openTrial({ design, nodes, seed, start: 'converged', tuning });
   const alarms = new FalseAlarms(trial);

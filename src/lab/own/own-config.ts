@@ -48,7 +48,7 @@ export function configsOf(
     if (typeof peers === 'number' && Number.isInteger(peers) && peers >= 0)
       return (drawn[peers] ??= drawPeers(names.length, peers, scenario.seed))[index];
     if (!Array.isArray(peers) || !peers.every((peer: string) => indexes.has(peer)))
-      refuse('peers: give a number, or a list of names such as [n0]');
+      refuse('peers: expected a number, or a list of names such as [n0]');
     const listed = Array.from(new Set<string>(peers), (peer) => indexes.get(peer)!);
     return listed.filter((other) => other !== index);
   };

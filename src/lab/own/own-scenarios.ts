@@ -23,7 +23,7 @@ export const ROUNDS = whole('length of the run in rounds', [1, 100_000]);
 export const RATE: Parameter<number> = {
   help: 'unique writes per second, during the first half of the run',
   placeholder: 'n',
-  advice: 'Give the writes per second, such as 10 or 0.5.',
+  advice: 'Expected writes per second, such as 10 or 0.5.',
   step: 1,
   read: (text) => [parseNumber(text) ?? 0].find((rate) => rate > 0 && rate < Infinity),
 };

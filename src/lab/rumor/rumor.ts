@@ -66,15 +66,15 @@ export interface RumorSample {
 export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSample {
   const { mode, fanout, stop, nodes, loss = 0, latency, runs, seed } = options;
   if (nodes > RUMOR_NODES_MAX) {
-    throw new UsageError('BAD_OPTION', `nodes: give at most ${RUMOR_NODES_MAX}, not ${nodes}`);
+    throw new UsageError('BAD_OPTION', `nodes: expected at most ${RUMOR_NODES_MAX}, not ${nodes}`);
   }
   for (const [name, value] of Object.entries({ fanout, nodes, runs })) {
     if (!Number.isInteger(value) || value < 1) {
-      throw new UsageError('BAD_OPTION', `${name}: give a whole number from 1, not ${value}`);
+      throw new UsageError('BAD_OPTION', `${name}: expected a whole number from 1, not ${value}`);
     }
   }
   if (!(loss >= 0 && loss < 1)) {
-    throw new UsageError('BAD_OPTION', `loss: give a fraction from 0 to below 1, not ${loss}`);
+    throw new UsageError('BAD_OPTION', `loss: expected a fraction from 0 to below 1, not ${loss}`);
   }
   if (latency !== undefined) checkLatency(latency);
   const rule = stopRule(stop, options.k);
@@ -132,7 +132,7 @@ export function rumorResult(
 function checkLatency([min, max]: LatencyRange): void {
   if (min >= 0 && min <= max && max <= LATENCY_MAX) return;
   const limits = `0 ≤ min ≤ max ≤ ${LATENCY_MAX}`;
-  throw new UsageError('BAD_OPTION', `latency: give ${limits} rounds, not ${min} to ${max}`);
+  throw new UsageError('BAD_OPTION', `latency: expected ${limits} rounds, not ${min} to ${max}`);
 }
 
 /** Runs `hearsay sim rumor`. Equal options give equal results. */

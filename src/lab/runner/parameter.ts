@@ -24,13 +24,13 @@ export function whole(
     const value = parseNumber(text.replace(/k$/i, 'e3')) ?? Number.NaN;
     return Number.isInteger(value) && value >= min && value <= max ? value : undefined;
   };
-  const advice = `Give a whole number, ${min} to ${max}.`;
+  const advice = `Expected a whole number, ${min} to ${max}.`;
   return { help, placeholder: 'n', advice, defaults, step: 1, read };
 }
 
 export function time(help: string, defaults?: readonly number[]): Parameter<number> {
   const read = (text: string): number | undefined => below(Infinity, parseDuration(text));
-  const advice = 'Give a time such as 20ms or 0.5s.';
+  const advice = 'Expected a duration such as 20ms or 0.5s.';
   return { help, placeholder: 'time', advice, defaults, step: 1000, read };
 }
 
@@ -64,7 +64,7 @@ export function fanouts(max: number, defaults?: readonly number[]): Parameter<nu
 export const LOSS: Parameter<number> = {
   help: 'packet loss, such as 0.05 or 5%',
   placeholder: 'p',
-  advice: 'Give a fraction from 0 to below 1, such as 0.05 or 5%.',
+  advice: 'Expected a fraction from 0 to below 1, such as 0.05 or 5%.',
   defaults: [0],
   step: 0.1,
   read: (text) => below(1, parseShare(text)),

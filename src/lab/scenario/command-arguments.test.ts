@@ -14,10 +14,10 @@ function refusal(command: string, argument?: string): string {
 }
 
 test('a wrong argument of a command is refused before the run', () => {
-  expect(refusal('set', 'hello')).toBe('timeline[0].argument: give key=value, not "hello"');
+  expect(refusal('set', 'hello')).toBe('timeline[0].argument: expected key=value, not "hello"');
   expect(refusal('delete')).toMatch(/^timeline\[0\]\.argument: .*key/);
   expect(refusal('query', 'soon')).toMatch(/argument: .*deadline/);
-  expect(refusal('publish', '=x*-5')).toMatch(/give key=text/);
+  expect(refusal('publish', '=x*-5')).toMatch(/expected key=text/);
 });
 
 test.each([

@@ -111,7 +111,9 @@ test.each([
   ['publish', 'k=ab*9999999999'],
   ['send', 'n2=99999*60000'],
 ])('%s %s is refused before the run', (command, argument) => {
-  expect(() => scenarioOf([given(command, argument)])).toThrow(/argument: give at most \d+ bytes/);
+  expect(() => scenarioOf([expectedn(command, argument)])).toThrow(
+    /argument: expected at most \d+ bytes/,
+  );
 });
 
 test.each(['fabric', 'serf', 'rumor'])('an event of %s has a route', (design) => {

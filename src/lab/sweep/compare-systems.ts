@@ -68,7 +68,10 @@ export function planComparison({
 
 function checkedSize(size: SweepValue): number {
   if (typeof size === 'number' && Number.isInteger(size) && size >= NODES_MIN) return size;
-  throw new UsageError('BAD_OPTION', `nodes: give whole numbers from ${NODES_MIN}, not ${size}`);
+  throw new UsageError(
+    'BAD_OPTION',
+    `nodes: expected whole numbers from ${NODES_MIN}, not ${size}`,
+  );
 }
 
 /** The number of nodes with which faults are simulated. */

@@ -111,7 +111,7 @@ function separate([joined, value]: [string, SweepValue]): [string, SweepValue][]
   if (values.length === names.length)
     return names.map((name, i) => [name, parseSweepValue(values[i]!)]);
   const example = names.map((_, i) => i + 1).join('+');
-  throw new UsageError('BAD_OPTION', `${joined}=${value}: give values such as ${example}`);
+  throw new UsageError('BAD_OPTION', `${joined}=${value}: expected values such as ${example}`);
 }
 
 /** Sets fields of a written scenario or of its network, and options of its design. */

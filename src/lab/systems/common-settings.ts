@@ -125,11 +125,11 @@ export function heartbeatTimes(
   const silenceMs = Math.max(10 * interval, 5 * heartbeatInterval);
   const { suspectAfter = Math.max(silenceMs, HEARTBEAT_DEFAULTS.failureTimeoutMs) } = setting;
   const { deadAfter = 2 * suspectAfter } = setting;
-  if (interval < 10) refuse('interval: give at least 10ms, such as 1s');
-  if (heartbeatInterval < 10) refuse('heartbeatInterval: give at least 10ms, such as 1s');
-  if (suspectAfter < 20) refuse('suspectAfter: give at least 20ms, such as 5s');
+  if (interval < 10) refuse('interval: expected at least 10ms, such as 1s');
+  if (heartbeatInterval < 10) refuse('heartbeatInterval: expected at least 10ms, such as 1s');
+  if (suspectAfter < 20) refuse('suspectAfter: expected at least 20ms, such as 5s');
   if (deadAfter <= suspectAfter)
-    refuse(`deadAfter: give more than --suspect-after, ${suspectAfter}ms`);
+    refuse(`deadAfter: expected more than --suspect-after, ${suspectAfter}ms`);
   return {
     gossipIntervalMs: interval,
     heartbeatIntervalMs: heartbeatInterval,

@@ -41,5 +41,6 @@ function searchDomains(config: string): string[] {
 
 const MUSL_ADDRESSES_MAX = 48;
 const CUT_TEXT =
-  `the system gives ${MUSL_ADDRESSES_MAX} addresses, where Alpine cuts its answers, and no name ` +
-  'server confirms them (set HEARSAY_DNS, and give the full name)';
+  `the system resolver returned ${MUSL_ADDRESSES_MAX} addresses, the point at which Alpine ` +
+  'truncates answers, and no name server confirmed them (set HEARSAY_DNS, and use the fully ' +
+  'qualified name)';

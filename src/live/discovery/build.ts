@@ -44,14 +44,15 @@ export function discoveryInBuild(options: DiscoveryOptions): Discovery {
 }
 
 function warnOfSkip(what: string): void {
-  const text = `a build of Next.js gets no lock, so it skips ${what}: ${SKIP_ADVICE}`;
+  const text = `a Next.js build cannot acquire locks, so it skips ${what}: ${SKIP_ADVICE}`;
   if (skips.isFirst(text)) process.emitWarning(printable(text), 'HearsayWarning');
 }
 
 /** A build evaluates a module once for each route. */
 const skips = new ReportLimit();
 const SKIP_ADVICE = 'if the build needs that, set HEARSAY_GUEST=1 for it';
-const IS_SET = 'HEARSAY_BUILD is set, so this process joins no cluster: set it only for a build';
+const IS_SET =
+  'HEARSAY_BUILD is set, so this process will not join a cluster: set it only for a build';
 const NO_LOCKS =
-  'a build joins no cluster, so it gets no lock: move this call into the function of ' +
-  '`shareCluster`, which a build skips, or build with HEARSAY_GUEST=1';
+  'a build does not join a cluster, so it cannot acquire locks: move this call into the ' +
+  '`shareCluster` callback, which builds skip, or build with HEARSAY_GUEST=1';

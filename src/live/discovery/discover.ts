@@ -88,7 +88,7 @@ function refereeOfVariables({ variables, isObserver }: SourceContext): Referee |
   if (isPostgresUrl(text)) return tableReferee(ownConnection('HEARSAY_REFEREE', text));
   const lease = /^kubernetes:(.*)/s.exec(text)?.[1];
   if (lease !== undefined) return leaseRefereeOfVariable(lease, variables, isObserver);
-  throw badArgument('HEARSAY_REFEREE', `give kubernetes:NAME, or ${URL_FORM}`);
+  throw badArgument('HEARSAY_REFEREE', `expected kubernetes:NAME, or ${URL_FORM}`);
 }
 
 /** The random part tells apart threads, and containers with the host name of their machine. */

@@ -32,7 +32,7 @@ export function networkOptions(
   const { seeds } = plan;
   const wrong = seeds.find((seed) => !seedSchema.safeParse(seed).success);
   if (wrong !== undefined) {
-    const advice = 'give a DNS name or an address, such as app-peers or 10.0.0.4:7946';
+    const advice = 'expected a DNS name or an address, such as app-peers or 10.0.0.4:7946';
     throw new UsageError('BAD_OPTION', `HEARSAY_JOIN: ${advice}, not ${wrong}`);
   }
   const given: Options = { ...optionsOfVariables(call, variables), ...definedOnly(call) };
@@ -70,7 +70,8 @@ function optionsOfVariables(call: Options, variables: Variables): Options {
   const seedsStaleMs = staleText === undefined ? undefined : parseDuration(staleText, 's');
   const isValid = optionsSchema.shape.seedsStaleMs.safeParse(seedsStaleMs ?? 0).success;
   if (staleText !== undefined && !isValid) {
-    const text = `HEARSAY_JOIN_STALE: give a time of up to 10min, such as 30s, not ${staleText}`;
+    const text =
+      'HEARSAY_JOIN_STALE: expected a duration of up to 10min, such as 30s, ' + `not ${staleText}`;
     throw new UsageError('BAD_OPTION', text);
   }
   const keys = { secret: list('HEARSAY_SECRET'), secretFile: read('HEARSAY_SECRET_FILE') };
@@ -94,8 +95,8 @@ function requireSecret({ bind, insecure, secret, secretFile }: Options, why: str
   if ((secret ?? secretFile) !== undefined || insecure === true || isPrivate) return;
   throw new UsageError(
     'NO_SECRET',
-    `${why}, so other machines can reach this node: ` +
-      'set HEARSAY_SECRET to the same output of `hearsay keygen` for all processes',
+    `${why}, so other machines can reach this node: run \`hearsay keygen\` once, and set ` +
+      'HEARSAY_SECRET to its output on all processes',
   );
 }
 

@@ -60,7 +60,7 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
     const setting = options.oneMachine ? '`oneMachine`' : 'HEARSAY_ONE_MACHINE';
     const other = hasSeeds ? '`seeds`' : (referee ?? (joined.length > 0 && 'HEARSAY_JOIN'));
     if (other === false) return { type: 'one-machine', why: `${setting} is set` };
-    throw new UsageError('BAD_OPTION', `${setting} contradicts ${other}: remove one of the two`);
+    throw new UsageError('BAD_OPTION', `${setting} conflicts with ${other}: remove one of them`);
   }
   const platform = PLATFORMS.find(({ isHere }) => isHere(read));
   const hasSeedList = given.length + joined.length > 0;
@@ -164,18 +164,18 @@ const PLATFORMS: readonly HostingPlatform[] = [
   {
     name: 'Kubernetes',
     isHere: anyOf('KUBERNETES_SERVICE_HOST'),
-    advice: 'HEARSAY_REFEREE=kubernetes:NAME with the Role of examples/app/kubernetes.yaml',
+    advice: 'HEARSAY_REFEREE=kubernetes:NAME with the Role from examples/app/kubernetes.yaml',
   },
   {
     name: 'Amazon ECS',
     isHere: anyOf('ECS_CONTAINER_METADATA_URI_V4', 'ECS_CONTAINER_METADATA_URI'),
-    advice: 'HEARSAY_REFEREE to the URL of your Postgres, or, without locks, HEARSAY_JOIN',
+    advice: 'HEARSAY_REFEREE to your Postgres URL (or HEARSAY_JOIN, if you do not need locks)',
   },
   { name: 'Nomad', isHere: anyOf('NOMAD_ALLOC_ID') },
   { name: 'Cloud Foundry', isHere: anyOf('CF_INSTANCE_GUID') },
   { name: 'Azure App Service', isHere: anyOf('WEBSITE_INSTANCE_ID') },
   { name: 'App Engine', isHere: anyOf('GAE_INSTANCE') },
-  { name: 'a worker pool of Cloud Run', isHere: anyOf('CLOUD_RUN_WORKER_POOL') },
+  { name: 'a Cloud Run worker pool', isHere: anyOf('CLOUD_RUN_WORKER_POOL') },
   { name: 'Cloud Run', isHere: anyOf('K_SERVICE', 'CLOUD_RUN_JOB'), isIsolated: () => true },
   {
     name: 'Dokku',
@@ -208,15 +208,16 @@ export function isOn(name: string, variables: Variables = process.env): boolean 
   const text = variables[name]?.trim() || '0';
   const isSet = parseSwitch(text);
   if (isSet !== undefined) return isSet;
-  throw new UsageError('BAD_OPTION', `${name}: give 1 or 0, not ${text}`);
+  throw new UsageError('BAD_OPTION', `${name}: expected 1 or 0, not ${text}`);
 }
 
-const JOIN_ADVICE = 'HEARSAY_JOIN to a DNS name with the addresses of all replicas';
+const JOIN_ADVICE = 'HEARSAY_JOIN to a DNS name that resolves to all replicas';
 const ONE_MACHINE_ADVICE = 'set HEARSAY_ONE_MACHINE=1 if only one container ever runs';
 const CONTAINER_REFUSAL =
-  'this process runs in a container and cannot know whether it has replicas: set HEARSAY_SECRET, ' +
-  'HEARSAY_JOIN to the name of the service (tasks.NAME in Swarm) and HEARSAY_JOIN_STALE=30s, or ' +
-  `give the secret and a \`referee\` such as Postgres, or ${ONE_MACHINE_ADVICE}`;
+  'this process is running in a container and cannot tell whether it has replicas: set ' +
+  'HEARSAY_SECRET, HEARSAY_JOIN to the service name (tasks.NAME in Swarm) and ' +
+  'HEARSAY_JOIN_STALE=30s, or set the secret and a `referee` such as Postgres, or ' +
+  `${ONE_MACHINE_ADVICE}`;
 const CONFINED_REFUSAL =
   'node --permission hides whether this process runs in a container with replicas: set ' +
   `HEARSAY_SECRET and HEARSAY_JOIN, or ${ONE_MACHINE_ADVICE}`;

@@ -27,7 +27,7 @@ function relationIn(folder: string, both: readonly Application[]): string | unde
   const [file, manifest] = [join(folder, 'package.json'), manifestOf(folder)];
   const hasFile = (name: string): boolean => exists(join(folder, name)) === true;
   if (manifest?.keys.includes('workspaces') || WORKSPACE_FILES.some(hasFile)) {
-    return `each package of the workspace ${folder} is a cluster of its own`;
+    return `each package in the workspace ${folder} forms its own cluster`;
   }
   const inner = both.filter(({ root }) => root !== folder);
   const packages = inner.filter(({ root }) => manifestOf(root) !== undefined);
@@ -42,9 +42,9 @@ function relationIn(folder: string, both: readonly Application[]): string | unde
     return isNested ? `${folder} has no package.json` : undefined;
   }
   const [nested] = packages;
-  if (nested === undefined) return `${file} is ignored, as it lies in the home folder`;
+  if (nested === undefined) return `${file} is ignored because it is in the home folder`;
   const isOne = inner.length === 1 || packages.every(({ name }) => name === manifest.name);
-  return isOne ? `${nested.root} has a package.json of its own` : undefined;
+  return isOne ? `${nested.root} has its own package.json` : undefined;
 }
 
 /** Returns the folder and those above it that can belong to its project, the nearest first. */

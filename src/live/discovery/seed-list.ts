@@ -37,9 +37,9 @@ export function processListOf(
   const name = seeds[addresses.indexOf(undefined)];
   return {
     refusal:
-      `${name} may omit a process: if it shows each process from its start to its end, ` +
-      'ready or not, at most 30 s late, set HEARSAY_JOIN_STALE=30s, ' +
-      'or with `name` set `seedsStaleMs`',
+      `${name} may omit a process: if it lists every process from startup to exit, ready or ` +
+      'not, with at most 30 s of lag, set HEARSAY_JOIN_STALE=30s (if you use `name`, set ' +
+      '`seedsStaleMs`)',
   };
 }
 
@@ -99,7 +99,7 @@ class ResolvedList implements ProcessList {
     if (failure !== undefined) return unresolvedText(failure);
     if (tookMs > AGE_MS_MAX / 2) {
       const limit = `locks need it within ${AGE_MS_MAX / 2} ms: check the DNS server`;
-      return `the answer for ${names} takes ${Math.round(tookMs)} ms, but ${limit}`;
+      return `resolving ${names} takes ${Math.round(tookMs)} ms, but ${limit}`;
     }
     if (place === undefined || !ownsPort || this.#lookup.shows(place)) return undefined;
     return notListedText(names, place);
@@ -123,13 +123,13 @@ class ResolvedList implements ProcessList {
 }
 
 export function unresolvedText(failure: string): string {
-  return `${failure}: check the name and its DNS server, and let it show unready processes`;
+  return `${failure}: check the name and its DNS server, and make sure it lists unready processes`;
 }
 
 export function notListedText(names: string, place: Address): string {
   return (
-    `${names} does not show this node at ${place}: give a name with the address of each process, ` +
-    'in Kubernetes a Service with clusterIP: None and publishNotReadyAddresses: true'
+    `${names} does not list this node at ${place}: use a name that resolves to every process; ` +
+    'in Kubernetes, a Service with clusterIP: None and publishNotReadyAddresses: true'
   );
 }
 
@@ -140,8 +140,8 @@ function literalAddress(text: string): Address | undefined {
 }
 
 const NO_SEEDS =
-  'this node has no seeds, so it cannot know all processes: give every member the same `seeds`, ' +
-  'also the first one, or call joinCluster without `name`';
+  'this node has no seeds, so it cannot know all processes: use the same `seeds` on every ' +
+  'member, including the first, or call joinCluster without `name`';
 const AGE_MS_MAX = SETTLE_MARGIN_MS / 2;
 /** A poll and its vote share one lookup. */
 const REFRESH_MS = 200;

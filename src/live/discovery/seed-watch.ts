@@ -122,21 +122,21 @@ export class SeedWatch {
     const [foreign] = [...this.#foreign].filter((address) => address !== owner);
     if (foreign !== undefined) {
       const text =
-        `${names} shows ${foreign}, which is in another cluster than ${this.#options.cluster}: ` +
-        'give all processes the same HEARSAY_CLUSTER or the same spelling of HEARSAY_JOIN, ' +
-        'or take another application out of this list';
+        `${names} lists ${foreign}, which is not in the cluster ${this.#options.cluster}: use ` +
+        'the same HEARSAY_CLUSTER or the same spelling of HEARSAY_JOIN on all processes, or ' +
+        'remove the other application from this list';
       return { code: 'JOIN_TIMEOUT', text, afterMs };
     }
     if (owner !== undefined && strangers.includes(owner)) {
-      const advice = 'give this application another port, as in HEARSAY_JOIN=name:7947';
-      const text = `another program listens at ${place}: ${advice}`;
+      const advice = 'use a different port for this application, as in HEARSAY_JOIN=name:7947';
+      const text = `another program is listening on ${place}: ${advice}`;
       return { code: 'PORT_IN_USE', text, afterMs };
     }
     const others = lookup.addresses.length - (isExpected ? 1 : 0);
     if (strangers.length === 0 || strangers.length < others) return undefined;
     const text =
-      `no other address of ${names} leads to a member, such as ${strangers[0]}: ` +
-      'open the port for UDP and TCP, and give all processes the same secret and cluster name';
+      `no member found at any other address of ${names}, such as ${strangers[0]}: open the ` +
+      'port for UDP and TCP, and use the same secret and cluster name on all processes';
     // A container is listed before its process listens.
     return { code: 'JOIN_TIMEOUT', text, afterMs: 2 * afterMs };
   }
@@ -153,7 +153,8 @@ export class SeedWatch {
   #report(trouble: Trouble | undefined): void {
     const { logger, lookup } = this.#options;
     if (trouble === undefined) {
-      if (this.#trouble?.isTold) logger?.info(`${lookup.names} leads to the cluster now`);
+      if (this.#trouble?.isTold)
+        logger?.info(`the cluster is now reachable through ${lookup.names}`);
       this.#trouble = undefined;
       return;
     }

@@ -22,10 +22,15 @@ test.for<Row>([
   ['HEARSAY_SECRET=k', 'one-machine', {}, 'HEARSAY_JOIN'],
   ['HEARSAY_SECRET=k', 'named', {}, '`secret`'],
   ['HEARSAY_JOIN=a', 'named', { seeds: [] }, '`name`'],
-  ['HEARSAY_JOIN=a,b', 'network', { seeds: ['a', 'c'] }, '`seeds` wins'],
-  ['HEARSAY_JOIN=a', 'network', { seeds: () => [] }, '`seeds` wins'],
-  ['HEARSAY_SECRET=k', 'network', { secretFile: '/f' }, '`secretFile` wins'],
-  ['HEARSAY_CLUSTER=staging', 'one-machine', { cluster: 'shop' }, '`cluster` wins'],
+  ['HEARSAY_JOIN=a,b', 'network', { seeds: ['a', 'c'] }, '`seeds` option takes precedence'],
+  ['HEARSAY_JOIN=a', 'network', { seeds: () => [] }, '`seeds` option takes precedence'],
+  ['HEARSAY_SECRET=k', 'network', { secretFile: '/f' }, '`secretFile` option takes precedence'],
+  [
+    'HEARSAY_CLUSTER=staging',
+    'one-machine',
+    { cluster: 'shop' },
+    '`cluster` option takes precedence',
+  ],
 ])('%s has no effect on a %s node with %o', (row) => {
   expect(reasonOf(row)).toContain(row[3]);
 });

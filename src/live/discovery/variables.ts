@@ -128,12 +128,17 @@ export function whyUnused(
   // A program may have read the file itself.
   if (option === 'secretFile' && options.secret !== undefined) return undefined;
   const isRead = kind !== 'named' && readers !== 'none';
-  if (meant !== name) return isRead ? `use ${meant}` : `give joinCluster the option \`${option}\``;
+  if (meant !== name)
+    return isRead ? `use ${meant}` : `pass the \`${option}\` option to joinCluster`;
   const winner = option === 'secret' && options.secretFile !== undefined ? 'secretFile' : option;
-  if (!isEmpty(options[winner])) return `the option \`${winner}\` wins: remove one of the two`;
-  if (readers === 'none') return `only an agent reads it: give joinCluster \`${option}\``;
+  if (!isEmpty(options[winner]))
+    return `the \`${winner}\` option takes precedence: remove one of them`;
+  if (readers === 'none') return `only agents read it: pass \`${option}\` to joinCluster`;
   if (kind === 'named') {
-    return `a node with \`name\` reads no variables: leave out \`name\`, or give \`${option}\``;
+    return (
+      'a node with `name` ignores environment variables: leave out `name`, or set ' +
+      `\`${option}\``
+    );
   }
   if (readers === 'discovering' || kind === 'network') return undefined;
   return (

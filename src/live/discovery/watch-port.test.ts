@@ -32,5 +32,5 @@ test('a node that starts without the map of a blocked seed says so', async ({ on
   const options = { name: 'a', bind: '127.0.0.1:0', seeds: [seed], startAloneAfterMs: 200 };
   const cluster = await joinCluster({ ...options, logger });
   onTestFinished(async () => void [await cluster.leave(), server.close()]);
-  await expect.poll(() => warnings.join(), { timeout: 10_000 }).toContain(`${seed} runs`);
+  await expect.poll(() => warnings.join(), { timeout: 10_000 }).toContain(`${seed} is running`);
 });

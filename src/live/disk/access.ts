@@ -23,7 +23,7 @@ export function refusalText(error: unknown, folder: string): string | undefined 
   if (['EACCES', 'EPERM'].includes(codeOf(error))) return ownerText(path, folder);
   if (codeOf(error) !== 'ERR_ACCESS_DENIED') return undefined;
   return resource
-    ? `node --permission forbids ${resource}: create ${folder}, and give it to --allow-fs-read ` +
+    ? `node --permission forbids ${resource}: create ${folder}, and pass it to --allow-fs-read ` +
         'and --allow-fs-write'
     : 'node --permission forbids a call that it needs: run without that flag';
 }
@@ -40,7 +40,9 @@ export function ownerText(given: string, folder?: string): string | undefined {
   if (folder === undefined) return cause;
   if (user === 0) return `${cause}: run it as that user`;
   const isOurs = (path + sep).startsWith(folder + sep);
-  const remedy = isOurs ? `run \`sudo chown -R ${user}\` on ${folder}` : 'let this user write it';
+  const remedy = isOurs
+    ? `run \`sudo chown -R ${user}\` on ${folder}`
+    : 'give this user write access';
   return `${cause}: ${remedy}`;
 }
 

@@ -6,10 +6,10 @@ import { lockNamesIn } from './lock-socket.ts';
 import { ownerText, refusalText } from './access.ts';
 
 export function takenError(path: string): HearsayError {
-  const text = `data directory ${path} is used by another process: stop it or choose another`;
+  const text = `data directory ${path} is in use by another process: stop it or choose another`;
   // The socket of another user cannot be asked whether its process has ended.
   const [owner] = lockNamesIn(path).flatMap((name) => ownerText(join(path, name), path) ?? []);
-  return new HearsayError('DATA_DIR_TAKEN', owner ? `${text}. It may have ended: ${owner}` : text);
+  return new HearsayError('DATA_DIR_TAKEN', owner ? `${text}. It may have exited: ${owner}` : text);
 }
 
 export function unusableError(path: string, cause: unknown): HearsayError {
@@ -42,9 +42,9 @@ export function damagedLogText(
 
 const REMEDIES: Readonly<Record<string, string>> = {
   ENOENT: 'the directory cannot be created; choose another path',
-  EACCES: 'let this user read and write it',
-  EPERM: 'let this user read and write it',
-  EROFS: 'the disk is read-only; mount it for writing or choose another',
+  EACCES: 'give this user read and write access',
+  EPERM: 'give this user read and write access',
+  EROFS: 'the disk is read-only; mount it read-write or choose another',
   ENOSPC: 'the disk is full; free some space',
   EDQUOT: 'the disk quota is used up; free some space',
   EISDIR: 'it contains a directory in place of a file; choose another path',

@@ -41,7 +41,7 @@ export function checkOwner(path: string, log: LogContents, expected: Owner): voi
   throw new UsageError(
     'DATA_DIR_FOREIGN',
     `data directory ${path} belongs to node "${name}" of cluster "${cluster}", not to ` +
-      `"${expected.name}" of "${expected.cluster}": use these names, or give another directory`,
+      `"${expected.name}" of "${expected.cluster}": use these names, or choose another directory`,
   );
 }
 

@@ -80,7 +80,8 @@ export function readBytes(path: string, bytesMax = TEXT_BYTES_MAX): Uint8Array {
 export function withOptionName(option: string, error: unknown): unknown {
   if (!(error instanceof UsageError)) return error;
   const isUnreadable = isObject(error.cause) && 'syscall' in error.cause;
-  const text = `${option}: ${error.message}${isUnreadable ? ': check the path and its mode' : ''}`;
+  const advice = isUnreadable ? ': check the path and its permissions' : '';
+  const text = `${option}: ${error.message}${advice}`;
   return new UsageError(error.code, text, { cause: error });
 }
 
@@ -96,7 +97,7 @@ export function readOption<T>(option: string, path: string, read: (path: string)
 
 /** @throws UsageError BAD_OPTION */
 export function checkPathGiven(option: string, path: string): void {
-  if (path.trim() === '') throw new UsageError('BAD_OPTION', `${option}: is empty: give a file`);
+  if (path.trim() === '') throw new UsageError('BAD_OPTION', `${option}: is empty: specify a file`);
 }
 
 /** Replaces the line ends of all systems by `\n`. */
@@ -119,7 +120,7 @@ export function expandHome(path: string): string {
   if (!/^~(?=$|[/\\])/.test(path)) return path;
   const home = homeFolder();
   if (home !== '') return join(home, path.slice(1));
-  throw new UsageError('BAD_OPTION', `${path}: this user has no home folder: give a full path`);
+  throw new UsageError('BAD_OPTION', `${path}: this user has no home folder: use an absolute path`);
 }
 
 function homeFolder(): string {
@@ -165,7 +166,7 @@ function undecodableText(bytes: Uint8Array, encoding: string): string {
   const valid = new TextDecoder().decode(bytes).split('\uFFFD', 1)[0] ?? '';
   const lines = valid.split(/\r\n?|\n/);
   const place = `:${lines.length}:${(lines.at(-1) ?? '').length + 1}`;
-  return `${place}: this letter is not in UTF-8, perhaps in Latin-1: save the file as UTF-8`;
+  return `${place}: this character is not valid UTF-8 (it may be Latin-1): save the file as UTF-8`;
 }
 
 function tooLargeError(path: string, bytesMax: number): UsageError {

@@ -50,7 +50,7 @@ export class YamlFile {
       throw this.errorAt(space, 'replace this no-break space by a normal space');
     }
     if (contents !== null && !this.#yaml.isMap(contents)) {
-      throw this.errorAt(contents.range?.[0] ?? 0, 'give options, each as `name: value`');
+      throw this.errorAt(contents.range?.[0] ?? 0, 'expected options, each as `name: value`');
     }
     this.data = this.#parsedValue();
   }

@@ -45,8 +45,8 @@ export class ApiServer {
     this.#port = variables['KUBERNETES_SERVICE_PORT']?.trim() || '443';
     this.#folder = folder;
     if (this.#host === '') {
-      const what = 'KUBERNETES_SERVICE_HOST is not set, so this process runs in no pod';
-      throw refereeError(what, 'use the referee of Kubernetes only there', UsageError);
+      const what = 'KUBERNETES_SERVICE_HOST is not set, so this process is not running in a pod';
+      throw refereeError(what, 'use the Kubernetes referee only inside a pod', UsageError);
     }
     this.namespace = this.#read('namespace');
   }
@@ -79,17 +79,18 @@ export class ApiServer {
     const said = typeof body['message'] === 'string' ? ` (${causeText(body['message'])})` : '';
     if (status === 401) {
       const advice = "check that the pod's ServiceAccount exists, and replace the pod if it is new";
-      return refereeError(`${this.#name} does not accept the token of this pod (401)`, advice);
+      return refereeError(`${this.#name} rejected this pod's token (401)`, advice);
     }
     if (status === 429) {
-      const advice = 'lower its load, or give this ServiceAccount a FlowSchema with more priority';
-      return refereeError(`${this.#name} gets too many requests (429)`, advice);
+      const advice =
+        'lower its load, or give this ServiceAccount a FlowSchema with higher priority';
+      return refereeError(`${this.#name} is receiving too many requests (429)`, advice);
     }
     const advice =
       status >= 500
         ? 'check the health of the control plane and of etcd'
         : 'check admission rules, quotas, and proxies between this pod and the server';
-    return refereeError(`${this.#name} gave the unexpected answer ${status}${said}`, advice);
+    return refereeError(`${this.#name} returned unexpected status ${status}${said}`, advice);
   }
 
   async #send(request: ApiRequest, token: string, ca: string): Promise<ApiAnswer> {
@@ -122,11 +123,11 @@ export class ApiServer {
 
   get #name(): string {
     const host = isIPv6(this.#host) ? `[${this.#host}]` : this.#host;
-    return `the API server of Kubernetes at ${host}:${this.#port}`;
+    return `the Kubernetes API server at ${host}:${this.#port}`;
   }
 
   #silenceError(): HearsayError {
-    const what = `${this.#name} has not answered within ${ANSWER_MS_MAX / 1000} s`;
+    const what = `${this.#name} did not answer within ${ANSWER_MS_MAX / 1000} s`;
     return refereeError(what, REACH_ADVICE);
   }
 
@@ -136,7 +137,7 @@ export class ApiServer {
     if (!/CERT|SIGNATURE|ISSUER/.test(code)) {
       return refereeError(`${this.#name} cannot be reached (${why})`, REACH_ADVICE);
     }
-    const advice = `check ${join(this.#folder, 'ca.crt')}, and that no proxy ends the connection`;
+    const advice = `check ${join(this.#folder, 'ca.crt')}, and that no proxy terminates TLS`;
     return refereeError(`the certificate of ${this.#name} is not trusted (${why})`, advice);
   }
 
@@ -178,7 +179,8 @@ function parseObject(text: string): ApiAnswer['body'] {
 }
 
 const ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount';
-const REACH_ADVICE = 'check that it runs, and that no NetworkPolicy keeps this pod from it';
+const REACH_ADVICE =
+  'check that it is running, and that no NetworkPolicy blocks this pod from reaching it';
 /** Less than the node waits for a referee, so that the message can name the server. */
 const ANSWER_MS_MAX = 4000;
 /** Above the interval of discovery, and below the 90 s after which the server closes a socket. */

@@ -96,8 +96,8 @@ export class Lease {
     throw refereeError(
       `the Lease ${this.name} belongs to the cluster ${printable(owner)}, not to ${cluster}`,
       `set HEARSAY_CLUSTER=${printable(owner)} if that is this application, or else choose ` +
-        'another Lease; if that cluster has ended, run ' +
-        `kubectl delete lease ${this.#family.join(' ')}`,
+        'another Lease; if that cluster no longer exists, run kubectl delete lease ' +
+        `${this.#family.join(' ')}`,
       UsageError,
     );
   }

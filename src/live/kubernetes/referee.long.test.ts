@@ -176,7 +176,7 @@ describe('the connection', () => {
     mock.fault = () => stop.abort(new Error('enough'));
     await expect(referee.read({ ...REQUEST, signal: stop.signal })).rejects.toThrow('enough');
     mock.fault = (response) => response.write('{');
-    await expect(referee.read(REQUEST)).rejects.toThrow(failure('has not answered'));
+    await expect(referee.read(REQUEST)).rejects.toThrow(failure('did not answer'));
     mock.fault = undefined;
     await referee.read(REQUEST);
   });

@@ -26,7 +26,8 @@ export interface KubernetesRefereeOptions {
  */
 export function kubernetesReferee(options: KubernetesRefereeOptions): Referee {
   checkOptionNames('kubernetesReferee', options, ['lease']);
-  if (!isLeaseName(options.lease)) throw badArgument('kubernetesReferee: lease', `give ${NAME}`);
+  if (!isLeaseName(options.lease))
+    throw badArgument('kubernetesReferee: lease', `expected ${NAME}`);
   return leaseReferee(new ApiServer(process.env), options.lease);
 }
 
@@ -37,7 +38,7 @@ export function leaseRefereeOfVariable(
   isObserver: boolean,
 ): LeaseReferee {
   if (isLeaseName(lease)) return leaseReferee(new ApiServer(variables), lease, isObserver);
-  throw badArgument('HEARSAY_REFEREE', `give kubernetes: and ${NAME}`);
+  throw badArgument('HEARSAY_REFEREE', `expected kubernetes: and ${NAME}`);
 }
 
 export interface LeaseReferee extends Referee {
@@ -81,6 +82,6 @@ function isLeaseName(name: unknown): name is string {
   return typeof name === 'string' && /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/.test(name);
 }
 
-const NAME = 'a name of up to 63 small letters, digits and hyphens, such as web-peers';
+const NAME = 'a name of up to 63 lowercase letters, digits and hyphens, such as web-peers';
 const RECORD_SUFFIX = '-locks';
 const RECORD_KEY = 'hearsay/record';

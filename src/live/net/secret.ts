@@ -59,14 +59,15 @@ export function parseSecret(text: string): SecretKey {
 /** Does not repeat the text, because logs keep the message. */
 function secretFault(text: string, bytes: Uint8Array): string {
   if (text === '') return 'is empty';
-  if (!/^[A-Za-z0-9+/]+=*$/.test(text)) return 'has characters that base64 does not have';
+  if (!/^[A-Za-z0-9+/]+=*$/.test(text)) return 'contains characters that are not valid base64';
   return bytes.length === SECRET_BYTES
     ? 'is not complete'
     : `has ${bytes.length} bytes instead of ${SECRET_BYTES}`;
 }
 
 function badSecretError(fault: string): UsageError {
-  const advice = 'give 32 random bytes in base64 (44 characters), as `hearsay keygen` prints them';
+  const advice =
+    'expected 32 random bytes in base64 (44 characters), as printed by `hearsay keygen`';
   return new UsageError('BAD_SECRET', `secret: ${fault}: ${advice}`);
 }
 

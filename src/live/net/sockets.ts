@@ -224,8 +224,8 @@ function bindError(error: unknown, { ip, port }: Bind, platform: NodeJS.Platform
     case 'EADDRINUSE':
       return new HearsayError(
         'PORT_IN_USE',
-        `another process uses ${ip}:${port} (UDP or TCP): choose another port, or 0 for any. ` +
-          'A node with a name finds the others only through its seeds',
+        `another process is using ${ip}:${port} (UDP or TCP): choose another port, or 0 for ` +
+          'any free port. A node with a name finds the others only through its seeds',
         { cause: error },
       );
     case 'EADDRNOTAVAIL':
@@ -233,15 +233,16 @@ function bindError(error: unknown, { ip, port }: Bind, platform: NodeJS.Platform
     case 'ENOTFOUND':
       return new HearsayError(
         'ADDRESS_UNAVAILABLE',
-        `this machine does not have the address ${ip}: ` +
-          'bind one of its own, or bind 0.0.0.0 and advertise this one',
+        `this machine does not have the address ${ip}: bind to one of its own, or bind to ` +
+          '0.0.0.0 and advertise this one',
         { cause: error },
       );
     case 'EACCES':
       return new HearsayError(
         'ADDRESS_UNAVAILABLE',
         platform === 'win32'
-          ? `Windows or another program has reserved port ${port}: choose another, or 0 for any`
+          ? `Windows or another program has reserved port ${port}: choose another, or 0 ` +
+              'for any free port'
           : `no permission to listen on port ${port}: choose a port above 1023`,
         { cause: error },
       );

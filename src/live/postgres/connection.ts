@@ -48,7 +48,7 @@ export function isPostgresUrl(text: string): boolean {
 }
 
 function checkUrl(what: string, text: string): void {
-  if (!isPostgresUrl(text)) throw badArgument(what, `give ${URL_FORM}`);
+  if (!isPostgresUrl(text)) throw badArgument(what, `expected ${URL_FORM}`);
   const host = parameterOf(text, 'host') ?? /\/\/(?:[^/?#]*@)?([^/?#]*)/.exec(text)![1]!;
   if (/^[^/]*,/.test(host) && !STRAY_PASSWORD.test(text))
     throw badArgument(
@@ -57,7 +57,7 @@ function checkUrl(what: string, text: string): void {
     );
   // The URL of a socket file has no host.
   if (URL.canParse(text.replace('@/', '@host/')) && !STRAY_PASSWORD.test(text)) return;
-  const advice = `give ${URL_FORM}, and apply encodeURIComponent to the user and the password`;
+  const advice = `use ${URL_FORM}, and apply encodeURIComponent to the user and the password`;
   throw badArgument(what, `the URL is malformed: ${advice}`);
 }
 
@@ -102,8 +102,8 @@ function loadPg(): typeof Pg {
       if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error;
     }
   }
-  const advice = 'run `npm install pg`, also beside a bundle';
-  throw new Problem('a connection string needs the package pg', advice, { isMisuse: true });
+  const advice = 'run `npm install pg`, even if your application is bundled';
+  throw new Problem('a connection string requires the pg package', advice, { isMisuse: true });
 }
 
 /** An error of pg can refer to its client, which has the password. */

@@ -86,7 +86,7 @@ test.each([
 
 test.each([
   ['Raw query failed. Code: `25006`. Message: `nur lesen`', 'is read-only'],
-  ['query_wait_timeout', 'that it reaches Postgres'],
+  ['query_wait_timeout', 'that it can reach Postgres'],
 ])('explains "%s"', async (message, words) => {
   const { signal } = new AbortController();
   const referee = postgresReferee(async () => Promise.reject(new Error(message)));

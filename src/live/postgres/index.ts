@@ -70,7 +70,7 @@ export function postgresReferee(
   if (!isObject(first) || !('connectionString' in first)) {
     throw badArgument(
       'postgresReferee',
-      'give { connectionString }, or a function that runs a query',
+      'pass { connectionString }, or a function that runs a query',
     );
   }
   const { connectionString, ...rest } = first;

@@ -20,9 +20,9 @@ export class ReadOnlyProblem extends Problem {}
 /** A pool says this if it is busy, but also if its connections wait for a silent server. */
 export const POOL_TIMEOUT =
   /timeout exceeded when trying to connect|Timeout acquiring|Operation timeout|^P2024/;
-export const PRIMARY_ADVICE = 'connect to the primary of Postgres, also for reads';
+export const PRIMARY_ADVICE = 'connect to the Postgres primary, even for reads';
 export const READ_ONLY_ADVICE =
-  'connect to the primary of Postgres, without `default_transaction_read_only`';
+  'connect to the Postgres primary, without `default_transaction_read_only`';
 
 /** Explains an error of the client. A join tries again, since an operator may be about to help. */
 export function toProblem(error: unknown, table: string): Problem {
@@ -65,18 +65,18 @@ type Cause = readonly [pattern: RegExp, what: string, advice: string];
 const CAUSES: readonly Cause[] = [
   [
     /^28P01|^08P01 .*authentication failed|client password must be/,
-    'Postgres refuses the password',
-    'correct the user and the password of the connection',
+    'Postgres rejected the password',
+    "check the connection's user and password",
   ],
   [
     /^28000 .*(no encryption|SSL off)|(SSL|TLS)( connection is)? required|connection is insecure/,
-    'Postgres refuses the login without TLS',
+    'Postgres rejected the login without TLS',
     'add `sslmode=verify-full` to the URL, or check the user and pg_hba.conf',
   ],
   [
     /^28000|^08P01 .*no such user/,
-    'Postgres refuses the login',
-    'check the user of the connection, its TLS setting (`sslmode` in the URL) and pg_hba.conf',
+    'Postgres rejected the login',
+    "check the connection's user, its TLS setting (`sslmode` in the URL) and pg_hba.conf",
   ],
   [
     /^3D000|^08P01 .*no such database/,
@@ -86,12 +86,12 @@ const CAUSES: readonly Cause[] = [
   [
     /^53300|^08P01 .*no more connections/,
     'Postgres has no free connection',
-    'make the pools smaller, or raise the limit that the message names',
+    'use smaller pools, or raise the limit named in the message',
   ],
   [
     POOL_TIMEOUT,
     'no connection to Postgres was ready in time',
-    'check that Postgres answers, and if it does, that other queries do not fill the pool',
+    'check that Postgres is responding, and that other queries are not exhausting the pool',
   ],
   [
     /after calling end on the pool|^CONNECTION_ENDED|Client was closed/,
@@ -102,25 +102,26 @@ const CAUSES: readonly Cause[] = [
   [
     /^25P02/,
     '`query` runs inside a failed transaction',
-    'give it a pool, not a connection that the application uses too',
+    'use a pool, not a connection shared with the application',
   ],
   [
     /Query read timeout|^(QUERY_TIMEOUT|CANCEL_UNANSWERED)/,
     'Postgres took too long to answer',
-    'check that it and its synchronous standby run, the network, and what locks the table',
+    'check that it and its synchronous standby are running, then check the network and ' +
+      'locks on the table',
   ],
   [
     /^(57014|55P03|40001|40P01)/,
-    'a query of TABLE took too long',
-    'check the load of Postgres, the network, and what locks the table',
+    'a query on TABLE took too long',
+    'check the load on Postgres, the network, and locks on the table',
   ],
-  [/^53/, 'Postgres lacks disk space or memory', 'free some on its server'],
+  [/^53/, 'Postgres is out of disk space or memory', 'free some on its server'],
   [/^42501 .*row-level/, 'a policy hides TABLE', 'turn off row-level security for it'],
-  [/^42501/, 'the role lacks a right', 'grant it, such as CONNECT on the database'],
+  [/^42501/, 'the role is missing a privilege', 'grant it, such as CONNECT on the database'],
   [
     /^(42703|42P10|42804|42809|23502)/,
-    'TABLE has other columns or keys than hearsay needs',
-    'give another name as the option `table`',
+    'TABLE does not have the columns or keys that hearsay needs',
+    'set the `table` option to a different name',
   ],
   [/^54000/, 'a key of TABLE is too long', 'give `cluster` a shorter name'],
   [
@@ -147,14 +148,14 @@ const CAUSES: readonly Cause[] = [
   [
     /^08P01|query_wait_timeout/,
     'a pooler has refused the query',
-    'check its log, and that it reaches Postgres',
+    'check its log, and that it can reach Postgres',
   ],
   [
     /^(08|57P|E[A-Z_]+ |CONNECT|P1001)|Connection terminated|timeout expired|not queryable/,
-    'Postgres is down or out of reach',
-    'check that it runs, and the host and port of the connection',
+    'Postgres is down or unreachable',
+    'check that it is running, and that the host and port are correct',
   ],
 ];
-const UNKNOWN: Cause = [/^/, 'a query of TABLE failed', 'check the client and the log of Postgres'];
+const UNKNOWN: Cause = [/^/, 'a query on TABLE failed', 'check the client and the Postgres log'];
 /** Ends a cycle of causes. */
 const WRAPPERS_MAX = 4;

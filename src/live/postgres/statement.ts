@@ -46,7 +46,7 @@ export async function runStatement<Result>(
 }
 
 export function insideTransaction(): Problem {
-  const advice = 'give it a pool, not a connection that the application uses too';
+  const advice = 'use a pool, not a connection shared with the application';
   return new Problem('`query` runs inside a transaction', advice);
 }
 
@@ -76,7 +76,7 @@ function parse(result: unknown): unknown {
   const [json]: unknown[] = isObject(row) ? Object.values(row) : [];
   if (typeof json === 'string') return JSON.parse(json);
   const advice = 'return the result of the client, as in (t, v) => pool.query(t, v)';
-  throw new Problem('`query` gave no rows', advice, { isMisuse: true });
+  throw new Problem('`query` returned no rows', advice, { isMisuse: true });
 }
 
 const SESSION: Statement<Session>['select'] = {

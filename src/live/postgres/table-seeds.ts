@@ -65,7 +65,7 @@ function reachableRows(rows: readonly ProcessRow[], ownId: string): ProcessRow[]
     throw new Problem(
       `this node at ${own.address} and the one at ${earlier.address} on ${earlier.host} ` +
         'cannot reach each other',
-      'set `bind` beyond loopback, or another `cluster`',
+      'set `bind` to a non-loopback address, or use a different `cluster`',
       { isMisuse: true },
     );
   }
@@ -81,8 +81,9 @@ function addressesOf(rows: readonly ProcessRow[]): string[] {
 function checkFirstStart(cluster: string, neighbour: string | null): void {
   if (neighbour === null || cluster !== OPTION_DEFAULTS.cluster) return;
   throw new Problem(
-    printable(`this process would start a cluster without a name beside "${neighbour}"`),
-    'set HEARSAY_CLUSTER to that name if both are one application, otherwise to another one',
+    printable(`this process would start an unnamed cluster alongside "${neighbour}"`),
+    'set HEARSAY_CLUSTER to that name if both are the same application, otherwise to a ' +
+      'different name',
     { isMisuse: true },
   );
 }
@@ -90,9 +91,9 @@ function checkFirstStart(cluster: string, neighbour: string | null): void {
 /** HEARSAY_CLUSTER or HEARSAY_JOIN in only some processes splits an application in this way. */
 function neighbourWarning(own: string, other: string): string {
   return printable(
-    `cluster: this process is in "${own}", but others in its table of Postgres are in "${other}" ` +
-      'and can hold the same locks at the same time: give all processes of an application ' +
-      'the same `cluster`, and each application a name of its own',
+    `cluster: this process is in "${own}", but others in its Postgres table are in "${other}" ` +
+      'and can hold the same locks at the same time: give all processes of an application the ' +
+      'same `cluster`, and each application its own name',
   );
 }
 

@@ -61,12 +61,12 @@ export class Members implements Iterable<Member> {
    */
   where(tags: Tags, options: { readonly quality?: Quality | undefined } = {}): Member[] {
     if (!isObject(tags) || Object.values(tags).some(isObject)) {
-      throw badArgument('where', "give tags such as { role: 'db' }, or {} for all");
+      throw badArgument('where', "expected tags such as { role: 'db' }, or {} for all");
     }
     checkOptionNames('where', options, ['quality']);
     const { quality } = options;
     if (![undefined, 'sound', 'unsound'].includes(quality)) {
-      throw badArgument('where: quality', 'give sound or unsound');
+      throw badArgument('where: quality', 'expected sound or unsound');
     }
     return [...this].filter(
       (member) => hasTags(member.tags, tags) && member.quality === (quality ?? member.quality),

@@ -32,10 +32,10 @@ export function signalOf(what: string, options: SubscribeOptions): AbortSignalLi
 
 /** Like `signalOf`, for a call that subscribes to nothing. */
 export function givenSignal(what: string, options: SubscribeOptions): AbortSignalLike | undefined {
-  if (isSignal(options)) throw badArgument(what, 'give the signal as an option: { signal }');
+  if (isSignal(options)) throw badArgument(what, 'pass the signal as an option: { signal }');
   const signal = options.signal ?? undefined;
   if (signal === undefined || isSignal(signal)) return signal;
-  throw badArgument(`${what}: signal`, 'give an AbortSignal, such as `controller.signal`');
+  throw badArgument(`${what}: signal`, 'pass an AbortSignal, such as `controller.signal`');
 }
 
 /** Like `signalOf`, for a method that has no other option. */

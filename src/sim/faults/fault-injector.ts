@@ -182,7 +182,7 @@ export class FaultInjector<P extends Protocol<M, E>, M, E> {
 
   #drift(node: SimNode<P, E>, rate: number): void {
     if (!(rate > 0 && rate < Infinity)) {
-      throw new UsageError('BAD_OPTION', `drift: give a rate above 0, not ${rate}`);
+      throw new UsageError('BAD_OPTION', `drift: expected a rate above 0, not ${rate}`);
     }
     const { now } = this.#world;
     node.clock ??= new DriftingClock(now);

@@ -17,7 +17,7 @@ export interface Shape {
 export type Shapes = Readonly<Record<string, Shape>>;
 
 export function fail(path: FieldPath, wanted: string, value: unknown): never {
-  throw new FieldError(path, `give ${wanted}, not ${valueText(value)}`);
+  throw new FieldError(path, `expected ${wanted}, not ${valueText(value)}`);
 }
 
 /** Returns a shape that does not change the value. */
@@ -37,7 +37,7 @@ export function described(description: string, { read, schema }: Shape): Shape {
 export const text: Shape = {
   read(value, path) {
     if (typeof value === 'string') return value;
-    return fail(path, typeof value === 'number' ? 'a text in quotes' : 'a text', value);
+    return fail(path, typeof value === 'number' ? 'a quoted string' : 'a string', value);
   },
   schema: { type: 'string' },
 };

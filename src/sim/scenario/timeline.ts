@@ -39,7 +39,7 @@ function expandEntry(
   countMax: number,
 ): ScenarioFault[] {
   if ((everyMs === undefined) !== (times === undefined)) {
-    throw new FieldError(path, 'give both `everyMs` and `times`, or neither of them');
+    throw new FieldError(path, 'set both `everyMs` and `times`, or neither of them');
   }
   const fault = { ...rest, ...selectedNodes(rest, names, path) };
   const targets =

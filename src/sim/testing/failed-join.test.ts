@@ -19,7 +19,7 @@ test.each([true, false])('a failed join keeps its seeds: %s', async (keepSeeds) 
   });
   await world.until(() => clusters.length === 2);
   expect(texts).toEqual([
-    expect.stringMatching(keepSeeds ? /keeps trying$/ : /check the address$/),
+    expect.stringMatching(keepSeeds ? /will keep trying$/ : /check the address$/),
   ]);
   await world.run(600_000);
   expect(clusters.map(({ members }) => members.size)).toEqual(keepSeeds ? [2, 2] : [1, 1]);

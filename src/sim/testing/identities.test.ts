@@ -63,9 +63,9 @@ test('a role is partial or has a name, as in the trust file', async () => {
 
 test.each([
   [{ writes: ['jobs/*'] }, 'did you mean `write`?'],
-  [{ write: '*/jobs' }, 'write * only at the end'],
+  [{ write: '*/jobs' }, '* is only allowed at the end'],
   ['root', 'choose one of admin, member, reader'],
-  [null, 'give an object'],
+  [null, 'expected an object'],
 ])('the role %j is refused, and the name stays free', (identity, text) => {
   const world = new World();
   expect(() => world.start('a', () => {}, { identity } as StartOptions)).toThrow(

@@ -56,7 +56,10 @@ export class VirtualClockDriver {
       throw new UsageError('BAD_OPTION', text);
     }
     if (this.#isRunning) {
-      throw new UsageError('BAD_OPTION', 'this world runs already: await one run before the next');
+      throw new UsageError(
+        'BAD_OPTION',
+        'this world is already running: await each run before starting the next',
+      );
     }
     this.#isRunning = true;
     this.#runs++;
@@ -159,8 +162,9 @@ declare const process: NodeProcess | undefined;
 const node = typeof process === 'undefined' ? undefined : process;
 
 const TEXT =
-  'setTimeout was called while a simulated world ran, whose time it does not follow: use ' +
-  '`io.sleep(ms)` in its programs, and `io.external(promise)` for work outside the world';
+  'setTimeout was called while a simulated world was running, but it does not follow simulated ' +
+  'time: use `io.sleep(ms)` in its programs, and `io.external(promise)` for work outside the ' +
+  'world';
 
 let hasWarned = false;
 

@@ -144,7 +144,7 @@ export class World extends FaultMethods {
    * restart.
    */
   start(name: string, program: Program, options: StartOptions = {}): Process {
-    if (this.#processes.has(name)) throwBadOption(`there is a process "${name}" already`);
+    if (this.#processes.has(name)) throwBadOption(`a process named "${name}" already exists`);
     parseRole(options.identity); // Throws before the simulation has the machine.
     const ip = ipOf(addressOf(this.#processes.size));
     const zone = options.zone === undefined ? {} : { zone: options.zone };
@@ -198,7 +198,7 @@ export class World extends FaultMethods {
       );
     }
     if (typeof (what as Partial<Promise<T>> | undefined)?.then !== 'function') {
-      throwBadOption('until: got no function or promise: give one, such as () => count === 3');
+      throwBadOption('until: expected a function or promise, such as () => count === 3');
     }
     let isSettled = false;
     const settle = (): void => {
@@ -361,7 +361,7 @@ export class World extends FaultMethods {
 /** The IP address in a text with or without a port. */
 function ipAt(text: string): string {
   const address = parseAddress(text) ?? formatAddress(text, 1);
-  return ipOf(address ?? throwBadOption(`${text} is no address`));
+  return ipOf(address ?? throwBadOption(`${text} is not an address`));
 }
 
 function throwBadOption(text: string): never {

@@ -44,7 +44,10 @@ export const HEARTBEAT_DEFAULTS: Omit<HeartbeatConfig, 'name'> = {
 export function heartbeatConfig(given: GivenOptions<HeartbeatConfig>): HeartbeatConfig {
   const config = checkConfig({ ...HEARTBEAT_DEFAULTS, ...given }, RANGES);
   if (!HEARTBEAT_MODES.includes(config.mode)) {
-    throw new UsageError('BAD_OPTION', `mode: give push, pull or push-pull, not ${config.mode}`);
+    throw new UsageError(
+      'BAD_OPTION',
+      `mode: expected push, pull or push-pull, not ${config.mode}`,
+    );
   }
   if (config.cleanupTimeoutMs <= config.failureTimeoutMs) {
     throw new UsageError('BAD_OPTION', 'cleanupTimeoutMs: must be above failureTimeoutMs');

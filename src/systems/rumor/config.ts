@@ -76,7 +76,10 @@ export function rumorConfig(given: GivenOptions<RumorConfig>): RumorConfig {
 
 function checkChoice(option: string, value: string, choices: readonly string[]): void {
   if (choices.includes(value)) return;
-  throw new UsageError('BAD_OPTION', `${option}: give one of ${choices.join(', ')}, not ${value}`);
+  throw new UsageError(
+    'BAD_OPTION',
+    `${option}: expected one of ${choices.join(', ')}, not ${value}`,
+  );
 }
 
 const RANGES = {

@@ -45,9 +45,9 @@ describe.concurrent('beside a member that does not answer', () => {
   test('the join ends with a warning, and `synced` waits longer', async (context) => {
     const { first, start } = await pausedMember(context);
     const apps = [start(), start(), start()];
-    for (const app of apps) await app.line(/still arriving/);
+    for (const app of apps) await app.line(/still syncing/);
     expect(apps.flatMap(({ lines }) => lines).join()).toMatch(
-      /127\.0\.0\.1:\d+ runs, but does not/,
+      /127\.0\.0\.1:\d+ is running, but does not/,
     );
     first.kill('SIGCONT');
     for (const app of apps) expect(await ownerAt(app)).toBe(first.pid);
@@ -58,14 +58,14 @@ describe.concurrent('beside a member that does not answer', () => {
     await ownerAt(start({ startAloneAfterMs: 500 }));
     const env = { HEARSAY_CLUSTER: cluster, HEARSAY_ONE_MACHINE: '1' };
     const command = new AppProcess([`${root}dist/cli/main.js`, 'members', '--app'], { env });
-    await command.line(/127\.0\.0\.1:\d+ runs, but does not answer/);
+    await command.line(/127\.0\.0\.1:\d+ is running, but does not answer/);
     expect(await command.ended()).toBe(0);
   });
 
   test('the wait ends with that process', async (context) => {
     const { first, start } = await pausedMember(context);
     const app = start({ joinTimeoutMs: 3000 });
-    await app.line(new RegExp(`still arriving.*pid ${first.pid}`));
+    await app.line(new RegExp(`still syncing.*pid ${first.pid}`));
     first.kill('SIGKILL');
     expect(await ownerAt(app)).toBe(app.child.pid);
   });
@@ -73,6 +73,6 @@ describe.concurrent('beside a member that does not answer', () => {
   test('`startAloneAfterMs` ends the wait, with a warning', async (context) => {
     const app = (await pausedMember(context)).start({ startAloneAfterMs: 500 });
     expect(await ownerAt(app)).toBe(app.child.pid);
-    await app.line(/joined without the state.*runs, but does not answer/);
+    await app.line(/joined without the cluster's state.*is running, but does not answer/);
   });
 });

@@ -161,7 +161,7 @@ test('a command explains a suspicion that has ended before its start', async () 
   expect(member.since).toBeGreaterThanOrEqual(resumedMs);
   await Promise.all([slow.kill(), witness.kill()]);
   const { code, error } = run(['members']);
-  expect([code, error]).toEqual([3, expect.stringContaining('no application runs')]);
+  expect([code, error]).toEqual([3, expect.stringContaining('no application is running')]);
 });
 
 test('`hearsay lock` excludes an application that starts later with its NODE_ENV', async () => {

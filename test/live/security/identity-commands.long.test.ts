@@ -71,7 +71,10 @@ test('a message about a wrong file names the option, the file and the remedy', (
   const tls = (cert: string, key: string): string =>
     `${agent} --tls-cert ${cert} --tls-key ${key} --tls-ca c.pem`;
   for (const [line, text] of [
-    [`${agent} --tls-cert c.pem`, /--tls-key: give .* key of .*; --tls-ca: give .* authority/],
+    [
+      `${agent} --tls-cert c.pem`,
+      /--tls-key: specify .* private key; --tls-ca: specify .* CA certificate/,
+    ],
     [signed('d.key', 'd.cert', 'd.key'), /--identity-trust: d.key is a private key, not a trust/],
     [signed('d.key', 'x', 'trust.yaml'), /--identity-cert: x cannot be read: .*check the path/],
     [signed('d.cert', 'd.key', 'trust.yaml'), /--identity-key: d.cert is a hearsay cert.*swapped/],
@@ -81,7 +84,7 @@ test('a message about a wrong file names the option, the file and the remedy', (
     [tls('d.key', 'c.pem'), /--tls-cert: d.key is a private key, not a TLS certificate.*swapped/],
     ['identity show trust.yaml', /trust.yaml is neither .*: give NAME.cert or NAME.key/],
     ['identity issue e --authority x', /--authority: x cannot be read/],
-    ['keys rotate --key-file ', /--key-file: is empty: give a file/],
+    ['keys rotate --key-file ', /--key-file: is empty: specify a file/],
     ['keys rotate --key-file x', /--key-file: x cannot be read/],
   ] as const) {
     expect.soft(run(line)).toMatchObject({ code: 2, error: expect.stringMatching(text) });

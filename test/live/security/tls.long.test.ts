@@ -112,14 +112,14 @@ test.each(['udp', 'tcp'] as const)(
     const [a, b] = [await nodes.join('a', options), await nodes.join('b', options)];
     const seeds = [`127.0.0.1:${portOf(a.self.address)}`];
     await expect(nodes.join('c', { ...options, seeds, tls: foreign() })).rejects.toThrow(
-      withCode('STREAM_BLOCKED', /TLS certificate of this node; .* and the seeds$/),
+      withCode('STREAM_BLOCKED', /this node's TLS certificate; .* and the seeds$/),
     );
     const refusal =
       transport === 'tcp'
-        ? withCode('JOIN_TIMEOUT', /only it uses TLS; .*proxy.*TLS options/)
-        : withCode('STREAM_BLOCKED', 'only it uses TLS; compare the TLS options');
+        ? withCode('JOIN_TIMEOUT', /it uses TLS and this node does not; .*proxy.*TLS options/)
+        : withCode('STREAM_BLOCKED', 'it uses TLS and this node does not; compare the TLS options');
     await expect(nodes.join('d', { ...options, seeds, tls: undefined })).rejects.toThrow(refusal);
-    expect(nodes.log).not.toMatch(/blocked|does not answer|not by TCP/);
+    expect(nodes.log).not.toMatch(/blocked|does not answer|not over TCP/);
     expect(nodes.log).toMatch(/a: rejected input .* does not use TLS/);
     void a.map.set('large', 'x'.repeat(3_000_000));
     expect(await rotateKeys(a)).toMatchObject({ members: 2 });
@@ -153,7 +153,7 @@ test('an agent takes flags, variables and its file, and renews on SIGHUP', async
   const config = nodes.file(`tls:\n  ca: ${basename(nodes.file(valid.ca))}`);
   const flags = ['--config', config, '--tls-cert', cert];
   const refused = program.run(['agent', '--bind', '127.0.0.1:0', ...flags]);
-  expect(refused.error).toMatch(/^hearsay: --tls-key: give the PEM file/);
+  expect(refused.error).toMatch(/^hearsay: --tls-key: specify the PEM file/);
   const a = await program.agent('a', flags, { env: { HEARSAY_TLS_KEY: key } });
   const renewed = authority.issue(-1, 9.5);
   writeFileSync(cert, renewed.cert);

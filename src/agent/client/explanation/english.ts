@@ -24,20 +24,21 @@ export const english = {
   /** Time of an event, in ms since 1970. */
   time: (at: number) => new Date(at).toISOString(),
   recordedBy: (name: string) =>
-    `This is the record of ${name} ("this node"). It begins when that node first saw the member.`,
+    `This history was recorded by ${name} ("this node"), starting when it first saw the member.`,
   neverSuspected: (name: string, since: string | undefined) =>
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
   unsound: (name: string) =>
-    `${name} is unsound: it runs, but many members suspect it again and again. ` +
-    'Check its network, CPU and event loop. It becomes sound after a time without suspicion.',
+    `${name} is unsound: it is running, but many members keep suspecting it. Check its ` +
+    'network, CPU and event loop. It becomes sound again once it has gone a while without ' +
+    'being suspected.',
   disabled: (name: string, trouble: DisablingTrouble) =>
     `${name} is unsound, because ${TROUBLES[trouble]}.`,
   unrecorded: (name: string) =>
-    `This agent has no record of why ${name} was suspected. It may have joined later. ` +
-    'Ask an agent that has run longer.',
+    `This agent has no record of why ${name} was suspected. It may have joined later. Ask an ` +
+    'agent that has been running longer.',
   departed: (time: string, name: string, how: 'left' | 'evicted') =>
-    `At ${time} ${name} ${how === 'left' ? 'left' : 'was evicted by an operator'}. Its last ` +
-    'suspicion was before:',
+    `At ${time} ${name} ${how === 'left' ? 'left' : 'was evicted by an operator'}. It was last ` +
+    'suspected before that:',
   /** Sentences for views that have disagreed. */
   partition: {
     self: 'this node',
@@ -54,8 +55,8 @@ export const english = {
   /** Sentences for the agent's own node. */
   own: {
     reported: (time: string, by: string, status: string, health: number) =>
-      `At ${time} ${by} reported this node as ${status}; it refuted that. Its health score was ` +
-      `${health} of 8 (0 is healthy).`,
+      `At ${time} ${by} reported this node as ${status}; it refuted the claim. Its health ` +
+      `score was ${health} of 8 (0 is healthy).`,
     portClosed:
       'Its TCP port refused their connections. Open or publish the port to all members. Until ' +
       'then this node tells them not to use TCP.',
@@ -91,7 +92,7 @@ export const english = {
   probe: {
     accusers: {
       refused: (names: string) =>
-        `${names} had the connection refused (the machine runs, but the port is closed)`,
+        `${names} got "connection refused" (the machine is up, but the port is closed)`,
       gone: (names: string) => `${names} reached another instance at its address`,
       silence: (names: string) => `${names} got no reply`,
     },
@@ -105,7 +106,7 @@ export const english = {
     helpers: (results: readonly string[]) => `Indirect pings: ${results.join(', ')}.`,
     helper: {
       gone: (names: string) => `${names} reached another instance`,
-      refused: (names: string) => `${names} had the connection refused`,
+      refused: (names: string) => `${names} got "connection refused"`,
       silence: (names: string) => `${names} got no reply from it`,
       none: (names: string) => `${names} did not respond`,
     },
@@ -114,7 +115,7 @@ export const english = {
   },
   /** Probable causes, and what to check. */
   conclusion: {
-    restarted: 'Its process ended and was started again. Find out why it ended.',
+    restarted: 'Its process exited and was restarted. Find out why it exited.',
     paused: (time: string, length: string) =>
       `It reports that it was paused for ${length} from ${time}. Check whether its machine ` +
       'stalled or was short of CPU, and whether it blocks its event loop.',
@@ -140,10 +141,10 @@ export const english = {
       `It had not failed. For at least ${after} it was paused, or cut off from this node. Check ` +
       'whether it blocks its event loop, then its machine and its network to the accusers.',
     noListener: (address: string) =>
-      `No process listens on ${address}: its process has ended, or its TCP port is closed.`,
+      `Nothing is listening on ${address}: its process has exited, or its TCP port is closed.`,
     otherKey: (address: string) =>
-      `This node rejected packets from ${address}, because they have another key, or none. ` +
-      'Compare the keys of both: `hearsay keys list`.',
+      `This node rejected packets from ${address} because they use a different key, or no key. ` +
+      'Compare the keys on both nodes with `hearsay keys list`.',
     expired: {
       certificate: (time: string) =>
         `Its certificate expired at ${time}, which cuts it off. ` +
@@ -153,16 +154,16 @@ export const english = {
         'off. It needs a later `until`, or another key or authority.',
     },
     hangs: (name: string, answered: string) =>
-      `${name} replied on no path, while ${answered} replied. Its process hangs, or its machine ` +
-      'or network is down.',
+      `${name} did not reply to any probe, while ${answered} replied. Its process is hung, or ` +
+      'its machine or network is down.',
     noHelperReplied:
       'No helper replied either. This node may be cut off or short of CPU. Check it first.',
   },
   /** Signs that the member had no problem of its own, and earlier suspicions. */
   sign: {
     manySuspects: (suspects: number, members: number) =>
-      `${suspects} of ${members} members were suspected at the same time. A network ` +
-      `partition or a problem of this node is more likely than ${suspects} failures.`,
+      `${suspects} of ${members} members were suspected at the same time. A network partition ` +
+      `or a problem with this node is more likely than ${suspects} failures.`,
     oneAccuser: (by: string) => `Only ${by} suspected it. Check the network between these two.`,
     repeated: (name: string, count: number, by: string | undefined) =>
       `${name} was suspected ${count} times in the last hour` +
@@ -174,9 +175,9 @@ export const english = {
 export type ExplanationTexts = typeof english;
 
 const STREAMS = {
-  silence: 'a probe by TCP got none either',
+  silence: 'a TCP probe got no reply either',
   refused: 'its TCP port refused the connection',
-  gone: 'another instance answered by TCP',
-  open: 'a probe by TCP had no reply yet',
+  gone: 'another instance answered over TCP',
+  open: 'a TCP probe was still pending',
   untried: 'TCP was not tried',
 };

@@ -55,17 +55,20 @@ test('a member that replies on no path while helpers do: it hangs, or its networ
     'At 1970-01-01T00:00:01.000Z x was suspected by me, b and c; 4.0 s later this node declared ' +
       'it dead.',
     'me, b and c got no reply.',
-    "This node's ping got no reply within 1000 ms (usual round trip: 0.41 ms); a probe by TCP " +
-      'got none either.',
+    "This node's ping got no reply within 1000 ms (usual round trip: 0.41 ms); a TCP probe " +
+      'got no reply either.',
     'Indirect pings: b and c got no reply from it, d did not respond.',
-    'x replied on no path, while b and c replied. Its process hangs, or its machine or network ' +
+    'x did not reply to any probe, while b and c replied. Its process is hung, ' +
+      'or its machine or network ' +
       'is down.',
   ]);
 });
 
 test('a member with another key is no hanging process', () => {
   const text = explain(suspected(), { ...failed(), otherKey: true } as HistoryEntry).join('\n');
-  expect(text).toContain('This node rejected packets from 10.0.0.2:1, because they have another');
+  expect(text).toContain(
+    'This node rejected packets from 10.0.0.2:1 because they use a different key',
+  );
   expect(text).not.toContain('hangs');
 });
 
@@ -101,8 +104,8 @@ test('a refused connection: the port is closed, or the process has ended', () =>
   const dead = explain(suspected({ accusers }), { ...failed(), accusers } as HistoryEntry).join(
     '\n',
   );
-  expect(dead).toContain('me and b had the connection refused');
-  expect(dead).toContain('No process listens on 10.0.0.2:1');
+  expect(dead).toContain('me and b got "connection refused"');
+  expect(dead).toContain('Nothing is listening on 10.0.0.2:1');
 });
 
 test('a member that rejoins was restarted (new instance) or cut off (same instance)', () => {
@@ -110,7 +113,7 @@ test('a member that rejoins was restarted (new instance) or cut off (same instan
   const back = { at: 8000, type: 'rejoined', address: '10.0.0.2:1', before } as const;
   const restarted = explain(suspected(), failed(), { ...back, life: '2', why: 'restarted' });
   expect(restarted[0]).toMatch(/dead; 3\.0 s after that it rejoined as a new instance\.$/);
-  expect(restarted.join('\n')).toContain('Find out why it ended');
+  expect(restarted.join('\n')).toContain('Find out why it exited');
   const soon = explain(suspected(), failed(), { ...back, at: 5010, life: '1', why: 'returned' });
   expect(soon[0]).toMatch(/dead; right after that it rejoined as the same instance\.$/);
   const left = explain(
@@ -119,8 +122,8 @@ test('a member that rejoins was restarted (new instance) or cut off (same instan
     { ...back, life: '2', why: 'restarted' },
     { at: 9000, life: '2', type: 'left' },
   );
-  expect(left[0]).toBe('At 1970-01-01T00:00:09.000Z x left. Its last suspicion was before:');
-  expect(left.join('\n')).not.toContain('Find out why it ended');
+  expect(left[0]).toBe('At 1970-01-01T00:00:09.000Z x left. It was last suspected before that:');
+  expect(left.join('\n')).not.toContain('Find out why it exited');
   const returned = explain(suspected(), failed(false), { ...back, life: '1', why: 'returned' });
   expect(returned.join('\n')).toContain('another member declared it dead');
   expect(returned.join('\n')).toContain(
@@ -150,7 +153,7 @@ test('explains that nothing was recorded, and why others suspected this node', (
   expect(explain()).toEqual(['No suspicion of x was recorded since 1970-01-01T00:00:00.000Z.']);
   const accused = { at: 2000, life: '1', type: 'accused', status: 'suspect', health: 3 } as const;
   const slow = explain({ ...accused, accusers: all('silence', 'b', 'c') }).join('\n');
-  expect(slow).toContain('b and c reported this node as suspect; it refuted that');
+  expect(slow).toContain('b and c reported this node as suspect; it refuted the claim');
   expect(slow).toContain('Its health score was 3 of 8 (0 is healthy).');
   expect(slow).toContain('paused or short of CPU');
   const shut = explain({ ...accused, accusers: all('refused', 'b') }, { ...accused, accusers: [] });

@@ -96,7 +96,7 @@ export function exitCodeAfter(signal: NodeJS.Signals): number {
 export const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];
 
 const SHELL = HAS_GROUPS ? "sh -c '…'" : 'cmd /c "…"';
-const MISSING_TEXT = `no such command: give a program, or ${SHELL} for a line of the shell`;
+const MISSING_TEXT = `no such command: specify a program, or use ${SHELL} to run a shell command`;
 /** Half of the second between the signal of a lease and its end. */
 const KILL_MS = 500;
 /** Half of the time that Docker waits after SIGTERM. */

@@ -42,7 +42,7 @@ export function parseStatuses(
   const given = splitList(text).map((word) => {
     const status = STATUSES.find((one) => one === word);
     if (status !== undefined) return status;
-    throw new InvalidArgumentError(`Give one of ${STATUSES.join(', ')}.`);
+    throw new InvalidArgumentError(`Expected one of ${STATUSES.join(', ')}.`);
   });
   return [...before, ...given];
 }

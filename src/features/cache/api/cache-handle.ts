@@ -93,13 +93,13 @@ export class CacheHandle {
     if (data === undefined && content !== undefined)
       throw new UsageError(
         'VALUE_UNUSABLE',
-        `${this.describe(key)}: serialize has returned nothing: return the data to keep`,
+        `${this.describe(key)}: serialize returned nothing: return the data to cache`,
       );
     return encode(this.describe(key), data, limitBytes, (name) => {
       if (serializer && data instanceof Uint8Array) return;
-      const text = `cache "${this.name}": an instance of ${name} comes back without its class`;
+      const text = `cache "${this.name}": an instance of ${name} loses its class when cached`;
       const advice = serializer ? 'convert it in serialize' : 'give the cache a serializer';
-      this.node.warnOfUse(`${text}: give plain data, or ${advice}`);
+      this.node.warnOfUse(`${text}: use plain data, or ${advice}`);
     });
   }
 
@@ -125,4 +125,4 @@ export class CacheHandle {
 }
 
 const NO_OFFSETS: Clocks = { now: 0, wallMs: 0 };
-const SHARED_LIMIT = 'the 1 MiB that members share';
+const SHARED_LIMIT = 'the 1 MiB limit for sharing between members';

@@ -180,8 +180,9 @@ export class Cache<T = unknown> {
       Array.isArray(options?.tags) &&
       options.tags.some((tag: CacheKey) => !entry.tags.includes(textOf(tag)))
     ) {
-      const text = `cache "${this.name}": an entry lacks a tag of the call that reads it`;
-      const advice = 'give a key the same tags in all calls, and a new version when they change';
+      const text = `cache "${this.name}": an entry was read with a tag that it was not stored with`;
+      const advice =
+        'use the same tags for a key in every call, and bump the version when they change';
       this.#node.warnOfUse(`${text}, so deleteByTag would miss it: ${advice}`);
     }
     const data = this.#hot.read(entry);
@@ -226,7 +227,7 @@ export class Cache<T = unknown> {
     extra: number,
     store?: object,
   ): Promise<Confirmations> {
-    if (extra > 0) throw badArgument(what, 'too many arguments: delete each key or tag by itself');
+    if (extra > 0) throw badArgument(what, 'too many arguments: delete each key or tag separately');
     if (scope === 'key') checkKey(what, name);
     if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
     warnOfWildcard(this.#node, what, name, 'give the entries one tag, and use `deleteByTag`');
@@ -252,9 +253,9 @@ export class Cache<T = unknown> {
     if (this.#node.isGuest && confirmed.length + silent.length === 0) {
       const advice =
         unconfirmed.length > 0
-          ? `repeat the call, because ${listedNames(unconfirmed)} may keep the old value`
-          : 'check that the application runs in the same cluster';
-      this.#context.warn('alone', `${what}: this guest has reached no member: ${advice}`);
+          ? `retry the call, because ${listedNames(unconfirmed)} may still have the old value`
+          : 'check that the application is running in the same cluster';
+      this.#context.warn('alone', `${what}: this guest could not reach any member: ${advice}`);
     }
     // If no other member has the cache, this call has not waited for anything.
     await this.#node.platform.yieldIfBusy?.();

@@ -24,8 +24,9 @@ export class Caches implements CacheContext {
     this.calls = new PendingCalls(handle, 'cache');
     handle.events.on(CALL_EVENTS, (event) => this.calls.resolve(event.id, event));
     handle.events.on('cache-cut-off', ({ isCutOff, silent }) => {
-      if (!isCutOff) return handle.node.logger.info('cache: most members reply again');
-      const effect = `so entries are used for only ${CUT_OFF_MS / 1000} s, and loads increase`;
+      if (!isCutOff) return handle.node.logger.info('cache: most members are responding again');
+      const effect =
+        `so entries are used for only ${CUT_OFF_MS / 1000} s, and loaders ` + 'run more often';
       this.warn('cut off', `cache: no reply from ${listedNames(silent)}, ${effect}`);
     });
   }
@@ -42,11 +43,11 @@ export class Caches implements CacheContext {
       if (option === 'serializer' && known.options.serializer !== undefined) continue;
       const text =
         option === 'serializer'
-          ? 'it is open without a serializer'
-          : `it is open with ${option}: ${known.options[option]}`;
+          ? 'it is already open without a serializer'
+          : `it is already open with ${option}: ${known.options[option]}`;
       throw badArgument(
         `cache "${name}"`,
-        `${text}: give the same options, or restart the process`,
+        `${text}: pass the same options, or restart the process`,
       );
     }
     return known;

@@ -174,16 +174,16 @@ export function checkKey(what: string, key: string): void {
 }
 
 function problemOf(key: unknown): string {
-  if (typeof key !== 'string') return `key: give a string or a number, not ${shown(key)}`;
-  if (key === '') return 'the key is empty: give at least one character';
+  if (typeof key !== 'string') return `key: expected a string or a number, not ${shown(key)}`;
+  if (key === '') return 'the key is empty: use at least one character';
   return textBytes(key) > KEY_BYTES_MAX
-    ? `this key has ${textBytes(key)} bytes: give at most ${KEY_BYTES_MAX}, or a hash of the key`
-    : 'this key contains half a character, as when an emoji is cut: give key.toWellFormed()';
+    ? `this key is ${textBytes(key)} bytes long: use at most ${KEY_BYTES_MAX}, or hash the key`
+    : 'this key contains a lone surrogate, such as half of an emoji: pass key.toWellFormed()';
 }
 
 function versionOf(version: string | number): string {
   if (typeof version === 'number' && !Number.isFinite(version))
-    throw badArgument(`cache: version is ${version}`, 'give text or a finite number');
+    throw badArgument(`cache: version is ${version}`, 'expected a string or a finite number');
   const text = typeof version === 'number' ? String(version) : version;
   checkName('cache: version', text, CACHE_NAME_BYTES_MAX);
   return text;
@@ -191,9 +191,8 @@ function versionOf(version: string | number): string {
 
 function durationOf(what: string, ms: unknown, min: number, warn: (text: string) => void): number {
   if (typeof ms !== 'number' || !(ms >= min))
-    throw badArgument(what, `give a number of milliseconds from ${min}, not ${shown(ms)}`);
-  if (ms > TTL_MS_MAX)
-    warn(`${what}: a day is used, because that is the limit: give at most ${TTL_MS_MAX}`);
+    throw badArgument(what, `expected a number of milliseconds, at least ${min}, not ${shown(ms)}`);
+  if (ms > TTL_MS_MAX) warn(`${what}: capped at the limit of one day: use at most ${TTL_MS_MAX}`);
   return Math.min(ms, TTL_MS_MAX);
 }
 

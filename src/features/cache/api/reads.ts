@@ -77,7 +77,10 @@ export class Reads {
     if (signal?.aborted) throw signal.reason;
     if (key === this.#loadingKey) {
       const text = `${cache.describe(key)}: its loader calls getOrLoad with the same key`;
-      throw new UsageError('LOAD_NESTED', `${text}: read the source there, or use another key`);
+      throw new UsageError(
+        'LOAD_NESTED',
+        `${text}: read from the data source directly, or use another key`,
+      );
     }
     const found = this.#find({ key, load, signal, ttlMs, tags });
     const value = await (signal === undefined
@@ -107,7 +110,9 @@ export class Reads {
     try {
       const prompt = await Promise.race([loaded, overdue]).finally(cancel);
       return (
-        prompt ?? (await this.#readStale(call.key, 'takes far longer than usual')) ?? (await loaded)
+        prompt ??
+        (await this.#readStale(call.key, 'is taking far longer than usual')) ??
+        (await loaded)
       );
     } catch (error) {
       return this.#staleOr(error, call);
@@ -123,7 +128,7 @@ export class Reads {
     counts.misses++;
     const cache = this.#cache.open()?.local;
     if (node.phase === 'stopped')
-      node.warnOfUse(`cache "${name}": this node does not run, so nothing is cached`);
+      node.warnOfUse(`cache "${name}": this node is not running, so nothing is cached`);
     const end =
       cache &&
       (await context.calls
@@ -195,8 +200,9 @@ export class Reads {
       return await new Promise((resolve, reject) => {
         cancel = this.#cache.node.platform.after(timeoutMs, () => {
           const what = this.#cache.describe(key);
-          const text = `${what}: its loader has not ended within ${timeoutMs} ms`;
-          const advice = 'raise timeoutMs, or check that it does not await getOrLoad of this key';
+          const text = `${what}: its loader did not finish within ${timeoutMs} ms`;
+          const advice =
+            'raise timeoutMs, or check that it does not await getOrLoad for the same key';
           const error = new HearsayError('LOAD_TIMEOUT', `${text}: ${advice}`);
           reject(error);
           controller.abort(error);
@@ -256,7 +262,7 @@ export class Reads {
         .catch(ignoreStop));
     if (end?.type !== 'cache-read') return undefined;
     if (end.isStale) {
-      const text = `${this.#cache.describe(key)}: an expired value is used, because its load`;
+      const text = `${this.#cache.describe(key)}: serving an expired value because its load`;
       this.#cache.context.warn('stale', `${text} ${cause}`);
     }
     return this.#valueOf(end);

@@ -45,7 +45,7 @@ test('JSON with dates keeps its released form', () => {
 test('a refusal names the part', () => {
   const cyclic = { id: 1n, friends: new Set<unknown>() };
   cyclic.friends.add(cyclic);
-  expect(() => encoded(cyclic)).toThrow('value.friends[0] contains itself: give');
+  expect(() => encoded(cyclic)).toThrow('value.friends[0] contains itself: use');
   expect(() => encoded({ v: new Float32Array(1) })).toThrow(
     'value.v is an instance of Float32Array',
   );

@@ -51,8 +51,8 @@ export class HoldWatch {
     if (!this.#warnings.allow(now)) return;
     const seconds = Math.floor(forMs / 1000);
     node.warn(
-      `this process has kept others out of the lock ${label} for over ${seconds} s: ` +
-        'look for work that hangs or a missing release(), or give its limit as `holdMsMax`',
+      `this process has held the lock ${label} for over ${seconds} s while others wanted it: ` +
+        'look for hung work or a missing release(), or set a limit with `holdMsMax`',
     );
   }
 }

@@ -42,7 +42,7 @@ export class LeaderJobs implements JobDecider {
     const { isRefereed, state } = this.#node.handle.feature ?? {};
     // With a referee, a wrong clock has a warning of its own.
     const why = state === 'ready' ? (isRefereed ? TOO_LATE : NOT_DUE) : this.#node.why();
-    return `${why}; with a longer \`timeoutMs\`, such a job runs late`;
+    return `${why}; with a longer \`timeoutMs\`, the job would run late instead`;
   }
 
   /** @param untilMs jobs that are due up to this time may have run */
@@ -54,8 +54,9 @@ export class LeaderJobs implements JobDecider {
       : 0;
     if (aheadMs < AHEAD_MS_MIN) return MAY_HAVE_RUN;
     return (
-      `a clock was ahead, so jobs of the next ${Math.ceil(aheadMs / 1000)} s may have run: ` +
-      'wait, or correct all clocks, stop all processes and delete the record of a referee'
+      `a clock was ahead, so jobs due in the next ${Math.ceil(aheadMs / 1000)} s may already ` +
+      "have run: wait, or fix all clocks, stop all processes and delete the referee's record, " +
+      'if any'
     );
   }
 
@@ -67,7 +68,8 @@ export class LeaderJobs implements JobDecider {
     const settleMs = node.check('runOnce');
     const id = node.nextId();
     const waitMs = handle.command('runOnce', (locks, env) => locks.prepareJob(env, key, dueMs));
-    if (waitMs > EARLY_MS_MAX) throw badArgument('runOnce: due', 'call at most 24 hours before it');
+    if (waitMs > EARLY_MS_MAX)
+      throw badArgument('runOnce: due', 'call it at most 24 hours in advance');
     return new Promise((resolve, reject) => {
       let hasApplied = false;
       const end = (decision: Decision | Error): void => {
@@ -100,13 +102,14 @@ export class LeaderJobs implements JobDecider {
 }
 
 const MAY_HAVE_RUN =
-  'it was due before this leader began, so it may have run: for work at start-up use `lock`';
+  'it was due before this leader took over, so it may already have run: use `lock` ' +
+  'for startup tasks';
 const ABANDONED =
   'this process left before the lock leader answered, and if it was chosen, no other process ' +
   'will run the job: check whether it ran';
-const IN_SECONDS = 'it was due in 1970: give `due` as a Date or in milliseconds, not in seconds';
-const NOT_DUE = 'the leader has not found it due: compare the clocks of the machines';
-const TOO_LATE = 'the lock leader or the referee has not answered in time';
+const IN_SECONDS = 'it was due in 1970: pass `due` as a Date or in milliseconds, not in seconds';
+const NOT_DUE = "it is not due yet by the leader's clock: compare the machines' clocks";
+const TOO_LATE = 'the lock leader or the referee did not answer in time';
 const LEFT: Decision = { result: 'left' };
 /** More than a first leader allows for clocks that differ. */
 const AHEAD_MS_MIN = 5000;

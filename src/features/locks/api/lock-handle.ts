@@ -27,7 +27,10 @@ function handleOf(lease: Lease, end: () => void, ended: Promise<unknown>): LockH
   let isReleased = false;
   const release = async (): Promise<void> => {
     if (isReleased)
-      throw new UsageError('LOCK_RELEASED', 'release: this lock is released already: call it once');
+      throw new UsageError(
+        'LOCK_RELEASED',
+        'release: this lock was already released: call it only once',
+      );
     isReleased = true;
     end();
     await ended;

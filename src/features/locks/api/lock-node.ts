@@ -109,10 +109,12 @@ export class LockNode {
     handle.events.on('locks-delayed', () => handle.node.logger.info(this.why()));
     handle.events.on('lock-leader-elected', ({ term, isFounding }) => {
       const by = isFounding ? 'all listed processes' : 'a majority of the voters';
-      handle.node.logger.info(`this node leads the locks in term ${term}, chosen by ${by}`);
+      handle.node.logger.info(`this node is the lock leader in term ${term}, chosen by ${by}`);
     });
     handle.events.on('lock-referee-taken', ({ term }) => {
-      handle.node.logger.debug(`this node leads the locks in term ${term}, by the referee`);
+      handle.node.logger.debug(
+        `this node is the lock leader in term ${term}, chosen by the referee`,
+      );
     });
     const resets = new ReportLimit(OTHER_WARNING_MS);
     handle.events.on('lock-referee-reset', () => {
@@ -200,11 +202,11 @@ export class LockNode {
     return new Promise((resolve) => {
       const cancel = node.platform.after(Math.max(0, deadlineMs - this.platform.now()), () => {
         const advice =
-          'end it or release its handle when its signal is aborted, ' +
-          'do not await leave() inside it, or raise `leaveTimeoutMs`';
+          'make it return or release its handle when its signal is aborted, do not await leave() ' +
+          'inside it, or raise `leaveTimeoutMs`';
         const [label] = this.#running.values();
         const what = label === undefined ? 'a job' : `the lock ${label}`;
-        node.warnOfUse(`leave: the function of ${what} still runs, ${PASSES_ON}: ${advice}`);
+        node.warnOfUse(`leave: the function for ${what} is still running, ${PASSES_ON}: ${advice}`);
         resolve();
       });
       void Promise.allSettled(this.#running.keys()).then(() => resolve(cancel()));
@@ -327,14 +329,14 @@ export class LockNode {
 }
 
 const NO_LIST =
-  'this node has no complete list of processes: call `joinCluster` without `name`, give it a ' +
-  '`referee`, or give all members the same addresses as `seeds`';
+  'this node has no complete list of processes: call `joinCluster` without `name`, set a ' +
+  '`referee`, or use the same `seeds` addresses on all members';
 const RESET =
   'the referee has lost a write, which can give a lock two holders: a failover needs a ' +
   'synchronous standby, and all processes must stop before its record is deleted or ' +
   'restored from a backup (REFEREE_FAILED)';
-const PASSES_ON = 'and its lock passes on when the lease ends';
-const CLOCK_ADVICE = 'correct the wrong one, because jobs are due by that of the referee';
+const PASSES_ON = 'and its lock will be released when the lease expires';
+const CLOCK_ADVICE = "fix whichever is wrong, because jobs are scheduled by the referee's clock";
 const CLOCK_WARNING_MS = 600_000;
 /** Two rounds. A join does not wait for a process that is paused. */
 const FIRST_LEADER_MS = 1000;

@@ -42,30 +42,30 @@ export function sortedNames(given: Names): readonly string[] {
   for (const name of names) checkName('lock: name', name, LOCK_NAME_BYTES_MAX);
   const sorted = names.length === 1 ? [names[0]!] : [...new Set(names)].sort();
   if (sorted.length > 0 && sorted.length <= NAMES_MAX) return sorted;
-  throw badArgument('lock: names', `give 1 to ${NAMES_MAX}`);
+  throw badArgument('lock: names', `expected 1 to ${NAMES_MAX}`);
 }
 
 export function checkOptions(options: LockOptions): void {
   if (typeof options === 'function')
-    throw badArgument('lock', 'give the options before the function');
+    throw badArgument('lock', 'pass the options before the function');
   checkOptionNames('lock', options, ['holdMsMax', 'ifAvailable', 'leaseMs', 'signal', 'timeoutMs']);
   const { ifAvailable = false, signal, timeoutMs, leaseMs, holdMsMax } = options;
   checkLease('lock', leaseMs);
   if (typeof ifAvailable !== 'boolean')
-    throw badArgument('lock: ifAvailable', 'give true or false');
+    throw badArgument('lock: ifAvailable', 'expected true or false');
   if (signal !== undefined && !(isObject(signal) && 'addEventListener' in signal)) {
-    throw badArgument('lock: signal', 'give an AbortSignal');
+    throw badArgument('lock: signal', 'expected an AbortSignal');
   }
   if (!isDelay(timeoutMs))
-    throw badArgument('lock: timeoutMs', `give 1 to ${TIMER_MS_MAX}, or use \`ifAvailable\``);
-  if (!isDelay(holdMsMax)) throw badArgument('lock: holdMsMax', `give 1 to ${TIMER_MS_MAX}`);
+    throw badArgument('lock: timeoutMs', `pass 1 to ${TIMER_MS_MAX}, or use \`ifAvailable\``);
+  if (!isDelay(holdMsMax)) throw badArgument('lock: holdMsMax', `expected 1 to ${TIMER_MS_MAX}`);
 }
 
 export function checkLease(caller: string, ms: unknown = LEASE_MS_MIN): void {
   if (typeof ms === 'number' && ms >= LEASE_MS_MIN && ms <= LEASE_MS_MAX) return;
   throw badArgument(
     `${caller}: leaseMs`,
-    `give ${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms, as a number`,
+    `expected a number from ${LEASE_MS_MIN} to ${LEASE_MS_MAX} ms`,
   );
 }
 

@@ -152,9 +152,11 @@ export class LockQueue {
       const call = this.#calls.get(id);
       if (call === undefined) return;
       node.handle.node.calls.leases.lost++;
-      const text = `the lease of the lock ${call.label} could not be renewed`;
-      this.#warn(this.#losses, `${text}, so its function is told to stop`);
-      call.abort(new HearsayError('LOCK_LOST', `${text}: stop its work, and take the lock again`));
+      const text = `the lease on the lock ${call.label} could not be renewed`;
+      this.#warn(this.#losses, `${text}, so its function was signalled to stop`);
+      call.abort(
+        new HearsayError('LOCK_LOST', `${text}: stop its work, and acquire the lock again`),
+      );
     });
     events.on('lock-reserved', ({ id, ms }) => {
       const call = this.#calls.get(id);
@@ -182,7 +184,7 @@ export class LockQueue {
     const unused = names.filter((name) => !this.#names.has(name)).length;
     if (this.#names.size + unused > LOCKS_MAX) throw tooManyError(call.label);
     if (unused < names.length && this.#count - this.#names.size >= WAITERS_MAX) {
-      const text = `lock: ${WAITERS_MAX} calls of this process wait in line: await earlier ones`;
+      const text = `lock: this process already has ${WAITERS_MAX} calls queued: await earlier ones`;
       throw new HearsayError('QUEUE_FULL', text);
     }
     this.#node.handle.command('lock', (locks, env) => locks.acquire(env, call.request));
@@ -214,7 +216,9 @@ export class LockQueue {
   abortAll(): void {
     for (const call of this.#calls.values()) {
       const what = `lock ${call.label}: this node is leaving or has stopped`;
-      const advice = call.isGranted ? 'end the work' : 'catch this error, which ends each wait';
+      const advice = call.isGranted
+        ? 'stop the work'
+        : 'catch this error, which every waiting call receives';
       call.abort(new HearsayError('NOT_RUNNING', `${what}: ${advice}`));
     }
   }
@@ -262,7 +266,7 @@ export class LockQueue {
 export function overrunText({ label, request }: QueuedCall, overMs: number): string {
   const advice = request.leaseMs === undefined ? 'set' : 'raise';
   return (
-    `the function of the lock ${label} ran for ${overMs} ms after the end of its lease, so ` +
+    `the function holding the lock ${label} ran for ${overMs} ms after its lease expired, so ` +
     'another process may have held the lock: stop when `signal` is aborted, and for work that ' +
     `blocks the event loop, ${advice} \`leaseMs\``
   );
@@ -271,20 +275,20 @@ export function overrunText({ label, request }: QueuedCall, overMs: number): str
 function tooManyError(label: string, leaseMs = LEASE_MS): HearsayError {
   const limit =
     leaseMs > LONG_LEASE_MS
-      ? `at most ${LONG_LOCKS_MAX} locks have a \`leaseMs\` above ${LONG_LEASE_MS}, and ` +
-        `${LOCKS_MAX} are held in all: lower it, or`
-      : `at most ${LOCKS_MAX} locks are held:`;
-  return new HearsayError('TOO_MANY_LOCKS', `lock: ${label} is refused: ${limit} release others`);
+      ? `at most ${LONG_LOCKS_MAX} locks can have a \`leaseMs\` above ${LONG_LEASE_MS}, and ` +
+        `${LOCKS_MAX} can be held in total: lower it, or`
+      : `at most ${LOCKS_MAX} locks can be held:`;
+  return new HearsayError('TOO_MANY_LOCKS', `lock: ${label} was refused: ${limit} release others`);
 }
 
-const UNNAMED = 'further locks have lost their leases, too many to name each';
+const UNNAMED = 'more locks have lost their leases, too many to list';
 const RESERVED =
-  'its holder has crashed or blocks its event loop: wait, and choose `leaseMs` ' +
-  'no longer than needed';
+  'its holder has crashed or is blocking its event loop: wait, and keep `leaseMs` as ' +
+  'short as you can';
 const SHORTENED =
-  `lock: the lease is ${LEASE_MS} ms instead of \`leaseMs\`, because the leader is of an earlier ` +
-  'release or setting, or discovery does not list this process: finish the deploy, or use a ' +
-  'referee';
+  `lock: the lease is ${LEASE_MS} ms instead of \`leaseMs\`, because the leader is running an ` +
+  'older release or configuration, or discovery does not list this process: finish the deploy, ' +
+  'or use a referee';
 /** Overdue timers run in the order of their times, so this one comes before most of a program. */
 const WATCH_MS = 100;
 /** Each waiter keeps its function and what that refers to. */

@@ -114,7 +114,7 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     });
     await world.run(2000);
     await settle(failing.stop(), aborted.stop());
-    expect(warnings).toEqual([expect.stringMatching(/"x" threw while it stopped.*: full/)]);
+    expect(warnings).toEqual([expect.stringMatching(/"x" threw while stopping.*: full/)]);
     expect(() => nodes.a.singleton('z', { start() {}, stop() {}, leaseMs: 5 } as never)).toThrow(
       withCode('BAD_OPTION'),
     );
@@ -183,7 +183,7 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     world.resume('a');
     await settle(...calls);
     expect(new Set(warnings.filter((text) => text.includes('set `leaseMs`'))).size).toBe(10);
-    expect(warnings.filter((text) => text.includes('further locks'))).toHaveLength(1);
+    expect(warnings.filter((text) => text.includes('more locks'))).toHaveLength(1);
   });
 
   test('a function that runs past its `leaseMs` rejects with its result', async () => {
@@ -288,7 +288,7 @@ test('a singleton whose function returns gives one warning', async () => {
   const { nodes, warnings, world } = await lockCluster('referee');
   nodes.a.singleton('poll', () => {});
   await world.run(10_000);
-  expect(warnings).toEqual([expect.stringMatching(/"poll" has returned.*start, stop/)]);
+  expect(warnings).toEqual([expect.stringMatching(/"poll" returned.*start, stop/)]);
 });
 
 test.each([0, Number.NaN, -1, 30, Infinity, '5000'])('the lease %o is refused', async (leaseMs) => {

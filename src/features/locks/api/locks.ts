@@ -74,7 +74,7 @@ export class LocksApi {
   /** See `Cluster.acquire`. A build cannot go on without the handle, so it is refused. */
   async acquire(names: Names, options: LockOptions): Promise<LockHandle | undefined> {
     this.#node.check('acquire');
-    if (typeof options === 'function') throw badArgument('acquire', 'give a function to `lock`');
+    if (typeof options === 'function') throw badArgument('acquire', 'pass a function to `lock`');
     return acquireHandle((run) => this.lock(names, options, run));
   }
 
@@ -82,7 +82,7 @@ export class LocksApi {
     const names = sortedNames(given);
     checkOptions(options);
     checkFunction('lock: run', run);
-    if (this.#node.skips(() => `the function of the lock ${JSON.stringify(given)}`))
+    if (this.#node.skips(() => `the function holding the lock ${JSON.stringify(given)}`))
       return undefined;
     const settleMs = this.#node.check('lock');
     const { ifAvailable = false, signal, leaseMs, holdMsMax } = options;
@@ -126,7 +126,7 @@ export class LocksApi {
     this.#node.check('singleton');
     // A stopped one keeps its lock until its function has finished, so the new one waits.
     if (this.#singletons.get(name)?.isStopped === false) {
-      const text = `singleton: this node has one named ${JSON.stringify(name)} already`;
+      const text = `singleton: this node already has one named ${JSON.stringify(name)}`;
       throw new UsageError('HANDLER_TAKEN', `${text}: stop it first, or choose another name`);
     }
     const loop = new SingletonLoop(this.#node, this.#queue, name, run, leaseMs);
@@ -142,8 +142,10 @@ export class LocksApi {
       stop: () => {
         loop.stop(new HearsayError('ABORTED', `the singleton ${JSON.stringify(name)} was stopped`));
         const { node } = this.#node.handle;
-        const text = `the stopped singleton ${JSON.stringify(name)} still runs and holds its lock`;
-        const advice = 'end it when its signal is aborted, and do not await stop() inside it';
+        const text =
+          `the stopped singleton ${JSON.stringify(name)} is still running and ` +
+          'holding its lock';
+        const advice = 'return when its signal is aborted, and do not await stop() inside it';
         const cancel = node.platform.after(STOP_MS, () => node.warnOfUse(`${text}: ${advice}`));
         return node.wrapPromise(ended.finally(cancel));
       },
@@ -219,7 +221,7 @@ export class LocksApi {
     let cancel = (): void => {};
     return new Promise<T>((resolve, reject) => {
       cancel = node.platform.after(ms, () => {
-        const text = `the lock ${call.label} has passed on after the ${ms} ms of \`holdMsMax\``;
+        const text = `the lock ${call.label} was released after reaching \`holdMsMax\` (${ms} ms)`;
         const error = new LockLostError(`${text}: find out why its work took so long`, undefined);
         node.calls.leases.overrun++;
         reject(error);
@@ -241,9 +243,10 @@ export class LocksApi {
 
   #checkNesting(name: string): void {
     if (this.#node.platform.outerLocks?.includes(name) === true) {
-      const what = `lock: the \`hearsay lock\` around this process holds ${JSON.stringify(name)}`;
+      const what =
+        'lock: the `hearsay lock` that started this process holds ' + `${JSON.stringify(name)}`;
       this.#node.handle.node.warnOfUse(
-        `${what}, so this call may wait for ever: take it only once`,
+        `${what}, so this call may wait forever: acquire it only once`,
       );
     }
     if (!this.#queue.has(name) && !this.#singletons.has(name)) return;
@@ -251,10 +254,13 @@ export class LocksApi {
     const isOuter = (call: QueuedCall): boolean =>
       this.#holding.has(call) && call.request.names.includes(name);
     if (this.#singletons.has(name)) {
-      throw new UsageError('LOCK_NESTED', `${text}: give it another name than the singleton`);
+      throw new UsageError(
+        'LOCK_NESTED',
+        `${text}: use different names for the lock and the singleton`,
+      );
     }
     if (this.#context?.getStore()?.some(isOuter)) {
-      throw new UsageError('LOCK_NESTED', `${text}: pass the lease of the outer call on instead`);
+      throw new UsageError('LOCK_NESTED', `${text}: pass down the outer call's lease instead`);
     }
   }
 }
@@ -271,9 +277,9 @@ const NEVER_RUNNING: Singleton & AsyncDisposable = {
   [Symbol.asyncDispose]: async () => {},
 };
 const UNRELEASED =
-  'leave: no leader has confirmed the release of a lock, so others may wait for the rest of its ' +
-  '`leaseMs`: raise `leaveTimeoutMs`, and end the connection of a referee only after leave()';
-const HELD = 'another call holds it: raise `timeoutMs`, or see who with `hearsay locks`';
+  'leave: no leader has confirmed the release of a lock, so others may wait for the rest of ' +
+  "its `leaseMs`: raise `leaveTimeoutMs`, and close the referee's connection only after leave()";
+const HELD = 'another call holds it: raise `timeoutMs`, or run `hearsay locks` to see the holder';
 /** A stack costs a third of a lock, so only so many calls get that of their caller. */
 const STACKS_PER_SECOND_MAX = 250;
 const CONTEXT_MS = 10;

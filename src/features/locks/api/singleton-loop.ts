@@ -48,7 +48,7 @@ export function functionOf(work: SingletonWork): Run {
   if (!isObject(work) || typeof work.start !== 'function' || typeof work.stop !== 'function') {
     throw badArgument(
       'singleton: run',
-      'give a function, or an object with `start` and `stop`; options come last',
+      'pass a function, or an object with `start` and `stop`; options come last',
     );
   }
   return async (lease) => {
@@ -115,14 +115,14 @@ export class SingletonLoop {
     singletons.running++;
     try {
       await this.#function(lease);
-      const text = `the function of the singleton ${this.#call.label} has returned, ${RETURNED}`;
+      const text = `the function for the singleton ${this.#call.label} returned, ${RETURNED}`;
       if (!lease.signal.aborted) this.#node.handle.node.warnOfUse(text);
     } finally {
       this.isRunning = false;
       singletons.running--;
       this.#wasAborted = lease.signal.aborted;
       // Timers and listeners that the function has left behind must stop, too.
-      this.#call.abort(new HearsayError('ABORTED', 'the function of the singleton has ended'));
+      this.#call.abort(new HearsayError('ABORTED', "the singleton's function has finished"));
       this.#queue.release(this.#call);
     }
   }
@@ -136,7 +136,7 @@ export class SingletonLoop {
       node.listeners.errors.add(what, this.#function, error);
     } else if (lease !== undefined && !isAbort(error, lease)) {
       node.warn(
-        `${what} threw while it stopped, so check that its work ends: ${describeError(error)}`,
+        `${what} threw while stopping, so check that its work has stopped: ${describeError(error)}`,
       );
     }
   }
@@ -157,6 +157,7 @@ function isAbort(error: unknown, { signal }: Lease): boolean {
 }
 
 const RETURNED =
-  'so it starts again and again: let it wait until `signal` is aborted, or give `{ start, stop }`';
+  'so it will be restarted repeatedly: make it wait until `signal` is aborted, or pass ' +
+  '`{ start, stop }`';
 /** Pause before a singleton runs again on the same node, so that a failing one does not spin. */
 const RESTART_MS = 1000;

@@ -368,4 +368,4 @@ const IDLE_RETRY_MS = 5000;
 /** A leader writes at most ten times a second, after a first thousand for a batch of jobs. */
 const SPACING_MS = 100;
 const BURST_MS = 1000 * SPACING_MS;
-const LATER_FORMAT = 'a later release has written the record of the referee: upgrade this process';
+const LATER_FORMAT = "the referee's record was written by a newer release: upgrade this process";

@@ -290,9 +290,10 @@ export class Election {
       if (!hasLasted) return `${EMPTY} ${wait}: wait`;
       return running > 0 ? REJECTED : undefined;
     }
-    if (answer.listHash !== listHash) return 'has other seeds: give all members the same ones';
-    if (!answer.yes) return 'follows a leader that this node does not reach: check the network';
-    if (answer.holds) return 'still has a lease, which ends within 10 s: wait';
+    if (answer.listHash !== listHash)
+      return 'has different seeds: use the same list on all members';
+    if (!answer.yes) return 'follows a leader that this node cannot reach: check the network';
+    if (answer.holds) return 'still has a lease, which expires within 10 s: wait';
     if (answer.quietMs < list.settleMs && !hasLasted)
       return `has run without a leader for less than ${wait}: wait`;
     return undefined;
@@ -333,13 +334,16 @@ export const GROWING =
   'start the processes together, or configure a `referee`, which avoids this wait';
 const EMPTY = 'has had no process for less than';
 const SILENT =
-  'is listed but does not answer: check that it is reachable and has this release, or remove it';
+  'is listed but does not answer: check that it is reachable and running this ' +
+  'release, or remove it';
 const UNLISTED =
-  'is a member, but discovery does not list it: if this lasts, check that it lists every process';
+  'is a member, but discovery does not list it: if this persists, check that it ' +
+  'lists every process';
 const REJECTED =
-  'refuses connections, but its process renews its entry: check for a firewall, and `advertise`';
+  'refuses connections, but its process is still renewing its entry: check the firewall ' +
+  'and `advertise`';
 const SHARED =
-  'is the address of two running processes: set `advertise` to an address that all nodes reach';
+  'is the address of two running processes: set `advertise` to an address that all nodes can reach';
 /** Steady clocks may err by 1 % in opposite directions. */
 const CLOCK_RATIO_MIN = 0.97;
 /** Time in which only the lowest nodeId founds, so that candidates do not collide. Two polls. */

@@ -64,7 +64,7 @@ test('the sender learns that there is no handler, that it threw or wrote too muc
       error: { why: 'too-large', text: expect.stringContaining('70002 bytes') as unknown },
     },
   ]);
-  expect(warnings.join()).toContain('the handler of query "x" threw: Error: not today');
+  expect(warnings.join()).toContain('the handler for query "x" threw: Error: not today');
   const refused = { failed: 1, 'no-handler': 0, busy: 0, 'too-large': 1 };
   await expect(answers.result).resolves.toMatchObject({ answered: 0, refused });
   const unknown = a.query('unknown');

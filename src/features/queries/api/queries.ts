@@ -139,7 +139,7 @@ export class QueriesApi {
     } catch (error) {
       const isTooLarge = error instanceof HearsayError && error.code === LIMIT.code;
       this.#handle.node.logger.warn(
-        `the handler of query "${name}" threw: ${describeError(error)}`,
+        `the handler for query "${name}" threw: ${describeError(error)}`,
       );
       if (isTooLarge) refuse('too-large', error.message);
       else refuse('failed', error);

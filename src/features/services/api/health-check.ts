@@ -125,7 +125,7 @@ export function checkHealthOptions(what: string, options: CheckOptions): void {
   if (check !== undefined) checkFunction(`${what}: check`, check);
   checkCount(`${what}: intervalMs`, intervalMs, INTERVAL_MS_MIN);
   if (intervalMs > TIMEOUT_MS_MAX)
-    throw badArgument(`${what}: intervalMs`, `give at most ${TIMEOUT_MS_MAX}`);
+    throw badArgument(`${what}: intervalMs`, `expected at most ${TIMEOUT_MS_MAX}`);
   checkTimeout(what, timeoutMs);
   checkCount(`${what}: failures`, failures, 1);
   checkCount(`${what}: successes`, successes, 1);

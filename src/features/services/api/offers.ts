@@ -214,7 +214,7 @@ export function checkOffer(
         other.service === service && other.entry.port === port && other.entry.host === host,
     )
   ) {
-    throw badArgument(what, `this node offers it on port ${port} already: offer it once`);
+    throw badArgument(what, `this node already offers it on port ${port}: offer it only once`);
   }
   if (others.length >= OFFERS_MAX) {
     throw new UsageError(

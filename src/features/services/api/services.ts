@@ -161,7 +161,7 @@ export class Services {
     options?: SubscribeOptions,
   ): Unsubscribe {
     if (!SERVICE_EVENTS.includes(type))
-      throw badArgument('services.on: type', `give ${SERVICE_EVENTS.join(' or ')}`);
+      throw badArgument('services.on: type', `expected ${SERVICE_EVENTS.join(' or ')}`);
     checkFunction('services.on: listener', listener);
     const signal = onlySignalOf('services.on', options);
     const stop = this.#followHealth((event) => {
@@ -224,7 +224,7 @@ export class Services {
       const instances = instancesIn(key.slice(SERVICE_PREFIX.length), member, value);
       if (instances === undefined) {
         const advice = `use \`services.offer\` for keys that start with ${SERVICE_PREFIX}`;
-        this.#node.warnOfUse(`a malformed service of ${member.name} is left out: ${advice}`);
+        this.#node.warnOfUse(`ignoring a malformed service from ${member.name}: ${advice}`);
       }
       return { member, instances: instances ?? [] };
     });

@@ -190,7 +190,7 @@ export class Everywhere {
   #aggregateOrWarn(key: string): Aggregate {
     const aggregate = this.aggregate(key);
     if (aggregate.skipped > 0) {
-      const text = `everywhere: values of ${JSON.stringify(key)} that are no numbers are left out`;
+      const text = `everywhere: ignoring non-numeric values of ${JSON.stringify(key)}`;
       this.#handle.node.warnOfUse(`${text}: find them with \`everywhere.get\``);
     }
     return aggregate;

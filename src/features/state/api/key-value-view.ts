@@ -109,7 +109,10 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     const { bufferMax = CHANGES_MAX, present = false } = options;
     const { node } = this.#handle;
     if (typeof options !== 'function') node.warnOfOptions(`${label}.watch`, options, WATCH_OPTIONS);
-    else node.warnOfUse(`${label}.watch: it takes no listener: read its result with \`for await\``);
+    else
+      node.warnOfUse(
+        `${label}.watch: does not take a listener: iterate over its result with \`for await\``,
+      );
     warnOfPrefix(node, label, prefix);
     const signal = signalOf(`${label}.watch`, options);
     checkText(`${label}.watch: prefix`, prefix);
@@ -136,7 +139,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
 
   #value(key: string): HeldValue | undefined {
     if (typeof key === 'number')
-      this.#handle.node.warnOfUse(`${this.#source.label}: no key is a number: give a string`);
+      this.#handle.node.warnOfUse(`${this.#source.label}: keys cannot be numbers: pass a string`);
     return this.#source.value(key);
   }
 

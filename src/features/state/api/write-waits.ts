@@ -83,7 +83,10 @@ export class WriteWaits {
       stopTimer = platform.after(timeoutMs, () => {
         const text = `${missingText(progress, replicas)} within ${timeoutMs} ms`;
         reject(
-          new HearsayError('WRITE_TIMEOUT', `${what} ${key}: ${text}: the write still spreads`),
+          new HearsayError(
+            'WRITE_TIMEOUT',
+            `${what} ${key}: ${text}: the write will still be replicated`,
+          ),
         );
       });
     });
@@ -129,9 +132,13 @@ export class WriteWaits {
     const { replicas = 0, durable = false, timeoutMs = TIMEOUT_MS } = options;
     checkCount(`${what}: replicas`, replicas, 0);
     checkTimeout(what, timeoutMs);
-    if (typeof durable !== 'boolean') throw badArgument(`${what}: durable`, 'give true or false');
+    if (typeof durable !== 'boolean')
+      throw badArgument(`${what}: durable`, 'expected true or false');
     if (durable && this.#handle.node.platform.syncDisk === undefined) {
-      throw badArgument(`${what}: durable`, 'this node saves nothing: give joinCluster a dataDir');
+      throw badArgument(
+        `${what}: durable`,
+        'this node does not persist data: pass a dataDir to joinCluster',
+      );
     }
     return { replicas, durable, timeoutMs };
   }

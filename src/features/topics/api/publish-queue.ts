@@ -137,7 +137,7 @@ function largeBytes({ body }: EventToPublish): number {
 /** As much as a `for await` loop may leave unread. */
 const LARGE_BYTES_MAX = 64 * 2 ** 20;
 const TOO_MANY_TEXT =
-  'publish: 64 MiB of large events wait already: await each call before the next one';
+  'publish: 64 MiB of large events are already queued: await each call before the next one';
 /**
  * Time for which a loop publishes before it yields. It fills several packs, because small packs
  * cost a cluster of 32 members a third of its rate.

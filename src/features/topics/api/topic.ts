@@ -89,7 +89,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     const signal = signalOf('topic.on', options);
     const { node } = this.#handle;
     if (typeof listener === 'function') node.warnOfOptions('topic.on', options, LISTEN_OPTIONS);
-    else node.warnOfUse('topic.on: give the listener as the first argument');
+    else node.warnOfUse('topic.on: pass the listener as the first argument');
     const stop = this.#listeners.listen(
       this.name,
       (notice) => listener(notice as TopicNotice<T>),

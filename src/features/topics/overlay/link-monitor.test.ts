@@ -16,5 +16,7 @@ test('a publisher names the member that it leaves behind', async () => {
   };
   expect(await warningsOfFlood()).toEqual([]);
   world.apply({ type: 'pause', node: 'c' });
-  expect(await warningsOfFlood()).toEqual([expect.stringContaining('member c takes events')]);
+  expect(await warningsOfFlood()).toEqual([
+    expect.stringContaining('member c is consuming events'),
+  ]);
 });

@@ -19,7 +19,7 @@ test('the page is served on this machine, and opened in the browser', async () =
   const { port } = new URL(url);
   const { code, error } = program.run(['playground', '--port', port]);
   expect(code).toBe(6);
-  expect(error).toContain('another process uses it');
+  expect(error).toContain('another process is using it');
 });
 
 test('--out writes the page, but not over other files', () => {

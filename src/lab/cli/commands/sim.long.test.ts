@@ -186,7 +186,7 @@ test.each([
   ['nodes: 5\ntimeline: [', 'a closing ] is missing'],
   ['nodes: 5\nnetwork:\n\tloss: 0', 'not with tabs'],
   ['```yaml\nnodes: 5\n```', 'Markdown'],
-  ['{ nodes: 3, config: { helpers: "17" } }', 'give 0 to 16, not 17'],
+  ['{ nodes: 3, config: { helpers: "17" } }', 'expected 0 to 16, not 17'],
   ['title: a: b', 'in quotes'],
   ['{ nodes: 3, design: redis, config: { cluster-node-timeout: 5 } }', 'mean `nodeTimeoutMs`'],
 ])('the error for %j says what to do', async (content, advice) => {

@@ -76,7 +76,7 @@ export function registerSweep(sim: Command): void {
     (file, vary) =>
       vary.length > 0
         ? planSweepOf(command, file, vary)
-        : exitWithUsageError(command, '--vary', 'give values such as nodes=10,100'),
+        : exitWithUsageError(command, '--vary', 'expected values such as nodes=10,100'),
     ...workloadOptions(),
   ).addHelpText('after', HELP);
 }
@@ -229,7 +229,7 @@ function addParameter(text: string, earlier: readonly SweepParameter[] = []): Sw
   const [name = '', ...rest] = text.split('=');
   const values = splitList(rest.join('=').replaceAll('，', ','));
   if (name.trim() === '' || values.length === 0)
-    throw new InvalidArgumentError('Give a name and values, such as nodes=10,100.');
+    throw new InvalidArgumentError('Expected a name and values, such as nodes=10,100.');
   const range = { help: '', advice: '', step: 1, read: parseSweepValue };
   const all = values.flatMap((one) =>
     /^\d.*\.\.\d/.test(one) ? readList(range, one) : range.read(one),

@@ -20,7 +20,7 @@ export function checkLive(scenario: Scenario, data: object): void {
   if (scenario.start === 'converged') refuse(['start'], 'real agents have to join');
   const nodes = nodesOf(scenario);
   if (nodes.length > NODES_MAX) {
-    refuse(['nodes'], `each agent is a process of 70 MB, so give at most ${NODES_MAX} nodes`);
+    refuse(['nodes'], `each agent is a 70 MB process, so use at most ${NODES_MAX} nodes`);
   }
   const renamed = nodes.findIndex(({ member }) => member !== undefined);
   if (renamed >= 0) refuse(['nodes', renamed, 'member'], 'each agent has a name of its own');

@@ -110,12 +110,13 @@ export async function ownTopologyOf(command: Command): Promise<Topology | undefi
 
 function parsePath(text: string): string {
   if (isDesignPath(text)) return text;
-  throw new InvalidArgumentError('Give a file such as ./agent.mjs.');
+  throw new InvalidArgumentError('Expected a file such as ./agent.mjs.');
 }
 
 function addOption(text: string, earlier: OwnOptions | undefined): OwnOptions {
   const [, name, value] = /^\s*([\p{L}\w$]+)\s*=\s*(\S.*?)\s*$/su.exec(text) ?? [];
-  if (name === undefined) throw new InvalidArgumentError('Give a name and a value: deadMs=5000.');
+  if (name === undefined)
+    throw new InvalidArgumentError('Expected a name and a value: deadMs=5000.');
   if (name === 'peers') throw new InvalidArgumentError('Use --peers.');
   return { ...earlier, [name]: parseSweepValue(value!) };
 }

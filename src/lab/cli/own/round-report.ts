@@ -34,7 +34,7 @@ export function checkMeasureNames(
   const nearest = nearestName(wanted, known);
   const listed = (own.length > 0 ? own : builtIn).join(', ');
   refuse(
-    `measure: '${wanted}' is invalid. ${nearest ? `Use ${nearest}` : `Give one of ${listed}`}.`,
+    `measure: '${wanted}' is invalid. ${nearest ? `Use ${nearest}` : `Expected one of ${listed}`}.`,
   );
 }
 

@@ -17,7 +17,7 @@ export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): 
     number === 'auto' ? shardOfJob(given, env) : { index: Number(number) - 1, count: given ?? 0 };
   if (Number.isInteger(index) && index >= 0 && index < count) return { index, count };
   const why = number === 'auto' ? ' No job array gives the number.' : '';
-  throw new InvalidArgumentError(`Give a part such as 3/8.${why}`);
+  throw new InvalidArgumentError(`Expected a shard such as 3/8.${why}`);
 }
 
 /** Refuses a Slurm array that repeats some parts, because its variables describe only these. */

@@ -106,7 +106,7 @@ test.each([
 
 test('values and unknown errors stay as they are', () => {
   expect(chineseError('--csv: there is no folder $& {0}')).toBe('--csv: 文件夹 $& {0} 不存在');
-  expect(chineseError('a: give luck, not 1')).toBe('a: give luck, not 1');
+  expect(chineseError('a: expected luck, not 1')).toBe('a: expected luck, not 1');
 });
 
 test('the flag decides the language, then the variable, then the locale', () => {

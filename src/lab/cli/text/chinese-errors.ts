@@ -39,23 +39,23 @@ const ENTRIES: Readonly<Record<string, string>> = {
 
   // Values of flags:
   'Choose from {0}.': '可选值：{0}。',
-  'Give one of {0}.': '可选值：{0}。',
+  'Expected one of {0}.': '可选值：{0}。',
   'Use {0}.': '请用 {0}。',
-  'Give a whole number, {0} to {1}.': '请给出 {0} 到 {1} 的整数。',
+  'Expected a whole number, {0} to {1}.': '请给出 {0} 到 {1} 的整数。',
   'Write the list without spaces.': '列表中不要加空格。',
-  'Give a fraction from 0 to below 1, such as {0} or {1}.':
+  'Expected a fraction from 0 to below 1, such as {0} or {1}.':
     '请给出不小于 0 且小于 1 的比例，例如 {0} 或 {1}。',
-  'Give a time such as {0} or {1}.': '请给出时间，例如 {0} 或 {1}。',
-  'Give rounds such as {0}, from 0 to {1}.': '请给出 0 到 {1} 的轮数，例如 {0}。',
-  'Give a name and values, such as {0}.': '请给出名称和取值，例如 {0}。',
-  'Give a part such as 3/8.': '请指明是第几份，例如 3/8。',
-  'give at least {0}, such as {1}': '至少为 {0}，例如 {1}',
-  'give a time from {0} to {1}': '应在 {0} 到 {1} 之间',
-  'give more than {0}, {1}': '应大于 {0}（{1}）',
-  'give 0 to {0}: one of the {1} nodes must survive': '应为 0 到 {0}：{1} 个节点中须有一个存活',
-  'give at most {0}, twice the number of --facts': '最多为 {0}，即 --facts 的两倍',
-  'give values such as {0}': '取值应形如 {0}',
-  '{0} ms is less than four round trips of {1} ms: give more, such as 5s':
+  'Expected a duration such as {0} or {1}.': '请给出时间，例如 {0} 或 {1}。',
+  'Expected rounds such as {0}, from 0 to {1}.': '请给出 0 到 {1} 的轮数，例如 {0}。',
+  'Expected a name and values, such as {0}.': '请给出名称和取值，例如 {0}。',
+  'Expected a shard such as 3/8.': '请指明是第几份，例如 3/8。',
+  'expected at least {0}, such as {1}': '至少为 {0}，例如 {1}',
+  'expected a duration from {0} to {1}': '应在 {0} 到 {1} 之间',
+  'expected more than {0}, {1}': '应大于 {0}（{1}）',
+  'expected 0 to {0}: one of the {1} nodes must survive': '应为 0 到 {0}：{1} 个节点中须有一个存活',
+  'expected at most {0}, twice the number of --facts': '最多为 {0}，即 --facts 的两倍',
+  'expected values such as {0}': '取值应形如 {0}',
+  '{0} ms is less than four round trips of {1} ms: allow more time, such as 5s':
     '{0} 毫秒不足四次往返（每次 {1} 毫秒）：请放宽，例如 5s',
   '{0} needs a value, such as {1}': '{0} 需要一个值，例如 {1}',
   '{0} needs the design hearsay': '{0} 需要 hearsay 协议',
@@ -103,9 +103,9 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} cannot be read: {1}: {2}': '无法读取 {0}（{1}）',
   "ENOENT: no such file or directory, open '{0}'": '文件 {0} 不存在',
   'there is no folder {0}': '文件夹 {0} 不存在',
-  '{0} would be overwritten: give another name': '{0} 会被覆盖：请换一个名称',
-  'give a file name that ends in {0} or {1}': '文件名应以 {0} 或 {1} 结尾',
-  'give a file name that ends in {0}': '文件名应以 {0} 结尾',
+  '{0} would be overwritten: choose another name': '{0} 会被覆盖：请换一个名称',
+  'the file name must end in {0} or {1}': '文件名应以 {0} 或 {1} 结尾',
+  'the file name must end in {0}': '文件名应以 {0} 结尾',
   'PNG needs another package: {0}, or write an .svg file': 'PNG 需要另装一个包：{0}；也可改用 .svg',
   'no installed font has Chinese characters: install one, write .svg, or add --lang en':
     '没有找到中文字体：请安装一种，或改用 .svg，或加上 --lang en',
@@ -120,7 +120,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   // Syntax of scenarios:
   'this is not YAML or JSON: check indentation, commas, colons and brackets here':
     '这不是 YAML 或 JSON：请检查此处的缩进、逗号、冒号和括号',
-  'this letter is not in UTF-8, perhaps in Latin-1: save the file as UTF-8':
+  'this character is not valid UTF-8 (it may be Latin-1): save the file as UTF-8':
     '此字符不是 UTF-8 编码：请将文件另存为 UTF-8',
   'a closing quote is missing before this place': '此处之前缺少右引号',
   'a closing {0} is missing before this place': '此处之前缺少 {0}',
@@ -131,7 +131,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'check the indentation of the next line, or put a value with ": " in quotes':
     '请检查下一行的缩进，或给含有 ": " 的值加上引号',
   'this name is given twice: keys must be unique': '此名称出现了两次：键不能重复',
-  'give options, each as `name: value`': '每个选项应写成 `名称: 值`，使用半角冒号',
+  'expected options, each as `name: value`': '每个选项应写成 `名称: 值`，使用半角冒号',
   'write `name: value`, with a space after the colon; comments begin with #':
     '请写成 `名称: 值`，使用半角冒号并在其后加空格；注释以 # 开头',
 
@@ -153,10 +153,10 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} exists already': '{0} 已存在',
   '{0} is more than the {1} nodes': '{0} 超过了节点数 {1}',
   'the run ends before, at {0} ms: see {1}': '运行在此之前（{0} 毫秒）就已结束：参见 {1}',
-  'give both {0} and {1}, or neither of them': '{0} 和 {1} 须同时给出，或都不给出',
-  'give <0>, not nothing': '缺少此项，应为<0>',
-  'give <0>, not {1}': '应为<0>，而不是 {1}',
-  'give {0} to {1}, not {2}': '应在 {0} 到 {1} 之间，而不是 {2}',
+  'set both {0} and {1}, or neither of them': '{0} 和 {1} 须同时给出，或都不给出',
+  'expected <0>, not nothing': '缺少此项，应为<0>',
+  'expected <0>, not {1}': '应为<0>，而不是 {1}',
+  'expected {0} to {1}, not {2}': '应在 {0} 到 {1} 之间，而不是 {2}',
   'a number from 0 to 1, such as {0} or {1}': ' 0 到 1 的数（例如 {0} 或 {1}）',
   'milliseconds from {0} to {1}, or a time such as 5s': ' {0} 到 {1} 的毫秒数，或 5s 这样的时间',
   'milliseconds from {0}, or a time such as 5s': '不小于 {0} 的毫秒数，或 5s 这样的时间',
@@ -171,8 +171,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'whole numbers': '整数',
   'an integer': '整数',
   'a number': '数字',
-  'a text': '文本',
-  'a text in quotes': '带引号的文本',
+  'a string': '文本',
+  'a quoted string': '带引号的文本',
   'a list': '列表',
   'an object': '对象',
   'true or false': ' true 或 false',

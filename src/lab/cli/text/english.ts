@@ -189,7 +189,7 @@ export const english = {
       `The run ended ${time} after its last change. ` +
       'To give it more time, raise `untilMs` in the scenario, or --rounds for your own protocol.',
     unfinished: 'A run ended before it happened. `hearsay sim run` with these settings says why.',
-    noCrash: 'No node crashed, so there are no times. Give --crash 1 to measure them.',
+    noCrash: 'No node crashed, so there are no times. Pass --crash 1 to measure them.',
     noSuspicion: 'There is no time of suspicion if a node is declared dead without that step.',
     undetected: (late: number, runs: number, time: string) =>
       `In ${late} of ${counted(runs, 'run')}, ` +

@@ -138,8 +138,8 @@ export function unusableError(path: string, why: unknown): HearsayError {
   const cause = refusalText(why, path) ?? code ?? message;
   return new HearsayError(
     'FOLDER_UNUSABLE',
-    `processes find each other in ${path}, which is unusable (${cause}): correct that, ` +
-      'or set HEARSAY_HOME to one writable folder for all processes of the application',
+    `processes find each other in ${path}, which is unusable (${cause}): fix that, or set ` +
+      'HEARSAY_HOME to the same writable folder for all processes of the application',
     { cause: why },
   );
 }

@@ -116,14 +116,16 @@ export class FolderList implements ProcessList {
   #gap(): string | undefined {
     const { path } = this.#folder;
     if (this.#files.hasLostProcess()) {
-      return `a running process has lost its file in ${path}: end it if it hangs`;
+      return `a running process has lost its file in ${path}: stop it if it is hung`;
     }
-    return this.newForMs() > 0 ? `${path} is new, and may lack a process: wait` : undefined;
+    return this.newForMs() > 0
+      ? `${path} is new, and may not list every process yet: wait`
+      : undefined;
   }
 
   #remoteText(pid: number): string {
     return (
-      `process ${pid} of another container shares ${this.#folder.path}, but not the network: ` +
+      `process ${pid} in another container shares ${this.#folder.path}, but not the network: ` +
       'set HEARSAY_JOIN and HEARSAY_SECRET in both, or give each its own `cluster`'
     );
   }

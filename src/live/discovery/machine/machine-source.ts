@@ -139,7 +139,10 @@ export class MachineSource implements Source {
     } catch (error) {
       throw unusableError(path, error);
     }
-    warn(`files in ${path} were deleted, so this process gave up its locks: do not clean it`);
+    warn(
+      `files in ${path} were deleted, so this process gave up its locks: exclude this ` +
+        'folder from cleanup',
+    );
   }
 
   /**
@@ -221,8 +224,8 @@ export class MachineSource implements Source {
 
   #otherMachineText(): string {
     return (
-      `another machine uses ${this.#folder.path}, and its processes are another cluster: ` +
-      'set HEARSAY_JOIN and HEARSAY_SECRET to unite them, or HEARSAY_HOME to a local folder'
+      `another machine uses ${this.#folder.path}, and its processes form a separate cluster: ` +
+      'set HEARSAY_JOIN and HEARSAY_SECRET to merge them, or HEARSAY_HOME to a local folder'
     );
   }
 }

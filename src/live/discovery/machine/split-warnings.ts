@@ -30,8 +30,9 @@ export function warnOfSplits(
     }
     for (const home of otherHomes(own)) {
       report(
-        `this application also runs in ${home}, as another user or with another HEARSAY_HOME, ` +
-          'and the two share no locks: start both as one user with the same HEARSAY_HOME',
+        `this application is also running in ${home}, as another user or with another ` +
+          'HEARSAY_HOME, and the two share no locks: start both as the same user with the same ' +
+          'HEARSAY_HOME',
       );
     }
   };
@@ -49,7 +50,7 @@ export function splitText(own: KnownCluster, other: KnownCluster): string | unde
   const cause = causes.find((each) => each !== undefined) ?? packageCause(own, other, relation);
   if (cause === undefined) return undefined;
   return (
-    `this process (cluster ${clusterNameOf(own)}) shares no locks or data with one that runs in ` +
+    `this process (cluster ${clusterNameOf(own)}) shares no locks or data with one running in ` +
     `${b.root} (cluster ${clusterNameOf(other)}), because ${cause}`
   );
 }
@@ -63,8 +64,8 @@ function sourceCause(own: KnownCluster, other: KnownCluster): string | undefined
   if (a === undefined && b === undefined) return undefined;
   const [here, there] = [a, b].map((each) => each?.place ?? 'on this machine');
   const cause =
-    `this one looks for the others ${here}, and that one ${there}: ` +
-    'give both the same HEARSAY_JOIN, `seeds` or `referee`';
+    `this one looks for the others ${here}, and that one ${there}: use the same HEARSAY_JOIN, ` +
+    '`seeds` or `referee` for both';
   if (a === undefined || b === undefined) return cause;
   // Each service of a project can have its own DNS name.
   if (own.application.root !== other.application.root) return 'intended';
@@ -129,6 +130,6 @@ function isTemporary(folder: string): boolean {
   return folder.startsWith(tmpdir() + sep);
 }
 
-const UNITE = 'set HEARSAY_CLUSTER to one name for both, and restart them together';
+const UNITE = 'set HEARSAY_CLUSTER to the same name for both, and restart them together';
 /** Time between the note of a process and its file, on a busy machine. */
 const START_MS_MAX = 5000;
