@@ -6,6 +6,7 @@ import type { CacheEnv } from './env.ts';
 import { CUT_OFF_MS, Freshness } from './freshness.ts';
 import { History } from './history.ts';
 import { UNKNOWN_AGE, type Ages } from './messages.ts';
+import { lacksCache } from './opening.ts';
 import { Entry } from './store.ts';
 
 const SIZE = 20;
@@ -101,6 +102,15 @@ test('relayed ages end no hold', () => {
   tickUntil(500);
   reply(relay, env.now, agesOf(0));
   expect(freshness.hasHeldCalls).toBe(true);
+});
+
+test('relayed ages renew no lease on a list of caches', () => {
+  const { agesOf, all, env, relay, reply, tickUntil } = member();
+  const worker = Object.assign(all[5]!, { lease: true });
+  expect(lacksCache(worker, 'users', env.now)).toBe(true);
+  tickUntil(6000);
+  reply(relay, env.now, agesOf(0));
+  expect([worker.caughtUpMs, lacksCache(worker, 'users', env.now)]).toEqual([env.now, false]);
 });
 
 test.for([
