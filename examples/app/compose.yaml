@@ -4,7 +4,7 @@ services:
     environment:
       HEARSAY_SECRET: ${HEARSAY_SECRET:?create one with hearsay keygen}
       HEARSAY_JOIN: web # The service name resolves to all its containers.
-      HEARSAY_JOIN_STALE: 30s # Asserts that this list is complete and at most 30 s old.
+      HEARSAY_JOIN_STALE: 30s # Promises a complete list, at most 30 s old.
     ports: ['3000'] # Each container gets a free host port.
     deploy: { replicas: 3 }
     restart: unless-stopped
