@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build, createServer } from 'vite';
 import { root } from './checkout.mjs';
+import { licences } from './licences.mjs';
 
 const PAGES = { dashboard: ['index.html'], playground: ['index.html', 'own.html'] };
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -32,13 +33,24 @@ function configOf(name) {
     logLevel: 'warn',
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
     define: { 'import.meta.env.VITE_VERSION': JSON.stringify(version) },
-    worker: { format: 'es' },
+    worker: { format: 'es', plugins: () => [workerLicences()] },
     build: {
       outDir: join(root, 'dist', 'web', name),
       emptyOutDir: true,
       target: 'es2023',
       license: { fileName: 'LICENSES.md' },
       rolldownOptions: { input: PAGES[name].map((page) => join(root, 'web', name, page)) },
+    },
+  };
+}
+
+/** Vite's own list of licences doesn't cover workers. */
+function workerLicences() {
+  return {
+    name: 'worker-licences',
+    generateBundle(_, bundle) {
+      const source = licences(Object.values(bundle).flatMap(({ moduleIds = [] }) => moduleIds));
+      if (source !== '') this.emitFile({ type: 'asset', name: 'LICENSES.txt', source });
     },
   };
 }
