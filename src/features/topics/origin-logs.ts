@@ -44,7 +44,8 @@ export class OriginLogs {
   readonly replaying = new Set<OriginLog>();
   /** Runs `ReplayFetcher`. */
   readonly replayAlarm = new Alarm(Timer.ReplayFetch);
-  emitsPacks = false;
+  /** True once the application has added a listener. New packs are then emitted whole. */
+  hasListened = false;
 
   constructor(view: MembershipView, overlay: Overlay) {
     this.#overlay = overlay;
@@ -308,7 +309,7 @@ export class OriginLogs {
     { publisher: origin, replayedTo }: OriginLog,
     item: PublishedEvent,
   ): void {
-    if (this.emitsPacks && item.form === 'packed' && item.seq > replayedTo)
+    if (this.hasListened && item.form === 'packed' && item.seq > replayedTo)
       return env.emit({ type: 'pack-published', origin, pack: item });
     if (item.form !== 'packed')
       return env.emit(eventPublished(origin, item, item.seq <= replayedTo));

@@ -162,12 +162,12 @@ export class TopicFeature implements Feature {
   start(env: TopicEnv): void {
     this.#overlay.start(env);
     this.#antiEntropy.start(env);
-    if (this.#origins.emitsPacks) this.#starts.wake(env);
+    if (this.#origins.hasListened) this.#starts.wake(env);
   }
 
   /** Emits new packs whole from now on, because one parse of a pack is faster than many. */
   emitPacks(): void {
-    this.#origins.emitsPacks = true;
+    this.#origins.hasListened = true;
   }
 
   /** Newest first. */
@@ -355,7 +355,7 @@ export class TopicFeature implements Feature {
   // Status.
 
   get hasListened(): boolean {
-    return this.#origins.emitsPacks;
+    return this.#origins.hasListened;
   }
 
   get degree(): number {

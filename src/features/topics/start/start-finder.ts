@@ -51,7 +51,7 @@ export class StartFinder {
     // During the first sync, `joinCluster` hasn't resolved, so only a listener is owed any events.
     const isBeforeJoin =
       env.now < firstJoinedMs + (from === greeter ? GREETING_MS : 0) ||
-      (view.phases.isSyncing && !origins.emitsPacks);
+      (view.phases.isSyncing && !origins.hasListened);
     if (isBeforeJoin && origin.start !== 'known') origins.markOld(env, origin, range, env.now);
     else if (origin.start === 'open' && origin.replayedTo === 0)
       this.#searchFor(env, origin).handleAnnouncement(range);
@@ -271,7 +271,7 @@ export class StartFinder {
   }
 
   get #isFirstListenerNew(): boolean {
-    return !this.#silent.isStarted && this.#topics.origins.emitsPacks;
+    return !this.#silent.isStarted && this.#topics.origins.hasListened;
   }
 }
 
