@@ -109,8 +109,10 @@ export class Instances implements FeatureNode {
     logGaps(this.events, logger, platform, () => this.#last!.protocol.topics.hasListened);
     logTroubles(this.events, logger, platform, this.#warnings);
     this.events.on('map-keys-unused', (event) => this.#warnings.showOnce(unusedKeysText(event)));
-    this.events.on('synced-without-source', () => {
-      const cause = this.#missing?.explainWait();
+    this.events.on('synced-without-source', ({ lost }) => {
+      const cause =
+        this.#missing?.explainWait() ??
+        (lost && `member ${lost} went away before this node had finished copying them`);
       if (cause !== undefined) this.warn(`${WITHOUT_DATA}; ${cause}`);
     });
     this.events.on('departed', ({ unsynced }) => {

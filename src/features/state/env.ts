@@ -93,8 +93,8 @@ export type StateEvent =
   | { readonly type: 'write-confirmed'; readonly id: number; readonly replicas: number }
   /** This node has the entries of a synced member. Only after `startInitialSync`. */
   | { readonly type: 'synced' }
-  /** The first sync ends without the entries of a member that has joined before this node. */
-  | { readonly type: 'synced-without-source' }
+  /** The first sync ends without a complete copy. `lost` names a member that had the data. */
+  | { readonly type: 'synced-without-source'; readonly lost?: string | undefined }
   /**
    * Pending writes to the map were dropped, because this node could not join within three seconds.
    */

@@ -91,3 +91,23 @@ test('a newcomer gets the entries once, however many seeds it has', async (conte
   };
   expect(await bytesWith('abcd')).toBeLessThan(1.3 * (await bytesWith('a')));
 });
+
+test('a newcomer warns if its only source crashes during the copy', async (context) => {
+  const { world, start } = setUp(context);
+  await start({ a: '' }, KEYS);
+  const warnings: string[] = [];
+  const info = (text: string): void => {
+    if (text.startsWith('joined the cluster'))
+      world.schedule({ atMs: world.elapsedMs + 0.01, type: 'crash', node: 'a' });
+  };
+  const logger = { debug() {}, info, warn: (text: string) => void warnings.push(text), error() {} };
+  let keys: number | undefined;
+  world.start('b', async ({ joinCluster }) => {
+    const cluster = await joinCluster({ name: 'b', seeds: [addressOf('a')], logger });
+    await cluster.synced;
+    keys = [...cluster.map].length;
+  });
+  await world.until(() => keys !== undefined);
+  expect(keys).toBeLessThan(KEYS);
+  expect(warnings.filter((text) => /without the cluster's.*member a /.test(text))).toHaveLength(1);
+});

@@ -85,7 +85,7 @@ export class InitialSync {
 
   handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
     if (!this.#isSyncingEntries) return;
-    if (message.type === 'data-page' && message.entries.length > 0) this.#sources.noteProgress();
+    if (message.type === 'data-page' && message.entries.length > 0) this.#sources.noteEntries();
     this.#attempts.handleMessage(env, from, message);
   }
 
@@ -133,7 +133,7 @@ export class InitialSync {
   #finish(env: StateEnv, isCopy: boolean): void {
     this.#state = { type: 'done' };
     this.#view.phases.isSyncing = false;
-    if (!isCopy) env.emit({ type: 'synced-without-source' });
+    if (!isCopy) env.emit({ type: 'synced-without-source', lost: this.#sources.lostSource });
     env.emit({ type: 'synced' });
   }
 

@@ -23,6 +23,7 @@ export class SyncSources {
   readonly #merged = new Set<NodeId>();
   /** Time since the join, or since the last sign that the data will come. */
   #stalledMs = 0;
+  #hasEntries = false;
 
   constructor(view: MembershipView, join: JoinProgress) {
     this.#view = view;
@@ -31,6 +32,16 @@ export class SyncSources {
 
   get hasMerged(): boolean {
     return this.#merged.size > 0;
+  }
+
+  /** Name of a seed that had the data and has failed, or has left in the middle of the copy. */
+  get lostSource(): string | undefined {
+    const view = this.#view;
+    const lost = this.#join.acceptedBy.find(
+      (peer) =>
+        this.hasData(peer) && (view.hasLeft(peer) ? this.#hasEntries : !view.isOtherMember(peer)),
+    );
+    return lost === undefined ? undefined : this.#infoOf(lost)?.name;
   }
 
   /** Returns undefined if there is nobody left to sync with or to wait for. */
@@ -73,7 +84,8 @@ export class SyncSources {
     this.#merged.add(this.#idOf(peer));
   }
 
-  noteProgress(): void {
+  noteEntries(): void {
+    this.#hasEntries = true;
     this.#stalledMs = 0;
   }
 
