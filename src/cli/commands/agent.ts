@@ -61,7 +61,7 @@ const OPTIONS: readonly Option[] = [
   ),
   variableOption(
     '--join-stale <seconds>',
-    'for locks: the --join names list every process within this time',
+    'for locks: the --join names list every process, at most this stale',
   ).argParser(parseSeconds),
   variableOption('--dns <ip:port...>', "DNS servers (default: the system's)"),
   new Option('--tag <key=value...>', 'node tags, visible to all members')
