@@ -119,7 +119,7 @@ test.each(['udp', 'tcp'] as const)(
         ? withCode('JOIN_TIMEOUT', /it uses TLS and this node does not; .*proxy.*TLS options/)
         : withCode('STREAM_BLOCKED', 'it uses TLS and this node does not; compare the TLS options');
     await expect(nodes.join('d', { ...options, seeds, tls: undefined })).rejects.toThrow(refusal);
-    expect(nodes.log).not.toMatch(/blocked|does not answer|not over TCP/);
+    expect(nodes.log).not.toMatch(/blocked|does not answer|not answering|not over TCP/);
     expect(nodes.log).toMatch(/a: rejected input .* does not use TLS/);
     void a.map.set('large', 'x'.repeat(3_000_000));
     expect(await rotateKeys(a)).toMatchObject({ members: 2 });
