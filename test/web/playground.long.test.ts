@@ -248,7 +248,7 @@ test('a comment names both answers, and says that they ignore added faults', asy
   await page.getByRole('button', { name: 'Copy as comment' }).click();
   await page.getByRole('button', { name: 'Copied' }).waitFor();
   expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(
-    /^\/\/ hearsay: .*Without added faults.*\n\/\/ Consul: .*Without added faults.*\n\/\/ http/,
+    /^\/\/ hearsay: .*Ignores the faults.*\n\/\/ Consul: .*Ignores the faults.*\n\/\/ http/,
   );
 });
 
