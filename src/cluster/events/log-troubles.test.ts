@@ -69,3 +69,19 @@ test('an outdated member is named once, however many features report it', () => 
     ),
   );
 });
+
+test('values that the first sync gives up on are a warning even in an overloaded process', () => {
+  const events = new EventRouter<HearsayEvent | NodeEvent>();
+  const lines: string[] = [];
+  const logger = { ...SILENT, warn: (text: string) => lines.push(text) };
+  const platform = { after: () => () => {}, now: () => 0 };
+  const warnings = new Warnings(platform, logger);
+  warnings.listenTo(events);
+  logTroubles(events, logger, platform, warnings);
+  for (let i = 0; i < 4; i++) events.dispatch({ type: 'loop-blocked', forMs: 1500 });
+  events.dispatch({ type: 'values-overdue', count: 1, isSyncing: false });
+  events.dispatch({ type: 'values-overdue', count: 2, isSyncing: true });
+  expect(lines.filter((text) => text.includes('missing values'))).toEqual([
+    expect.stringContaining('(2)'),
+  ]);
+});

@@ -42,28 +42,26 @@ export function logTroubles(
     joinedMs.setNewest(member.name, platform.now());
   });
   events.on('mail-dropped', ({ name }) => {
-    const text =
-      `member ${name} is receiving writes too slowly, so it will catch up ` + 'in a later sync';
+    const text = `member ${name} is receiving writes too slowly, so it will catch up in a sync`;
     if (platform.now() - (joinedMs.get(name) ?? -Infinity) < START_MS) logger.info(text);
     else logTimeout(`${text}: check its CPU, listeners and network`);
   });
-  events.on('values-overdue', ({ count }) => {
-    const text = `cannot fetch missing values larger than 512 bytes from any member (${count})`;
-    warnings.showTimeout(
-      `${text}: check that TCP works between members, and that the member that wrote ` +
-        'them is running',
-    );
+  events.on('values-overdue', ({ count, isSyncing }) => {
+    const text =
+      `cannot fetch missing values larger than 512 bytes from any member (${count}): check that ` +
+      'TCP works between members, and that the member that wrote them is running';
+    // `synced` is about to resolve without them, which matters even if a lack of CPU is to blame.
+    if (isSyncing === true) warnings.show(text);
+    else warnings.showTimeout(text);
   });
   const outdated = new ReportLimit(Infinity, OUTDATED_MAX);
   events.on('member-outdated', ({ name }) => {
     if (!outdated.isFirst(name)) return;
-    const text =
-      `member ${name} is running a release before 0.4, which is ` + 'incompatible with this one';
+    const text = `member ${name} is running a release before 0.4, which is incompatible`;
     warnings.show(`${text}: upgrade all processes to 0.4 first, one release at a time`);
   });
   events.on('relay-used', ({ name, relay }) => {
-    const text =
-      `member ${name} is not answering direct messages in time, so ${relay} ` + 'is relaying them';
+    const text = `member ${name} is not answering direct messages, so ${relay} is relaying them`;
     logTimeout(`${text}: check its CPU, and the network between the two`);
   });
 }

@@ -86,7 +86,7 @@ export type StateEvent =
   /** A live member has not read its mail in time. A sync brings it these writes. */
   | { readonly type: 'mail-dropped'; readonly name: string }
   /** No member has delivered a part of any missing value for a while. */
-  | { readonly type: 'values-overdue'; readonly count: number }
+  | { readonly type: 'values-overdue'; readonly count: number; readonly isSyncing?: boolean }
   /** This node has set stored values of the map aside, or has removed them. */
   | { readonly type: 'map-keys-unused'; readonly cause: UnusedCause; readonly count: number }
   /** One more member has a write that this node waits for. */

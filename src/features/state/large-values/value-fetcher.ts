@@ -163,7 +163,8 @@ export class ValueFetcher {
     if (this.#fetches.size === 0 || this.#overdueAtMs === Infinity) return;
     this.#overdueAtMs = Infinity;
     this.rejected['values-overdue']++;
-    env.emit({ type: 'values-overdue', count: this.#missing.size });
+    const { isSyncing } = this.#view.phases;
+    env.emit({ type: 'values-overdue', count: this.#missing.size, isSyncing });
   }
 
   /** Starts fetches of missing values for which there is room, and continues the others. */
