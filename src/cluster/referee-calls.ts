@@ -141,8 +141,8 @@ function checked(answer: RefereeAnswer, change: RefereeChange | undefined): Refe
 /** Keeps an error that has a code already, so that a referee can give its own advice. */
 function toRefereeError(cause: unknown): HearsayError {
   if (cause instanceof HearsayError) return cause;
-  const text =
-    `referee: request failed (${causeText(cause)}): check that it is ` + 'running and reachable';
+  const advice = 'check that it is running and reachable';
+  const text = `referee: request failed (${causeText(cause)}): ${advice}`;
   return new HearsayError('REFEREE_FAILED', text, { cause });
 }
 

@@ -73,7 +73,7 @@ test('the streams of a revoked token end at once, and others go on', async () =>
   agent.reload({ ...options, socket: agent.socket, httpTokens: httpTokens.slice(1) });
   await agent.cluster.map.set('late', 1);
   for (const stream of revoked)
-    await expect(stream.next()).rejects.toThrow(withCode('NO_AGENT', 'broken'));
+    await expect(stream.next()).rejects.toThrow(withCode('NO_AGENT', 'was lost'));
   expect((await kept.next()).value).toMatchObject({ key: 'late' });
   await expect(client.info()).rejects.toMatchObject({ code: 'NO_ACCESS' });
 });

@@ -9,7 +9,7 @@ async function trio(options = {}) {
   const logger = { debug() {}, info() {}, warn, error: warn };
   const all = await worldCluster(['a', 'b', 'c'], { logger, ...options });
   all.nodes.b.receive('echo', ({ from, payload }) => [from, payload]);
-  const relays = () => warnings.filter((text) => text.includes('relays'));
+  const relays = () => warnings.filter((text) => text.includes('relaying'));
   return { ...all, ...all.nodes, relays };
 }
 

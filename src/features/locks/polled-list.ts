@@ -77,8 +77,7 @@ export class PolledList implements ProcessList {
     if (this.mayVote && this.addresses().length > 0) return undefined;
     if (this.#failure !== undefined) return this.#failure;
     return this.addresses().length === 0
-      ? `seeds: the function has not returned a list for ${this.#ageMsMax / 1000} s: ` +
-          `${SLOW_ADVICE}`
+      ? `seeds: the function has not returned a list for ${this.#ageMsMax / 1000} s: ` + SLOW_ADVICE
       : 'seeds: the function does not return the address of this node: add it to the source';
   }
 

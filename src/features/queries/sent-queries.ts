@@ -67,8 +67,8 @@ export class SentQueries {
     checkQuerySpec(spec);
     this.#view.self.signer?.checkRole('query', spec.name);
     if (this.#queries.size >= SENT_QUERIES_MAX) {
-      const text =
-        `query: ${SENT_QUERIES_MAX} are already open: wait for one to ` + 'finish, or cancel one';
+      const advice = 'wait for one to finish, or cancel one';
+      const text = `query: ${SENT_QUERIES_MAX} are already open: ${advice}`;
       throw new UsageError('TOO_MANY_QUERIES', text);
     }
     const { name, payload, where = {}, deadlineMs, acknowledge = true } = spec;

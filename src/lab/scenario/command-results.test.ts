@@ -111,7 +111,7 @@ test.each([
   ['publish', 'k=ab*9999999999'],
   ['send', 'n2=99999*60000'],
 ])('%s %s is refused before the run', (command, argument) => {
-  expect(() => scenarioOf([expectedn(command, argument)])).toThrow(
+  expect(() => scenarioOf([given(command, argument)])).toThrow(
     /argument: expected at most \d+ bytes/,
   );
 });

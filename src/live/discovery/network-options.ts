@@ -70,9 +70,8 @@ function optionsOfVariables(call: Options, variables: Variables): Options {
   const seedsStaleMs = staleText === undefined ? undefined : parseDuration(staleText, 's');
   const isValid = optionsSchema.shape.seedsStaleMs.safeParse(seedsStaleMs ?? 0).success;
   if (staleText !== undefined && !isValid) {
-    const text =
-      'HEARSAY_JOIN_STALE: expected a duration of up to 10min, such as 30s, ' + `not ${staleText}`;
-    throw new UsageError('BAD_OPTION', text);
+    const advice = `expected a duration of up to 10min, such as 30s, not ${staleText}`;
+    throw new UsageError('BAD_OPTION', `HEARSAY_JOIN_STALE: ${advice}`);
   }
   const keys = { secret: list('HEARSAY_SECRET'), secretFile: read('HEARSAY_SECRET_FILE') };
   const hasKeys = (call.secret ?? call.secretFile) !== undefined;

@@ -217,7 +217,7 @@ const CONTAINER_REFUSAL =
   'this process is running in a container and cannot tell whether it has replicas: set ' +
   'HEARSAY_SECRET, HEARSAY_JOIN to the service name (tasks.NAME in Swarm) and ' +
   'HEARSAY_JOIN_STALE=30s, or set the secret and a `referee` such as Postgres, or ' +
-  `${ONE_MACHINE_ADVICE}`;
+  ONE_MACHINE_ADVICE;
 const CONFINED_REFUSAL =
   'node --permission hides whether this process runs in a container with replicas: set ' +
   `HEARSAY_SECRET and HEARSAY_JOIN, or ${ONE_MACHINE_ADVICE}`;

@@ -25,8 +25,8 @@ export class Caches implements CacheContext {
     handle.events.on(CALL_EVENTS, (event) => this.calls.resolve(event.id, event));
     handle.events.on('cache-cut-off', ({ isCutOff, silent }) => {
       if (!isCutOff) return handle.node.logger.info('cache: most members are responding again');
-      const effect =
-        `so entries are used for only ${CUT_OFF_MS / 1000} s, and loaders ` + 'run more often';
+      const seconds = CUT_OFF_MS / 1000;
+      const effect = `so entries are used for only ${seconds} s, and loaders run more often`;
       this.warn('cut off', `cache: no reply from ${listedNames(silent)}, ${effect}`);
     });
   }

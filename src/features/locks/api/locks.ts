@@ -244,7 +244,7 @@ export class LocksApi {
   #checkNesting(name: string): void {
     if (this.#node.platform.outerLocks?.includes(name) === true) {
       const what =
-        'lock: the `hearsay lock` that started this process holds ' + `${JSON.stringify(name)}`;
+        'lock: the `hearsay lock` that started this process holds ' + JSON.stringify(name);
       this.#node.handle.node.warnOfUse(
         `${what}, so this call may wait forever: acquire it only once`,
       );
