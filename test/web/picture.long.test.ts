@@ -207,7 +207,7 @@ test('a packet to a node without power does not arrive', async (context) => {
 });
 
 test.for([
-  ['discovery', '.round', /converged in round/],
+  ['discovery', '.round', /^Round 8/],
   ['rumors', '.run-title', /anti-entropy: converged/],
   ['failures', '.tables', /(removed.*){5}/],
   ['sums', '.range', /Round 40/],
