@@ -15,11 +15,11 @@ test('a scenario runs with real agents, beside its prediction', () => {
   const file = scenario(`
 nodes: 4
 timeline:
-  - { atMs: 1s, node: n0, command: publish, argument: =hello }
-  - { atMs: 1s, type: slow, node: n1, byMs: 5 }
-  - { atMs: 2s, type: power-off, node: n2 }
-  - { atMs: 8s, type: restart, node: n2, saved: wiped }
-untilMs: 12s
+  - { atMs: 3s, node: n0, command: publish, argument: =hello }
+  - { atMs: 3s, type: slow, node: n1, byMs: 5 }
+  - { atMs: 4s, type: power-off, node: n2 }
+  - { atMs: 10s, type: restart, node: n2, saved: wiped }
+untilMs: 14s
 `);
   const { code, error, out } = program.run(['sim', 'run', file, '--live', '--runs', '3']);
   expect([code, error]).toEqual([0, '']);

@@ -84,7 +84,8 @@ if (options.hasEvents) {
     report({ type: 'event-published', origin: { nodeId }, seq });
   });
 }
-process.stdout.write(`${JSON.stringify(agent.info())}\n`);
+// The first request loads the control API, which would otherwise delay the join.
+process.stdout.write(`${JSON.stringify(await agent.client().info())}\n`);
 await agent.ended();
 process.exit();
 
