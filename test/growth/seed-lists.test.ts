@@ -4,18 +4,18 @@ import { World } from '../../src/entries/testing.ts';
 function fleet() {
   const world = new World({ seed: 1 });
   const clusters = new Map();
-  const warnings = [];
-  const warn = (text) => void warnings.push(text);
+  const warnings: string[] = [];
+  const warn = (text: string) => void warnings.push(text);
   const logger = { debug() {}, info() {}, warn, error: warn };
-  async function start(name, seeds) {
+  async function start(name: string, seeds: string[]) {
     world.start(name, async ({ joinCluster }) => {
       clusters.set(name, await joinCluster({ seeds, logger }));
     });
     await world.until(() => clusters.has(name));
   }
-  async function startGroup(prefix, size) {
+  async function startGroup(prefix: string, size: number) {
     const names = Array.from({ length: size }, (_, i) => `${prefix}${i}`);
-    for (const name of names) await start(name, [names[0]]);
+    for (const name of names) await start(name, [names[0]!]);
     return names;
   }
   const sizes = () => new Set([...clusters.values()].map(({ members }) => members.size));

@@ -97,7 +97,7 @@ export class Lease {
       `the Lease ${this.name} belongs to the cluster ${printable(owner)}, not to ${cluster}`,
       `set HEARSAY_CLUSTER=${printable(owner)} if that is this application, or else choose ` +
         'another Lease; if that cluster no longer exists, run kubectl delete lease ' +
-        `${this.#family.join(' ')}`,
+        this.#family.join(' '),
       UsageError,
     );
   }
