@@ -41,8 +41,9 @@ type Outage = keyof typeof OUTAGES;
 export type Fault = Outage | (typeof PROCESS_FAULTS)[number];
 
 /** Log lines of a node that has become the leader. */
-export const ELECTION = /is the lock leader/;
-export const FOUNDING = /is the lock leader.*all listed/;
+/** Release 0.4 says "leads the locks". */
+export const ELECTION = /is the lock leader|leads the locks/;
+export const FOUNDING = /(is the lock leader|leads the locks).*all listed/;
 
 /** The processes must run `lock-user.mjs`. */
 export class LockFaults {
