@@ -13,6 +13,8 @@ const main = join(output, 'bench', 'main.js');
 // Agents read their version from it.
 mkdirSync(output, { recursive: true });
 copyFileSync(join(root, 'package.json'), join(output, 'package.json'));
+// Node.js parses these certificates at every start, which would inflate startup times.
+delete process.env.NODE_EXTRA_CA_CERTS;
 process.exitCode =
   (await run(process.execPath, tsc)) ||
   (await run(process.execPath, ['--expose-gc', main, ...process.argv.slice(2)]));
