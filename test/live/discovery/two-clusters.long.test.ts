@@ -57,7 +57,12 @@ const WITH_SEEDS = { nodes: [{ seeds: true }] };
 const TWO_NODES = { nodes: [{}, { cluster: 'second' }] };
 
 test.concurrent.for<[string, Start, Start, RegExp]>([
-  ['a copied package.json', { folder: 'shop/dist' }, {}, /dist has its own package.*HEARSAY_CLUSTER/],
+  [
+    'a copied package.json',
+    { folder: 'shop/dist' },
+    {},
+    /dist has its own package.*HEARSAY_CLUSTER/,
+  ],
   ['a script without the variables', SERVER, {}, /HEARSAY_CLUSTER: set it to web/],
   ['a script without the seeds', WITH_SEEDS, {}, /through a function.*HEARSAY_JOIN/],
   ['a server with seeds', {}, WITH_SEEDS, /on this machine.*HEARSAY_JOIN/],
