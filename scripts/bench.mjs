@@ -1,8 +1,9 @@
 // `npm run bench [-- args]`: compiles bench/ together with src/ (so it may import anything) and
 // runs bench/main.ts with the collector exposed.
 import { ensureBuilt, ensureInstalled, requireNode, root, run, tool } from './checkout.mjs';
-import { copyFileSync, mkdirSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 
 requireNode();
 ensureInstalled();
@@ -14,6 +15,13 @@ const main = join(output, 'bench', 'main.js');
 mkdirSync(output, { recursive: true });
 copyFileSync(join(root, 'package.json'), join(output, 'package.json'));
 // Node.js parses these certificates at every start, which would inflate startup times.
+// npm still needs them for the groups that install packages. Its option replaces the defaults.
+const extra = process.env.NODE_EXTRA_CA_CERTS;
+if (extra && existsSync(extra)) {
+  const file = join(output, 'certificates.pem');
+  writeFileSync(file, [...rootCertificates, readFileSync(extra, 'utf8')].join('\n'));
+  process.env.npm_config_cafile ??= file;
+}
 delete process.env.NODE_EXTRA_CA_CERTS;
 process.exitCode =
   (await run(process.execPath, tsc)) ||

@@ -36,7 +36,7 @@ export function fleet(options: BenchOptions): AsyncIterable<Measurement> {
 
 /** Many members in a few processes. On a small machine, this is also an overload test. */
 export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
-  const { quick, members, rounds = 1, seconds: limit = 120 } = options;
+  const { quick, members, rounds = 1, seconds: limit = 180 } = options;
   return compare(options, {
     systems: ['hearsay', 'released'],
     size: members?.[0] ?? (quick ? 20 : 500),
