@@ -255,6 +255,7 @@ export class Instances implements FeatureNode {
         retry,
         signal: request.signal,
         logger: this.logger,
+        warn: (text) => this.warn(text),
       },
       (instance) => this.#handleInstanceOpened(instance, tags),
     );

@@ -141,18 +141,16 @@ function checked(answer: RefereeAnswer, change: RefereeChange | undefined): Refe
 /** Keeps an error that has a code already, so that a referee can give its own advice. */
 function toRefereeError(cause: unknown): HearsayError {
   if (cause instanceof HearsayError) return cause;
-  const advice = 'check that it is running and reachable';
-  const text = `referee: request failed (${causeText(cause)}): ${advice}`;
+  const text = `referee: request failed (${causeText(cause)}): ${CHECK_REFEREE}`;
   return new HearsayError('REFEREE_FAILED', text, { cause });
 }
 
 class SlowRefereeError extends HearsayError {}
 
 export function slowRefereeError(ms: number): HearsayError {
-  const advice = 'check that it is running and reachable';
   return new SlowRefereeError(
     'REFEREE_FAILED',
-    `referee: no answer within ${ms / 1000} s: ${advice}`,
+    `referee: no answer within ${ms / 1000} s: ${CHECK_REFEREE}`,
   );
 }
 
@@ -163,3 +161,4 @@ const BYPASSED =
 /** A leader can try again before its leases end. */
 const ANSWER_MS_MAX = 5000;
 const WARNING_INTERVAL_MS = 60_000;
+const CHECK_REFEREE = 'check that it is running and reachable';

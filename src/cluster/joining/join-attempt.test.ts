@@ -98,6 +98,7 @@ async function attempt(
       retry: false,
       signal: undefined,
       logger: SILENT,
+      warn() {},
       ...options,
     },
     () => {},

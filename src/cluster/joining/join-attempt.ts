@@ -41,6 +41,8 @@ export interface JoinAttemptOptions {
   readonly retry: boolean;
   readonly signal: AbortSignalLike | undefined;
   readonly logger: Logger;
+  /** Shows a warning even if the program has no logger. */
+  readonly warn: (text: string) => void;
 }
 
 export class JoinAttempt implements SeedsListener {
@@ -316,7 +318,7 @@ export class JoinAttempt implements SeedsListener {
     if (event.type === 'joined') {
       if (event.members === 1) this.#logNewCluster(instance);
       const warning = staleSeedsWarning(this.#addresses.length, event.members);
-      if (warning !== undefined) this.#options.logger.warn(warning);
+      if (warning !== undefined) this.#options.warn(warning);
       this.#succeed(instance);
     }
     if (event.type === 'member-joined') this.#askFirstMember(instance);
