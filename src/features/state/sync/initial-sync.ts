@@ -85,7 +85,7 @@ export class InitialSync {
 
   handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
     if (!this.#isSyncingEntries) return;
-    if (message.type === 'data-page' && message.entries.length > 0) this.#sources.noteEntries();
+    if (message.type === 'data-page' && message.entries.length > 0) this.#sources.noteEntries(from);
     this.#attempts.handleMessage(env, from, message);
   }
 

@@ -144,6 +144,31 @@ describe('copying', () => {
     ]);
   });
 
+  test('a source that fails during the copy is named, although it is no seed', () => {
+    const { accept, agree, announce, world } = setUp();
+    accept('s1', SYNCING, 'm');
+    accept('s2', SYNCING);
+    announce('m', READY);
+    world.run(20);
+    const owner = world.info('m').nodeId;
+    const entries = [
+      { type: 'state', owner, key: 'k', version: 1, value: undefined, ageMs: 0 },
+    ] as const;
+    world.receive('m', {
+      type: 'data-page',
+      mapStatus: 'fresh',
+      entries,
+      last: false,
+      wantsReply: false,
+    });
+    world.gossip('s1', { ...world.suspicion('m', ['s1:refused']), status: 'dead' });
+    for (const seed of ['s1', 's2']) {
+      world.run(100);
+      agree(seed);
+    }
+    expect(world.eventsOf('synced-without-source')).toMatchObject([{ lost: 'm' }]);
+  });
+
   test('a seed that has left and stopped is given up', () => {
     const { accept, isSynced, world } = setUp();
     accept('s1', READY);

@@ -24,6 +24,8 @@ export class SyncSources {
   /** Time since the join, or since the last sign that the data will come. */
   #stalledMs = 0;
   #hasEntries = false;
+  /** Name of the last source that sent entries. It doesn't have to be a seed. */
+  #copiedFrom: string | undefined;
 
   constructor(view: MembershipView, join: JoinProgress) {
     this.#view = view;
@@ -34,14 +36,14 @@ export class SyncSources {
     return this.#merged.size > 0;
   }
 
-  /** Name of a seed that had the data and has failed, or has left in the middle of the copy. */
+  /** Name of a member that had the data and has failed, or has left in the middle of the copy. */
   get lostSource(): string | undefined {
     const view = this.#view;
     const lost = this.#join.acceptedBy.find(
       (peer) =>
         this.hasData(peer) && (view.hasLeft(peer) ? this.#hasEntries : !view.isOtherMember(peer)),
     );
-    return lost === undefined ? undefined : this.#infoOf(lost)?.name;
+    return lost === undefined ? this.#copiedFrom : this.#infoOf(lost)?.name;
   }
 
   /** Returns undefined if there is nobody left to sync with or to wait for. */
@@ -84,7 +86,8 @@ export class SyncSources {
     this.#merged.add(this.#idOf(peer));
   }
 
-  noteEntries(): void {
+  noteEntries(from: Peer): void {
+    if (this.hasData(from)) this.#copiedFrom = this.#infoOf(from)?.name;
     this.#hasEntries = true;
     this.#stalledMs = 0;
   }
