@@ -3,6 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 
 /** Call this once, after startup: modules load faster with V8's default settings. */
 export function tuneV8(): void {
+  // The next start would reject code that was cached with other flags.
+  (process.getBuiltinModule('node:module') as { flushCompileCache?(): void }).flushCompileCache?.();
   // By default, memory grows slowly to 8 MB above the real need. That looks like a memory leak and
   // could hide one. V8 also expects that a starting program soon needs four times as much.
   setFlagsFromString(`--heap-growing-percent=${GROWING_PERCENT}`);
