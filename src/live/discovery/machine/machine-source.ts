@@ -204,10 +204,10 @@ export class MachineSource implements Source {
     if (isAlone) startAlone(host);
   }
 
-  /** Tells each process of this one at once, because gossip takes some rounds. */
+  /** Announces this process to a few others directly. Gossip takes some rounds to reach the rest. */
   #greetOthers(host: LiveHost): void {
     try {
-      const others = this.#otherAddresses(host);
+      const others = this.#otherAddresses(host).slice(-GREETED_MAX);
       host.call((protocol, env) => protocol.forgetSeeds(protocol.join(env, others)));
     } catch {
       // The next check reports the folder, unless the node has stopped.
@@ -243,3 +243,5 @@ const EAGER_CHECKS = 8;
 const CALM_CHECKS = 20;
 /** If no process answers for so long, and no earlier one is missing, this node starts alone. */
 const ANSWER_MS_MAX = 2000;
+/** Each greeting opens a connection and transfers the member list. */
+const GREETED_MAX = 8;
