@@ -133,7 +133,7 @@ export class LiveCluster implements Platform {
     };
     this.builtInHandlers = { [ROTATION_MESSAGE]: (message) => participant.handleMessage(message) };
     this.cluster = new Cluster(this, options);
-    this.history = new MemberHistory(this.cluster, Date.now, (name) => this.grantOf(name));
+    this.history = new MemberHistory(this.cluster, Date.now, () => this.#host?.protocol);
     warnOfEarlyExit(this.cluster, this.calls, options.logger);
     if (options.guest) {
       this.wrapPromise = keepProcessFor;

@@ -334,6 +334,10 @@ export abstract class MembershipProtocol<M extends Message> {
     return info && this.#parts.prober.recordFor(slot, info.peer);
   }
 
+  get suspectCount(): number {
+    return this.view.suspicions.size;
+  }
+
   get load(): ResourceCounts {
     return resourceCounts(this.#parts);
   }

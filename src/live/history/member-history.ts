@@ -15,10 +15,11 @@ import type {
   NamedHistoryEntry,
   Expiry,
 } from '../../cluster/events/history-entry.ts';
-import type { Grant } from '../../membership/identity/certificate.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
 
-type GrantOf = (member: string) => Grant | undefined;
+/** Direct access to the protocol. `Cluster.load` is too slow to read for every suspicion. */
+type ProtocolOf = () => Pick<HearsayProtocol, 'grantOf' | 'suspectCount'> | undefined;
 
 export const MEMBER_TIMES = ['since', 'unsoundSince'] as const;
 type MemberTime = (typeof MEMBER_TIMES)[number];
@@ -26,7 +27,7 @@ type MemberTime = (typeof MEMBER_TIMES)[number];
 export class MemberHistory {
   readonly #cluster: Cluster;
   readonly #clock: () => number;
-  readonly #grantOf: GrantOf | undefined;
+  readonly #protocol: ProtocolOf | undefined;
   /** Sorted by the time of the last entry, oldest first. */
   readonly #members = new Map<string, MemberLog>();
   #entryCount = 0;
@@ -43,10 +44,10 @@ export class MemberHistory {
   #pauses: readonly { readonly at: number; readonly forMs: number }[] = [];
 
   /** @param clock milliseconds since 1970 */
-  constructor(cluster: Cluster, clock: () => number = Date.now, grantOf?: GrantOf) {
+  constructor(cluster: Cluster, clock: () => number = Date.now, protocol?: ProtocolOf) {
     this.#cluster = cluster;
     this.#clock = clock;
-    this.#grantOf = grantOf;
+    this.#protocol = protocol;
     for (const type of RECORDED_EVENTS) cluster.on(type, (event) => this.#handleEvent(event));
     cluster.on('rejected', ({ reason, source }) => {
       if (KEY_REASONS.has(reason)) this.#otherKeys.setNewest(source, this.#clock());
@@ -143,8 +144,9 @@ export class MemberHistory {
       }
       case 'member-suspected': {
         const { accuser, accusers, path, again } = event;
-        const { health, load, members } = this.#cluster;
-        const here = { suspects: load.suspicions, members: members.size, health };
+        const { health, members } = this.#cluster;
+        const suspects = this.#protocol?.()?.suspectCount ?? this.#cluster.load.suspicions;
+        const here = { suspects, members: members.size, health };
         const key = this.#keyProblem(event.member);
         const refusing = this.#refusing.size - Number(this.#refusing.has(event.member.name));
         const signs = {
@@ -201,7 +203,7 @@ export class MemberHistory {
   }
 
   #expiry({ name }: Member): { readonly expired?: Expiry } {
-    const { notAfterMs: at = Infinity, endsByTrust } = this.#grantOf?.(name) ?? {};
+    const { notAfterMs: at = Infinity, endsByTrust } = this.#protocol?.()?.grantOf(name) ?? {};
     return at < this.#clock() ? { expired: { at, by: endsByTrust ? 'until' : 'certificate' } } : {};
   }
 
