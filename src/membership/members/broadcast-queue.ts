@@ -57,13 +57,26 @@ export class BroadcastQueue {
   }
 
   /** Queues an update instead of the previous one about this member; starts the gossip timer. */
-  push(env: MembershipEnv, slot: number, update: MemberUpdate): void {
+  push(env: MembershipEnv, slot: number, update: MemberUpdate, skipped = 0): void {
     const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
-    this.#queue.push(slot, trimmed, updateBytes(trimmed));
+    this.#queue.push(slot, trimmed, updateBytes(trimmed), skipped);
     this.queuedTotal++;
     this.#queuedSinceIdle = this.isGossiping && !this.#isSlow ? this.#queuedSinceIdle + 1 : 1;
     this.#roundsSinceUpdate = 0;
     if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
+  }
+
+  /** Queues an update with just enough copies for most of the `reachable` members to get it. */
+  pushToMost(
+    env: MembershipEnv,
+    slot: number,
+    update: MemberUpdate,
+    live: number,
+    reachable: number,
+  ): void {
+    const copies = Math.round((COPIES_FOR_MOST * live) / Math.max(1, reachable));
+    const limit = transmitLimit(this.#config.transmitLambda, live);
+    this.push(env, slot, update, Math.max(0, limit - copies));
   }
 
   /**
@@ -187,3 +200,5 @@ const CROWDED_MIN = 16;
 const SPARE_COPIES = 3;
 /** Two seconds by default: pings and acks carry four copies meanwhile. */
 const SLOW_FACTOR = 10;
+/** If this many copies from each node arrive, about 70 % of the nodes get the update. */
+const COPIES_FOR_MOST = 1.7;

@@ -5,6 +5,7 @@ import { coverageMark, type Peer, type Status } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { ProbePath } from '../events.ts';
 import type { MemberList } from './member-list.ts';
+import { PARTITION_MIN } from './suspicions.ts';
 
 /** Where an update comes from, and if it is broadcast. */
 export interface UpdateSource {
@@ -31,7 +32,7 @@ export interface UpdateSource {
  *   are broadcast to all members;
  * - all accusers had timeouts and the reporter is unsound, because it may have missed a refutation;
  * - all accusers had timeouts and other suspicions have lately proved false, because this node may
- *   have missed a refutation, too.
+ *   have missed a refutation, too. A partition is exempt, because it causes too many deaths.
  */
 export function verifyDeath(
   env: MembershipEnv,
@@ -53,7 +54,7 @@ export function verifyDeath(
     (hasOnlyTimeouts(update.accusers) &&
       (suspicions.isRecent(slot, env.now) ||
         roster.isUnsound(reporterSlot) ||
-        suspicions.areDoubtful(env.now)));
+        (suspicions.areDoubtful(env.now) && !suspicions.isPartitioned(slot))));
   if (!verifyDeaths && !(list.config.doubt && isUnreliable)) return update;
   // A suspicion would bring back another instance of this name, in conflict with the live one.
   if (roster.info(slot)?.nodeId !== update.info.nodeId) return update;
@@ -61,6 +62,22 @@ export function verifyDeath(
   // The doubted accusers must not shorten the suspicion, and the reporter may never have probed.
   const { info } = update;
   return list.interner.internUpdate({ info, status: 'suspect', accusers: NO_ACCUSERS, ageMs: 0 });
+}
+
+/**
+ * True for one of the many deaths that the other side of a healed partition reports about this side.
+ * These members are about to refute, so pinging all of them would only slow down the merge.
+ */
+export function isMergeReport(
+  { now }: MembershipEnv,
+  slot: number,
+  { from }: UpdateSource,
+  list: MemberList,
+): boolean {
+  const { config, roster, suspicions } = list;
+  if (!config.adaptivePace || suspicions.size < PARTITION_MIN) return false;
+  if (suspicions.get(slot)?.update.accusers.length !== 0) return false;
+  return isSuspected(from, list) || suspicions.hasJustRefuted(roster.slotOfPeer(from), now);
 }
 
 function isSuspected(peer: Peer, list: MemberList): boolean {

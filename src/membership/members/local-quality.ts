@@ -11,6 +11,7 @@
 import { mergeAccusations } from './accusation.ts';
 import { qualityOf, type Quality } from './quality.ts';
 import type { MemberUpdate } from './member-info.ts';
+import type { ActiveProbe } from '../probing/active-probe.ts';
 import { RollCall } from '../probing/roll-call.ts';
 import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
@@ -60,11 +61,17 @@ export class LocalQuality {
 
   /** Starts a roll call. Call it if this node may be cut off. */
   checkReach(env: MembershipEnv): void {
-    const { broadcasts, config, roster, self } = this.#list;
+    const { config, roster, self } = this.#list;
     // Of two members, each one is half of the cluster.
     const mayBeMarked = config.quality && qualityOf(self.info) === 'sound' && roster.live > 2;
-    if (mayBeMarked && broadcasts.lagFactor <= LAG_FACTOR_MAX)
-      this.#rollCall.start(env, roster.live);
+    if (mayBeMarked && !this.#rollCall.isOverloaded) this.#rollCall.start(env, roster.live);
+  }
+
+  /** Starts a roll call, unless the replies of the helpers show that this node isn't cut off. */
+  handleFailedProbe(env: MembershipEnv, { helpers, nackCount }: ActiveProbe): void {
+    const sincePassMs = env.now - this.#rollCall.passedMs;
+    const hasJustPassed = sincePassMs < PASS_PERIODS * this.#list.config.probeIntervalMs;
+    if (nackCount <= (hasJustPassed ? 0 : helpers.length / 2)) this.checkReach(env);
   }
 
   handleRollCallAck(from: Peer): void {
@@ -218,8 +225,8 @@ const REFUTATIONS_KEPT = 8;
 const ACCUSERS_MIN = 3;
 /** A cluster of this size can spare a member after its first outage. */
 const CUT_OFF_MEMBERS_MIN = 10;
-/** After two late timers in a row, a roll call would only add to the overload. */
-const LAG_FACTOR_MAX = 2;
+/** Covers the failed probes of one partition, which would otherwise each cause a roll call. */
+const PASS_PERIODS = 20;
 /** Half a minute by default. */
 const ALONE_PERIODS = 30;
 /** One to 16 minutes by default. */

@@ -324,6 +324,10 @@ export class MemberList {
     return ((this.#suspectedRoutes >>> (peer & ROUTES_MASK)) & 1) === 1;
   }
 
+  isPartitioned(peer: Peer): boolean {
+    return this.mayBeSuspected(peer) && this.suspicions.isPartitioned(this.roster.slotOfPeer(peer));
+  }
+
   /** The slot of the member behind a route, also of a replaced instance; −1 if none is known. */
   slotAtRoute(peer: Peer): number {
     const known = this.roster.slotOfPeer(peer);
@@ -363,7 +367,9 @@ export class MemberList {
       this.includeLastSender(slots);
     }
     const updates = this.takeBroadcasts('gossip', Math.max(1, slots.length));
-    if (updates.length > 0) this.gossipTo(env, slots, { type: 'gossip', updates });
+    // Copies that a partition would drop still count, so this side doesn't get twice as many.
+    const reachable = slots.filter((slot) => !this.suspicions.isPartitioned(slot));
+    if (updates.length > 0) this.gossipTo(env, reachable, { type: 'gossip', updates });
   }
 
   #pickPartner(random: Random): number {

@@ -13,7 +13,8 @@ import { mergeAccusations, type Accusation } from './accusation.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { ProbePath } from '../events.ts';
 import { countEvent } from '../counters.ts';
-import { verifyDeath, reconcileWithKnown, type UpdateSource } from './incoming-update.ts';
+import { isMergeReport, verifyDeath, reconcileWithKnown } from './incoming-update.ts';
+import type { UpdateSource } from './incoming-update.ts';
 import { eventsForChange, isCrash } from './member-events.ts';
 import { isGuest } from './guest.ts';
 import { LocalQuality } from './local-quality.ts';
@@ -174,7 +175,8 @@ export class MembershipView extends MemberList {
     } else {
       this.tombstones.backdate(slot, env.now - update.ageMs);
     }
-    if (!isFinal) this.suspicions.handleReportedDeath(env, slot);
+    if (!isFinal && !isMergeReport(env, slot, source, this))
+      this.suspicions.handleReportedDeath(env, slot);
     return isStored && isFinal;
   }
 
@@ -372,7 +374,9 @@ export class MembershipView extends MemberList {
     if (update === undefined) return;
     this.counters.suspicions.confirmed++;
     if (path === undefined) this.counters.updatesApplied++;
-    this.broadcasts.push(env, slot, update);
+    // A confirmation only has to reach some members, because they broadcast the death.
+    if (!this.suspicions.isPartitioned(slot)) this.broadcasts.push(env, slot, update);
+    else this.broadcasts.pushToMost(env, slot, update, this.roster.live, this.suspicions.live);
     const member = this.snapshot(update.info, 'suspect');
     const { accusers } = update;
     env.emit({ type: 'member-suspected', member, accusers, path, again: true });

@@ -9,7 +9,7 @@ import {
 } from '../probing/suspicion-timeout.ts';
 import type { SuspicionOptions } from '../probing/suspicion-timeout.ts';
 import { changedUpdate, NO_ACCUSERS, type MemberUpdate } from './member-info.ts';
-import { mergeAccusations } from './accusation.ts';
+import { hasOnlyTimeouts, mergeAccusations } from './accusation.ts';
 import { qualityOf } from './quality.ts';
 import type { MemberInterner } from './member-interner.ts';
 import type { MemberTable } from './member-table.ts';
@@ -38,6 +38,8 @@ export interface Suspicion {
   awaitsAccusers: boolean;
   /** Latest time to which the death is postponed because this node may be cut off. */
   postponedUntilMs: number | undefined;
+  /** Time added to the deadline, to let other members send the final probe. */
+  deferredMs: number;
 }
 
 /** Open suspicions by slot. */
@@ -54,6 +56,10 @@ export class Suspicions extends Map<number, Suspicion> {
   readonly #firewallDetector: RejectingFirewallDetector | undefined;
   /** Most live members at the start of a suspicion, since none was open. */
   #liveMax = 0;
+  /** Last time at which so many suspicions were open that the network is probably partitioned. */
+  #partitionSeenMs = -Infinity;
+  /** Last time at which a member refuted its death, or a confirmed suspicion. */
+  #comebackMs = -Infinity;
   /** Time of the latest refutation by another member. */
   #latestRefutationMs = -Infinity;
   /** Time of the last refutation of each alive member, by slot. */
@@ -103,6 +109,31 @@ export class Suspicions extends Map<number, Suspicion> {
     return now - this.#latestRefutationMs < DOUBT_PERIODS * this.#config.probeIntervalMs;
   }
 
+  /**
+   * True if the member timed out together with many others, so it's probably behind a partition.
+   * Checking each of them as thoroughly as a single suspect would overload the remaining members.
+   */
+  isPartitioned(slot: number): boolean {
+    const suspicion = this.get(slot);
+    if (suspicion === undefined || suspicion.sinceMs > this.#partitionSeenMs) return false;
+    const { accusers } = suspicion.update;
+    return accusers.length > 0 && hasOnlyTimeouts(accusers);
+  }
+
+  /** True if more accusers wouldn't shorten the suspicion. */
+  isConfirmed(slot: number): boolean {
+    return this.get(slot)?.update.accusers.length === this.#accusersMax;
+  }
+
+  /** Delays the final probe and the deadline. A reported death still ends the suspicion. */
+  defer(env: MembershipEnv, slot: number, suspicion: Suspicion, delayMs: number): void {
+    coverageMark('final-probe-deferred');
+    const endMs = suspicion.sinceMs + this.durationMs(env.now, suspicion.update);
+    suspicion.deferredMs = Math.max(0, env.now - endMs) + delayMs;
+    suspicion.deadlineMs = Infinity;
+    this.#setDeadline(env, slot, suspicion);
+  }
+
   /** Does not wait for suspected members, because their accusations may not arrive. */
   lacksAccusers({ update }: Suspicion): boolean {
     const count = Math.max(1, update.accusers.length); // A reported death had at least one.
@@ -127,6 +158,11 @@ export class Suspicions extends Map<number, Suspicion> {
     wasAccused: boolean,
     received: number,
   ): void {
+    if (wasAccused && update.status === 'alive' && (!this.has(slot) || this.isConfirmed(slot))) {
+      // The partition has healed, or the suspects are only overloaded. Each needs a full check.
+      this.#comebackMs = env.now;
+      this.#partitionSeenMs = -Infinity;
+    }
     this.delete(slot);
     if (update.status !== 'alive') this.#refutedAtMs?.delete(slot);
     if (update.status === 'suspect') this.#start(env, slot, update, received);
@@ -167,7 +203,7 @@ export class Suspicions extends Map<number, Suspicion> {
     for (const [slot, suspicion] of this) {
       const endMs = suspicion.sinceMs + this.durationMs(env.now, suspicion.update);
       const isMuchSooner = endMs - env.now < (suspicion.deadlineMs - env.now) * SHORTENED_SHARE;
-      if (isMuchSooner) this.#setDeadline(env, slot, suspicion);
+      if (isMuchSooner && suspicion.deferredMs === 0) this.#setDeadline(env, slot, suspicion);
     }
   }
 
@@ -221,11 +257,25 @@ export class Suspicions extends Map<number, Suspicion> {
       followsClose: false,
       awaitsAccusers: false,
       postponedUntilMs: undefined,
+      deferredMs: 0,
     };
     this.#liveMax = Math.max(this.size === 0 ? 0 : this.#liveMax, this.#roster.live);
     this.set(slot, suspicion);
+    if (this.#suggestPartition(env.now)) this.#partitionSeenMs = env.now;
     if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
     this.#setDeadline(env, slot, suspicion);
+  }
+
+  #suggestPartition(now: number): boolean {
+    const { adaptivePace, probeIntervalMs } = this.#config;
+    const areMany = this.size >= Math.max(PARTITION_MIN, this.#roster.live * PARTITION_SHARE);
+    return adaptivePace && areMany && now - this.#comebackMs >= DOUBT_PERIODS * probeIntervalMs;
+  }
+
+  /** Rounds a time up, so that the timers of many suspicions wake the process only once. */
+  #batched(atMs: number): number {
+    const stepMs = this.#config.probeTimeoutMs;
+    return this.#partitionSeenMs + Math.ceil((atMs - this.#partitionSeenMs) / stepMs) * stepMs;
   }
 
   /** Moves the deadline earlier, never later. Returns true if it moved. */
@@ -238,10 +288,11 @@ export class Suspicions extends Map<number, Suspicion> {
       this.#firewallDetector?.noteRefusal(slot, env.now);
     const soonestMs = env.now + (lastQuestion ? probeTimeoutMs : 0);
     const durationMs = Math.min(
-      this.durationMs(env.now, suspicion.update),
+      this.durationMs(env.now, suspicion.update) + suspicion.deferredMs,
       suspicion.isReportedDead ? this.#options.intervalMs : Infinity,
     );
-    const deadlineMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);
+    const endMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);
+    const deadlineMs = this.isPartitioned(slot) ? this.#batched(endMs) : endMs;
     if (deadlineMs >= suspicion.deadlineMs) return false;
     suspicion.deadlineMs = deadlineMs;
     this.timeouts.set(env, slot, deadlineMs);
@@ -312,6 +363,9 @@ const HOLD_DOWN_PERIODS = 20;
 /** Two minutes by default, as long as a node counts its own refutations. */
 const DOUBT_PERIODS = 120;
 const REFUSED_SHARE = 0.1;
+/** Number and share of suspected members that indicate a partition. Fewer are cheap to check. */
+export const PARTITION_MIN = 8;
+const PARTITION_SHARE = 0.15;
 /** A suspicion is shortened a few times at most, also if hundreds of members fail at once. */
 const SHORTENED_SHARE = 0.75;
 /** With more of the members left, a suspicion would be at most a few percent shorter. */

@@ -28,13 +28,18 @@ export class TransmitQueue<T, K = number> {
     return this.#items.has(key);
   }
 
-  /** Queues an item. Replaces the one with the same key. */
-  push(key: K, content: T, bytes: number): void {
+  /**
+   * Queues an item. Replaces the one with the same key.
+   *
+   * @param skipped transmissions to leave out, unless the replaced item still needed them
+   */
+  push(key: K, content: T, bytes: number, skipped = 0): void {
+    const sent = skipped && Math.min(skipped, this.#items.get(key)?.sent ?? skipped);
     this.delete(key);
-    const item: TransmitItem<T, K> = { key, content, bytes, sent: 0, stale: false };
+    const item: TransmitItem<T, K> = { key, content, bytes, sent, stale: false };
     this.#items.set(key, item);
     this.#bytes += bytes;
-    if (this.#bySent !== undefined) level(this.#bySent, 0).push(item);
+    if (this.#bySent !== undefined) level(this.#bySent, sent).push(item);
   }
 
   delete(key: K): void {

@@ -49,6 +49,11 @@ export class ActiveProbe {
     return !this.isAnswered && !this.hasSuspected;
   }
 
+  /** Number of helpers that have replied. */
+  get nackCount(): number {
+    return this.helpers.filter(({ failure }) => failure !== undefined).length;
+  }
+
   /** True if a helper has replied. */
   get hasNack(): boolean {
     return this.helpers.some(({ failure }) => failure !== undefined);

@@ -56,3 +56,9 @@ export function provenFailure(
   if (streams !== 'yes') return 'silence';
   return view.suspicions.isFirewallSuspected(now) ? 'silence' : failure;
 }
+
+/** True if others have already confirmed the failure, so that helpers would add nothing. */
+export function isSettled({ suspicions }: MembershipView, probe: ActiveProbe): boolean {
+  const { followsClose, slot } = probe;
+  return !followsClose && suspicions.isPartitioned(slot) && suspicions.isConfirmed(slot);
+}

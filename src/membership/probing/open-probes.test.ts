@@ -41,6 +41,8 @@ test('a failed probe leads to four extra ones, and those that succeed to none', 
 
 test('without any reply, all others are pinged, and no helpers are asked for them', () => {
   const world = afterFailure([]);
+  expect(new Set(world.sentOf('ping').map(({ to }) => to)).size).toBe(13);
+  world.run(501);
   expect(new Set(world.sentOf('ping').map(({ to }) => to)).size).toBeGreaterThanOrEqual(30);
   world.run(900);
   expect(world.sentOf('ping-request').length).toBeLessThanOrEqual(3);
@@ -52,7 +54,7 @@ test('without any reply, all others are pinged, and no helpers are asked for the
 test('an extra probe needs a NACK, for example of the only member that still replies', () => {
   const world = afterFailure([]);
   world.receive('m7', { type: 'gossip', updates: [] });
-  world.run(501);
+  world.run(1001);
   const requests = world.sentOf('ping-request', 'm7');
   expect(requests.length).toBeGreaterThan(25);
   const before = suspects(world).length;

@@ -34,6 +34,11 @@ export class OpenProbes {
     return this.#extra.find(({ info }) => info.peer === peer);
   }
 
+  drop(probe: ActiveProbe): void {
+    if (probe === this.regular) this.regular = undefined;
+    else this.#extra = this.#extra.filter((other) => other !== probe);
+  }
+
   clear(): void {
     this.regular = undefined;
     this.#extra = NO_PROBES;

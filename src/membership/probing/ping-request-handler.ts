@@ -72,7 +72,7 @@ export class PingRequestHandler {
     const indirectPing = this.#open.get(seq);
     if (indirectPing === undefined) return;
     const { config } = this.#view;
-    if (config.streamProbe && config.refusal)
+    if (config.streamProbe && config.refusal && !this.#view.isPartitioned(indirectPing.target))
       this.#pingSender.sendStreamPing(env, indirectPing.target, seq);
     env.after(config.probeTimeoutMs * (NACK_AFTER - STREAM_AFTER), Timer.Nack, seq);
   }

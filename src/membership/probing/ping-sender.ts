@@ -25,6 +25,7 @@ export class PingSender {
   }
 
   sendPing(env: MembershipEnv, to: Peer, seq: number): void {
+    if (this.#view.isPartitioned(to)) return this.repeatPing(env, to, seq);
     env.send(to, {
       type: 'ping',
       seq,

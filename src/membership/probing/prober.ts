@@ -19,7 +19,7 @@ import { coverageMark, ROUNDING_MS, isStreamed } from '../../core/index.ts';
 import type { Peer, SendFailure } from '../../core/index.ts';
 import type { ActiveProbe, ProbeHelper } from './active-probe.ts';
 import { accusersOf, expectsTimeout, isCrashEvident } from './evidence.ts';
-import { isRefusalConfirmed, provenFailure } from './evidence.ts';
+import { isRefusalConfirmed, isSettled, provenFailure } from './evidence.ts';
 import { OpenProbes } from './open-probes.ts';
 import type { PingSender } from './ping-sender.ts';
 import type { ProtocolCounters } from '../counters.ts';
@@ -36,6 +36,8 @@ export class Prober {
   readonly #pingSender: PingSender;
   readonly #pingRequests: PingRequestHandler;
   readonly #probes: OpenProbes;
+  /** The last failed probe without any reply, until the pings that follow it time out. */
+  #unexplained: ActiveProbe | undefined;
   #pingsSent = 0;
   #pingsAnswered = 0;
   /** Created on the first failed ping. */
@@ -121,8 +123,10 @@ export class Prober {
     const { config, roster } = this.#view;
     const { peer } = probe.info;
     if (roster.info(probe.slot)?.peer !== peer) return; // It restarted or moved.
+    if (probe.isExtra) this.#widenSearch(env, probe);
     // A node that receives nothing at all does not bother others with its extra probes.
     if (probe.isExtra && probe.receivedBefore === this.#view.receivedCount) return;
+    if (isSettled(this.#view, probe)) return this.#probes.drop(probe);
     coverageMark('indirect-probe');
     probe.stage = 'indirect';
     const asked: ProbeHelper[] = [];
@@ -275,14 +279,27 @@ export class Prober {
    * failure leads to more than one other, so the number of probes grows quickly. Without any reply,
    * probably most members have crashed, or this node is cut off: the pings find a live helper.
    */
-  #startExtraProbes(env: MembershipEnv, cause: ActiveProbe): void {
-    if (this.#lagFactor > 1) return;
+  #followUp(env: MembershipEnv, cause: ActiveProbe): void {
     const hasReply = isConclusive(cause.failure ?? 'silence') || cause.hasNack;
-    const room = EXTRA_PROBES_MAX - this.#probes.extraCount;
+    this.#unexplained = hasReply ? undefined : cause;
     // Only relays probe other zones, so each must find out by itself if the zone is lost.
     const isRemote = this.#view.zones?.isWatchedByRelay(cause.slot) === true;
-    const count = Math.min(hasReply && !isRemote ? EXTRA_PROBES : EXTRA_PROBES_MAX, room);
-    for (let i = 0; i < count; i++) {
+    const count = hasReply ? EXTRA_PROBES : SEARCH_PROBES;
+    this.#startExtraProbes(env, cause, isRemote ? EXTRA_PROBES_MAX : count);
+  }
+
+  /** Probes many more members if few of the first ones answered, because few share the work. */
+  #widenSearch(env: MembershipEnv, timedOut: ActiveProbe): void {
+    const cause = this.#unexplained;
+    if (cause?.receivedBefore !== timedOut.receivedBefore) return;
+    this.#unexplained = undefined;
+    if (this.#probes.extraCount >= SEARCH_PROBES * SEARCH_FAILED_SHARE)
+      this.#startExtraProbes(env, cause, EXTRA_PROBES_MAX);
+  }
+
+  #startExtraProbes(env: MembershipEnv, cause: ActiveProbe, count: number): void {
+    if (this.#lagFactor > 1) return;
+    for (let left = Math.min(count, EXTRA_PROBES_MAX - this.#probes.extraCount); left > 0; left--) {
       if (!this.#startProbe(env, this.#probes.open(env, cause))) return;
     }
   }
@@ -324,14 +341,14 @@ export class Prober {
     const probe = this.#probes.regular;
     if (probe === undefined || probe.isAnswered) return;
     const { config, health, roster } = this.#view;
-    const replied = probe.helpers.filter(({ failure }) => failure !== undefined).length;
+
     // A suspected helper has probably crashed.
     const asked = probe.helpers.filter(
       ({ failure, peer }) =>
         failure !== undefined || roster.status(roster.slotOfPeer(peer)) === 'alive',
     ).length;
     // Helpers without any reply indicate that this node is the one with the problem.
-    health.applyDelta(config.nacks && asked > 0 ? asked - replied : 1);
+    health.applyDelta(config.nacks && asked > 0 ? asked - probe.nackCount : 1);
     this.#suspectTarget(env, probe);
   }
 
@@ -360,7 +377,7 @@ export class Prober {
     this.#recordResult(env, probe, met, path.tookMs);
     // A refusal, or the known fault of the target, explains a single failure.
     const isExplained = isConclusive(met) ? suspicions.size < 2 : roster.isUnsound(probe.slot);
-    if (!isExplained) this.#view.quality.checkReach(env);
+    if (!isExplained) this.#view.quality.handleFailedProbe(env, probe);
     if (hasOnlyTimeouts(accusers) && expectsTimeout(this.#view, env.now, probe)) return;
     this.#view.suspectMember(env, probe.slot, accusers, path);
     if (probe.followsClose && met === 'refused') {
@@ -368,7 +385,7 @@ export class Prober {
       suspicions.shorten(env, probe.slot, config.probeTimeoutMs * CLOSED_SUSPICION_SHARE * factor);
     }
     if (probe === this.#probes.sweep) this.#startProbe(env, this.#probes.openSuccessor(env));
-    this.#startExtraProbes(env, probe);
+    this.#followUp(env, probe);
   }
 
   /** Probes slow down half as much as gossip, so one late timer does not affect them. */
@@ -398,6 +415,10 @@ const FAILURE_BY_REASON: Readonly<Record<SendFailure, ProbeFailure | undefined>>
 };
 /** Extra probes after a failure with a reply. */
 const EXTRA_PROBES = 4;
+/** The same without a reply. In an even partition, an eighth of all probes fail that way. */
+const SEARCH_PROBES = 12;
+/** In an even partition, one search in 50 leaves this share of its pings unanswered. */
+const SEARCH_FAILED_SHARE = 0.8;
 /** Extra probes at a time. */
 const EXTRA_PROBES_MAX = 128;
 /** Time for an extra probe to ask helpers twice. */

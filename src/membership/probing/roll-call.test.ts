@@ -17,7 +17,7 @@ function pingsOf(world: IsolatedNode): number {
 
 test.each([
   [30, 30, 30],
-  [1000, 1000, 128],
+  [1000, 1000, 24],
   [29, 14, 29],
 ])(
   'among %i members of which %i answer, one round of %i pings is enough',
@@ -46,6 +46,23 @@ test('a member that never answers gets five pings, and two in each repetition', 
   expect(pings()).toHaveLength(5);
   world.run(2000);
   expect(pings()).toHaveLength(7);
+});
+
+test('a failed spot check is followed by the full sample', () => {
+  const world = accused(1000, 100);
+  world.run(600);
+  expect(pingsOf(world)).toBe(24 + 128);
+});
+
+test('an overloaded node abandons its roll call', () => {
+  const world = accused(100, 10);
+  for (let i = 0; i < 3; i++) {
+    world.stall(300);
+    world.run(1);
+  }
+  world.clearEffects();
+  world.run(500);
+  expect(pingsOf(world)).toBe(0);
 });
 
 test('the ack of a roll call carries no updates', () => {

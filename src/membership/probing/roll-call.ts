@@ -14,6 +14,7 @@ import { Timer } from '../timers.ts';
 
 /** This ping and its ack carry no updates, because copies to a broken member would be wasted. */
 export const ROLL_CALL_SEQ = SEQ_MAX + 1;
+const PING = { type: 'ping', seq: ROLL_CALL_SEQ, updates: [] } as const;
 
 /** Roll calls that have failed in a row. */
 export interface Outage {
@@ -36,6 +37,8 @@ interface Call {
   rounds: number;
   /** Members that didn't answer at all in the previous repetition. */
   silent: ReadonlySet<Peer>;
+  /** True while only the first few members have been pinged. */
+  isSpotCheck: boolean;
 }
 
 export class RollCall {
@@ -47,6 +50,11 @@ export class RollCall {
 
   constructor(list: MemberList) {
     this.#list = list;
+  }
+
+  /** True if timers are so late that missing acks prove nothing, and pings would add to the load. */
+  get isOverloaded(): boolean {
+    return this.#list.broadcasts.lagFactor > LAG_FACTOR_MAX;
   }
 
   /**
@@ -68,8 +76,10 @@ export class RollCall {
       longAtMs: env.now - config.probeIntervalMs + suspicions.minMs,
       rounds: 0,
       silent: new Set(),
+      isSpotCheck: live - 1 > CALLED_MAX,
     };
-    this.#sendRound(env, this.#call);
+    if (this.#call.isSpotCheck) this.#sendSpotCheck(env, this.#call);
+    else this.#sendRound(env, this.#call);
   }
 
   handleAck(from: Peer): void {
@@ -80,7 +90,10 @@ export class RollCall {
   /** Returns the outage if the roll call has failed. It is repeated until the outage is long. */
   handleTimer(env: MembershipEnv): Outage | undefined {
     const call = this.#call!;
-    if (call.rounds > 0 && hasQuorum(call)) this.#pass(env.now);
+    const hasPassed = call.isSpotCheck ? passesSpotCheck(call) : call.rounds > 0 && hasQuorum(call);
+    call.isSpotCheck = false;
+    if (hasPassed) this.#pass(env.now);
+    else if (this.isOverloaded) this.#rest(env.now, REST_PERIODS);
     else if (call.rounds < ROUNDS) this.#sendRound(env, call);
     else return this.#fail(env, call);
     return undefined;
@@ -105,6 +118,11 @@ export class RollCall {
     };
   }
 
+  #sendSpotCheck(env: MembershipEnv, { acks }: Call): void {
+    for (const peer of [...acks.keys()].slice(0, SPOT_CHECKED)) env.send(peer, PING);
+    env.after(this.#list.config.probeTimeoutMs, Timer.RollCall);
+  }
+
   #sendRound(env: MembershipEnv, call: Call): void {
     const { config, roster } = this.#list;
     if (call.rounds++ === 0) for (const peer of call.acks.keys()) call.acks.set(peer, 0);
@@ -113,7 +131,7 @@ export class RollCall {
       const isGivenUp =
         count === 0 && call.rounds > (call.silent.has(peer) ? RETRIED_ROUNDS : ACKS);
       const isAsked = count < ACKS && !isGivenUp && roster.slotOfPeer(peer) >= 0;
-      if (isAsked) env.send(peer, { type: 'ping', seq: ROLL_CALL_SEQ, updates: [] });
+      if (isAsked) env.send(peer, PING);
     }
     const awaitsAcks = call.rounds === 1 || call.rounds === ROUNDS;
     env.after(config.probeIntervalMs * (awaitsAcks ? WAIT_SHARE : ROUND_SHARE), Timer.RollCall);
@@ -123,6 +141,10 @@ export class RollCall {
     this.#call = undefined;
     this.#restsUntilMs = now + periods * this.#list.config.probeIntervalMs;
   }
+}
+
+function passesSpotCheck({ acks }: Call): boolean {
+  return [...acks.values()].filter((count) => count > 0).length >= SPOT_CHECK_QUORUM;
 }
 
 function hasQuorum({ acks, quorum, rounds }: Call): boolean {
@@ -146,7 +168,13 @@ const ROUND_SHARE = 0.05;
 const CALLED_MAX = 128;
 /** A third of the sample. If half of all members answer, one sample in 20,000 has fewer. */
 const SAMPLE_QUORUM = 42;
+/** A smaller sample comes first, because all members call at once in a partition or a merge. */
+const SPOT_CHECKED = 24;
+/** A node passes 92 % of the time if half the members answer, and 0.03 % if a tenth do. */
+const SPOT_CHECK_QUORUM = 9;
 /** Bounds the pings of a healthy node that a broken one accuses all the time. */
 const REST_PERIODS = 2;
 /** More failed roll calls would tell nothing new. */
 const OUTAGE_REST_PERIODS = 20;
+/** Exceeded after two late timers in a row. */
+const LAG_FACTOR_MAX = 2;

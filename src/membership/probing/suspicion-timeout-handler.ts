@@ -32,6 +32,10 @@ export class SuspicionTimeoutHandler {
     if (!suspicions.finalProbes.isDue(env, slot, dueMs) || suspicion === undefined) return;
     const isDoubtful = this.#view.config.doubt && suspicions.areDoubtful(env.now);
     if (suspicion.receivedAtFinalProbe === undefined) {
+      if (this.#leavesProbeToOthers(env, slot, suspicion)) {
+        const delayMs = (suspicions.minMs / 2) * this.#view.broadcasts.lagFactor;
+        return suspicions.defer(env, slot, suspicion, delayMs);
+      }
       this.#sendFinalProbe(env, suspicion);
     } else if (isDoubtful && suspicion.repeatedPings < REPEATED_PINGS) {
       coverageMark('final-ping-repeated');
@@ -54,6 +58,13 @@ export class SuspicionTimeoutHandler {
       suspicion.deadlineMs = env.now + delayMs;
       suspicions.timeouts.set(env, slot, suspicion.deadlineMs);
     }
+  }
+
+  /** In a partition, a few members probe each suspect. The others wait for their verdict, once. */
+  #leavesProbeToOthers({ random }: MembershipEnv, slot: number, suspicion: Suspicion): boolean {
+    const { suspicions } = this.#view;
+    if (suspicion.deferredMs > 0 || suspicion.isReportedDead) return false;
+    return suspicions.isPartitioned(slot) && random.below(suspicions.live) >= PROBERS;
   }
 
   #nextPingMs({ deadlineMs, receivedAtFinalProbe, repeatedPings }: Suspicion): number {
@@ -149,6 +160,8 @@ export class SuspicionTimeoutHandler {
 
 /** Expected number of members whose final probe opens a connection. None does in 1 of 3,000. */
 const DIALLERS = 8;
+/** Expected number of members that send a final probe across a partition without waiting. */
+const PROBERS = 8;
 /** At 5 % loss, one final probe in a million loses all six round trips. */
 const REPEATED_PINGS = 5;
 /** Share of the probe timeout between two pings. It leaves half of the timeout for the last ack. */
