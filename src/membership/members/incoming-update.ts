@@ -65,7 +65,7 @@ export function verifyDeath(
 }
 
 /**
- * True for one of the many deaths that the other side of a healed partition reports about this side.
+ * True for one of the many deaths that the other side of a healed partition reports about ours.
  * These members are about to refute, so pinging all of them would only slow down the merge.
  */
 export function isMergeReport(

@@ -52,7 +52,7 @@ export class RollCall {
     this.#list = list;
   }
 
-  /** True if timers are so late that missing acks prove nothing, and pings would add to the load. */
+  /** True if timers are so late that missing acks prove nothing, and pings add to the load. */
   get isOverloaded(): boolean {
     return this.#list.broadcasts.lagFactor > LAG_FACTOR_MAX;
   }

@@ -204,7 +204,7 @@ export class MachineSource implements Source {
     if (isAlone) startAlone(host);
   }
 
-  /** Announces this process to a few others directly. Gossip takes some rounds to reach the rest. */
+  /** Announces this process to a few others directly. Gossip reaches the rest a bit later. */
   #greetOthers(host: LiveHost): void {
     try {
       const others = this.#otherAddresses(host).slice(-GREETED_MAX);
