@@ -81,7 +81,7 @@ const OPTIONS = {
 
   /** Interval between comparisons of the state with a random member, while nothing differs. */
   compareIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
-  /** Adapts the intervals of comparisons, push-pull and gossip to cluster size and activity. */
+  /** Adapts sync and gossip intervals to size and activity, and skips checks in partitions. */
   adaptivePace: { lan: true },
   /** Maximum number of keys in the state of one node. As many deleted ones are remembered. */
   stateEntriesMax: { lan: 4096, range: [0, 1_000_000] },
