@@ -29,7 +29,7 @@ test('the first version gets two leaders, and the error names the seed', async (
   const { seed, faults, message } = error as ExploreError;
   expect(message).toContain(`seeds: [${seed}],`);
   expect(message).toContain("deeply equal [ 'a' ]");
-  expect(faults.length).toBeLessThanOrEqual(6); // Begin and end of three faults.
+  expect(message).toMatch(/with [1-4] of its \d+ troubles/);
   const replay = explore({ seeds: [seed], faults, test: choosing(hastyLeader) });
   await expect(replay).rejects.toThrow(`seed ${seed} fails`);
   await explore({ seeds: [seed], faults, test: choosing(leader) });

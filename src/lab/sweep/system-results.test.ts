@@ -38,7 +38,11 @@ function expectTime(scenario: Scenario, key: string, fromMs: number, isMet: Cond
   expect(ms && Math.ceil(ms / POLL_MS) * POLL_MS).toBe(observedMs);
 }
 
-const isHealed: Condition = (status, { isUp }) => isUp === (status === 'alive');
+/** The lists must also be equal: a viewer may have missed both a suspicion and its refutation. */
+const isHealed: Condition = (status, { isUp, protocol }, viewer) =>
+  isUp
+    ? status === 'alive' && protocol.checksum() === viewer.protocol.checksum()
+    : status !== 'alive';
 
 describe.for(COMPARED_DESIGNS)('%s', (design) => {
   test('start and join end when all list the new nodes', () => {

@@ -23,6 +23,10 @@ function dead(world: IsolatedNode) {
   return FAR.filter((name) => world.status(name) === 'dead');
 }
 
+function rollCallPings(world: IsolatedNode) {
+  return world.sentOf('ping').filter(({ message }) => message.seq === ROLL_CALL_SEQ).length;
+}
+
 function refute(world: IsolatedNode, name: string) {
   world.gossip('near0', world.update(name, 'alive', { incarnation: 1 }));
 }
@@ -38,6 +42,13 @@ describe('gossip', () => {
     world.run(3000);
     const isSent = FAR.slice(0, 14).some((name) => world.sentOf('gossip', name).length > 0);
     expect(isSent).toBe(expected);
+  });
+
+  test('still repeats a suspicion in full if its confirmation comes first', () => {
+    const world = suspecting(FAR, ['near0']);
+    for (const name of FAR) world.gossip('near0', world.suspicion(name, ['near1']));
+    world.run(5000);
+    expect(FAR.flatMap((name) => world.updatesSent(name)).length / FAR.length).toBeGreaterThan(4);
   });
 
   test('repeats a confirmation less often than a suspicion', () => {
@@ -67,6 +78,26 @@ describe('probes', () => {
     expect(world.sentOf('ping-request')).not.toEqual([]);
   });
 
+  test('a failure without any reply leads to few pings if half the members answer', () => {
+    const world = suspecting([]);
+    for (const name of FAR) world.responsive.delete(name);
+    while (world.eventsOf('member-suspected').length === 0) world.run(10);
+    world.run(1000);
+    expect(world.sentOf('ping').length - rollCallPings(world)).toBeLessThan(30);
+  });
+
+  test('one passed roll call covers the next failures that a helper confirms', () => {
+    const world = suspecting([]);
+    for (const name of FAR) world.responsive.delete(name);
+    for (let answered = 0; world.elapsedMs < 15_000; world.run(100)) {
+      const requests = world.sentOf('ping-request', 'near0');
+      for (const { message } of requests.slice(answered))
+        world.receive('near0', { type: 'nack', seq: message.seq, failure: 'silence', updates: [] });
+      answered = requests.length;
+    }
+    expect(rollCallPings(world)).toBe(100);
+  });
+
   test('a helper only pings, without opening a connection', () => {
     const world = suspecting();
     world.receive('near1', {
@@ -94,13 +125,24 @@ describe('probes', () => {
     for (const name of helpers.slice(0, replies))
       world.receive(name, { type: 'nack', seq, failure: 'silence', updates: [] });
     world.run(600);
-    expect(world.sentOf('ping').some(({ message }) => message.seq === ROLL_CALL_SEQ)).toBe(
-      expected,
-    );
+    expect(rollCallPings(world) > 0).toBe(expected);
   });
 });
 
 describe('deaths', () => {
+  test('final probes are sent in batches', () => {
+    const world = suspecting([]);
+    for (const name of FAR) {
+      world.responsive.delete(name);
+      world.gossip('near0', world.suspicion(name, ['near0']));
+      world.run(17);
+    }
+    for (const name of FAR) world.gossip('near0', world.suspicion(name, ACCUSERS));
+    world.run(15_000);
+    const times = FAR.map((name) => Math.round(world.sentOf('ping', name).at(-1)!.atMs));
+    expect(new Set(times).size).toBeLessThan(12);
+  });
+
   test('a node declares its share, and the rest only if nobody else does', () => {
     const world = suspecting();
     world.run(AFTER_MIN_MS + 500);
@@ -132,7 +174,7 @@ describe('deaths', () => {
     refute(world, 'near2');
     for (const name of FAR) {
       world.responsive.delete(name);
-      world.gossip(reporter, world.update(name, 'dead'));
+      world.gossip(reporter, { ...world.suspicion(name, [reporter]), status: 'dead' });
     }
     world.run(2000);
     expect(dead(world)).toHaveLength(checked);

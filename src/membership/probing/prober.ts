@@ -341,7 +341,6 @@ export class Prober {
     const probe = this.#probes.regular;
     if (probe === undefined || probe.isAnswered) return;
     const { config, health, roster } = this.#view;
-
     // A suspected helper has probably crashed.
     const asked = probe.helpers.filter(
       ({ failure, peer }) =>
