@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, readdirSync } from 'node:fs';
 import module from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../test/support/temporary-folder.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../dist/cli/main.js');
 
@@ -12,8 +12,7 @@ test.skipIf(!('enableCompileCache' in module) || process.platform === 'win32').f
   ['writable by others', 0o777, {}, []],
   ['turned off', 0o755, { NODE_DISABLE_COMPILE_CACHE: '1' }, []],
 ] as const)('the compile cache, if it is %s', ([, mode, variables, expected]) => {
-  const folder = mkdtempSync(join(tmpdir(), 'hearsay-test-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   chmodSync(folder, mode);
   const env = { XDG_CACHE_HOME: folder, ...variables };
   execFileSync(process.execPath, [PROGRAM, '--version'], { env });

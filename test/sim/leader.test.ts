@@ -30,6 +30,7 @@ test('the first version gets two leaders, and the error names the seed', async (
   expect(message).toContain(`seeds: [${seed}],`);
   expect(message).toContain("deeply equal [ 'a' ]");
   expect(message).toMatch(/with [1-4] of its \d+ troubles/);
+  expect(faults.length).toBeLessThanOrEqual(8); // Start and end of four faults.
   const replay = explore({ seeds: [seed], faults, test: choosing(hastyLeader) });
   await expect(replay).rejects.toThrow(`seed ${seed} fails`);
   await explore({ seeds: [seed], faults, test: choosing(leader) });

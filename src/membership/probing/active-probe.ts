@@ -56,7 +56,7 @@ export class ActiveProbe {
 
   /** True if a helper has replied. */
   get hasNack(): boolean {
-    return this.helpers.some(({ failure }) => failure !== undefined);
+    return this.nackCount > 0;
   }
 
   /** True for the sequence number of a ping or the stream ping. */
