@@ -20,6 +20,8 @@ import { HEALTH_SCORE_MAX, type MemberList } from './member-list.ts';
 export class LocalQuality {
   readonly #list: MemberList;
   readonly #rollCall: RollCall;
+  /** Timestamps all evidence: refutations, pauses, faults and outages. */
+  readonly #evidenceClock = new EvidenceClock();
   /** The latest refutations, oldest first. */
   #refutations: readonly { readonly atMs: number; update: MemberUpdate }[] = [];
   /** The last time without any input: its start, and the latest possible end. */
@@ -34,8 +36,6 @@ export class LocalQuality {
   #cutOff: { readonly atMs: number; readonly refutations: number } | undefined;
   /** Number of live members before the last outage, in which this node may declare most dead. */
   #beforeOutage: { readonly live: number; readonly untilMs: number } | undefined;
-  /** Time since which this node lists no other live member. */
-  #isolatedSinceMs: number | undefined;
   #stablePeriods = 0;
   /** End of the present or last time as an unsound member. */
   #unsoundUntilMs = -Infinity;
@@ -88,7 +88,7 @@ export class LocalQuality {
     }
     // A group may be the smaller side of a single partition, so it gets a second chance.
     const refutations = outage.isAlone && outage.live >= CUT_OFF_MEMBERS_MIN ? 1 : 2;
-    if (outage.isLong) this.#cutOff = { atMs: env.now, refutations };
+    if (outage.isLong) this.#cutOff = { atMs: this.#evidenceClock.read(env.now), refutations };
     this.#handleOwnFault(env);
   }
 
@@ -96,7 +96,8 @@ export class LocalQuality {
   handleRefutation(env: MembershipEnv, update: MemberUpdate): void {
     if (!this.#list.config.quality || !this.#isCredible(update)) return;
     if (qualityOf(this.#list.self.info) === 'unsound') return this.#startStableTime(env.now);
-    this.#refutations = [...this.#refutations, { atMs: env.now, update }].slice(-REFUTATIONS_KEPT);
+    const atMs = this.#evidenceClock.read(env.now);
+    this.#refutations = [...this.#refutations, { atMs, update }].slice(-REFUTATIONS_KEPT);
     if (!this.#checkEvidence(env)) this.checkReach(env);
   }
 
@@ -114,21 +115,26 @@ export class LocalQuality {
 
   /** Call it after this process has stood still. Its refutation comes first, or soon. */
   handlePause(env: MembershipEnv, forMs: number): void {
-    if (forMs >= this.#list.suspicions.minMs)
-      [this.#earlierPauseMs, this.#lastPauseMs] = [this.#lastPauseMs, env.now];
+    if (forMs >= this.#list.suspicions.minMs) {
+      this.#earlierPauseMs = this.#lastPauseMs;
+      this.#lastPauseMs = this.#evidenceClock.read(env.now);
+    }
     this.#handleOwnFault(env);
   }
 
   /** Makes this node sound after its stable time and a roll call, or if too many are unsound. */
   handlePeriod(env: MembershipEnv): void {
-    const { roster, self } = this.#list;
-    this.#isolatedSinceMs = roster.live > 1 ? undefined : (this.#isolatedSinceMs ?? env.now);
+    const { health, roster, self } = this.#list;
+    this.#evidenceClock.setIsolated(env.now, roster.live <= 1);
     if (qualityOf(self.info) === 'sound' || self.currentUpdate.status === 'left') return;
     if (this.#rollCall.passedMs < this.#unsoundUntilMs && !this.#areTooMany(env.now)) {
       // A node that others list as dead gets no suspicions, so their absence proves nothing.
       if (env.now >= this.#unsoundUntilMs) this.#rollCall.start(env, this.#clusterSize(env.now));
       return;
     }
+    // A roll call can pass in a brief gap between two outages. The health score takes longer.
+    const isRecovering = health.score > 0 && this.#clusterSize(env.now) > 1;
+    if (isRecovering && !this.#areTooMany(env.now)) return;
     this.#refutations = [];
     this.#silence = undefined;
     this.#cutOff = undefined;
@@ -139,7 +145,8 @@ export class LocalQuality {
 
   #handleOwnFault(env: MembershipEnv): void {
     const { self } = this.#list;
-    [this.#earlierFaultMs, this.#lastFaultMs] = [this.#lastFaultMs, env.now];
+    this.#earlierFaultMs = this.#lastFaultMs;
+    this.#lastFaultMs = this.#evidenceClock.read(env.now);
     if (qualityOf(self.info) === 'unsound' || self.currentUpdate.status === 'left') return;
     if (this.#checkEvidence(env)) this.#list.announceChange(env);
   }
@@ -147,8 +154,7 @@ export class LocalQuality {
   /** Returns true if this sound node has become unsound. */
   #checkEvidence(env: MembershipEnv): boolean {
     const periodMs = this.#list.config.probeIntervalMs;
-    // An isolated node cannot refute, so its evidence must not expire meanwhile.
-    const sinceMs = (this.#isolatedSinceMs ?? env.now) - WINDOW_PERIODS * periodMs;
+    const sinceMs = this.#evidenceClock.read(env.now) - WINDOW_PERIODS * periodMs;
     this.#refutations = this.#refutations.filter(
       ({ atMs, update }) => atMs >= sinceMs && this.#isCredible(update),
     );
@@ -213,6 +219,22 @@ export class LocalQuality {
   #clusterSize(now: number): number {
     const { live = 0, untilMs = now } = this.#beforeOutage ?? {};
     return Math.max(this.#list.roster.live, now < untilMs ? live : 0);
+  }
+}
+
+/** Stops while this node is isolated. It can't refute then, so its evidence must not expire. */
+class EvidenceClock {
+  #isolatedSinceMs: number | undefined;
+  /** Total length of earlier isolations. */
+  #skippedMs = 0;
+
+  read(now: number): number {
+    return (this.#isolatedSinceMs ?? now) - this.#skippedMs;
+  }
+
+  setIsolated(now: number, isIsolated: boolean): void {
+    this.#skippedMs += now - (this.#isolatedSinceMs ?? now);
+    this.#isolatedSinceMs = isIsolated ? now : undefined;
   }
 }
 
