@@ -7,6 +7,7 @@ import type { BaseMessage, JoinReply, PushPullState } from './messages.ts';
 import { ROLL_CALL_SEQ } from './probing/roll-call.ts';
 import type { Parts } from './parts.ts';
 import { isHello } from './messages.ts';
+import { sendGossip } from './members/gossip-round.ts';
 import { Timer } from './timers.ts';
 import { UDP_CHECK_SEQ } from './udp-fallback.ts';
 import { readLeavingNotice } from './release-0-4.ts';
@@ -200,7 +201,7 @@ function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): vo
   if (number !== parts.view.broadcasts.timerNumber) return;
   parts.view.suspicions.updateDeadlines(env);
   parts.prober.sweep(env);
-  if (parts.view.sendGossip(env)) return;
+  if (sendGossip(env, parts.view)) return;
   parts.pushPull.handleEmptyQueue(env);
   parts.lifecycle.handleEmptyQueue(env);
 }

@@ -5,7 +5,7 @@ import { coverageMark, type Peer, type Status } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { ProbePath } from '../events.ts';
 import type { MemberList } from './member-list.ts';
-import { PARTITION_MIN } from './suspicions.ts';
+import { PARTITION_MIN } from './mass-failures.ts';
 
 /** Where an update comes from, and if it is broadcast. */
 export interface UpdateSource {

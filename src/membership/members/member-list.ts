@@ -23,7 +23,7 @@ import { memberSnapshot } from './member-events.ts';
 import { Suspicions } from './suspicions.ts';
 import { Tombstones } from './tombstones.ts';
 import { Zones } from '../zones/zones.ts';
-import { Timer } from '../timers.ts';
+import { CatchUp } from './catch-up.ts';
 import { ANNOUNCEMENT_SEQ } from '../wire/announcement.ts';
 import { Phases } from './phases.ts';
 
@@ -294,24 +294,6 @@ export class MemberList {
     return this.broadcasts.take(bytesMax, this.roster.live, times, urgent);
   }
 
-  /** Sends queued updates to a few members. Returns false if there are none. */
-  sendGossip(env: MembershipEnv): boolean {
-    const { roundsAtOnce } = this.broadcasts;
-    if (
-      !this.broadcasts.startRound(env, this.roster.live, this.self.currentUpdate.status === 'left')
-    )
-      return false;
-    // After a mass failure, one packet in each round would need many seconds for all updates.
-    const failures = Math.min(this.broadcasts.size, this.suspicions.size + this.tombstones.size);
-    let packets = Math.min(
-      GOSSIP_PACKETS_MAX,
-      Math.max(roundsAtOnce, failures / FAILURES_PER_PACKET),
-    );
-    do this.#sendGossipPacket(env);
-    while (--packets >= 1 && this.broadcasts.size > 0);
-    return true;
-  }
-
   fitsPacket(type: PacketType, updates: readonly MemberUpdate[]): boolean {
     return updateListBytes(updates) <= this.#roomForUpdates(type);
   }
@@ -360,18 +342,6 @@ export class MemberList {
     this.#suspectedRoutes |= 1 << (peer & ROUTES_MASK);
   }
 
-  #sendGossipPacket(env: MembershipEnv): void {
-    const slots = this.pickNear(this.config.gossipFanout, env.random);
-    // If most members have crashed, random ones would rarely include another survivor.
-    if (slots.every((slot) => this.roster.status(slot) === 'suspect')) {
-      this.includeLastSender(slots);
-    }
-    const updates = this.takeBroadcasts('gossip', Math.max(1, slots.length));
-    // Copies that a partition would drop still count, so this side doesn't get twice as many.
-    const reachable = slots.filter((slot) => !this.suspicions.isPartitioned(slot));
-    if (updates.length > 0) this.gossipTo(env, reachable, { type: 'gossip', updates });
-  }
-
   #pickPartner(random: Random): number {
     const zones = this.zones?.drawRemoteSync(random) === false ? this.zones : undefined;
     return zones?.pickLocal(1, random)?.[0] ?? this.roster.pick(random, this.selfSlot);
@@ -391,47 +361,11 @@ export function seqAfter(seq: number): number {
 export const SEQ_MAX = 0xfffffffc;
 
 const NO_UPDATES: readonly MemberUpdate[] = [];
-/** A packet holds about 16, so each update is sent in every second round. */
-const FAILURES_PER_PACKET = 32;
-/** With the preset `lan`, a node then sends 170 kB/s for some seconds. */
-const GOSSIP_PACKETS_MAX = 8;
 /** With a quarter of the members suspected, one pick in 64 is suspected, too. */
 const PICK_RETRIES = 2;
 /** Number of bits, less one, in the bitmap of suspected routes. */
 const ROUTES_MASK = 31;
 /** S of Lifeguard. */
 export const HEALTH_SCORE_MAX = 8;
-
-/**
- * Repeats the push-pull after many members have joined at once, because gossip about them would
- * take minutes. It ends after a few push-pulls without a difference.
- */
-class CatchUp {
-  #roundsLeft = 0;
-
-  /** Call it when gossip leaves a new member to push-pull. */
-  start(env: MembershipEnv, live: number): void {
-    const isWaiting = this.#roundsLeft > 0;
-    this.#roundsLeft = ROUNDS;
-    if (!isWaiting) this.#setTimer(env, live);
-  }
-
-  /** Call it with each push-pull. */
-  handleTimer(env: MembershipEnv, live: number, lagFactor: number): void {
-    this.#roundsLeft--;
-    if (this.#roundsLeft > 0) this.#setTimer(env, live, lagFactor);
-  }
-
-  #setTimer(env: MembershipEnv, live: number, lagFactor = 1): void {
-    const meanMs = Math.max(MS_MIN, (MS_MIN * lagFactor) / 2, live * MS_PER_MEMBER);
-    env.after((0.5 + env.random.float()) * meanMs, Timer.CatchUp);
-  }
-}
-
-/** Two nodes may lack the same members, so one push-pull without a difference is not enough. */
-const ROUNDS = 3;
-/** Limits the traffic of long lists: their digests cost 2 kB/s. */
-const MS_PER_MEMBER = 2;
-const MS_MIN = 1000;
 /** Rank of a member that is neither a guest nor leaving. */
 const STAYING = 2;

@@ -10,10 +10,12 @@ import {
 import type { SuspicionOptions } from '../probing/suspicion-timeout.ts';
 import { changedUpdate, NO_ACCUSERS, type MemberUpdate } from './member-info.ts';
 import { hasOnlyTimeouts, mergeAccusations } from './accusation.ts';
+import { PartitionDetector, RejectingFirewallDetector } from './mass-failures.ts';
+import { MemberTimers } from './member-timers.ts';
 import { qualityOf } from './quality.ts';
 import type { MemberInterner } from './member-interner.ts';
 import type { MemberTable } from './member-table.ts';
-import { invariantBroken, coverageMark, ROUNDING_MS } from '../../core/index.ts';
+import { invariantBroken, coverageMark } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
@@ -53,13 +55,10 @@ export class Suspicions extends Map<number, Suspicion> {
   readonly #interner: MemberInterner;
   readonly #options: SuspicionOptions;
   readonly #accusersMax: number;
+  readonly #partition: PartitionDetector;
   readonly #firewallDetector: RejectingFirewallDetector | undefined;
   /** Most live members at the start of a suspicion, since none was open. */
   #liveMax = 0;
-  /** Last time at which so many suspicions were open that the network is probably partitioned. */
-  #partitionSeenMs = -Infinity;
-  /** Last time at which a member refuted its death, or a confirmed suspicion. */
-  #comebackMs = -Infinity;
   /** Time of the latest refutation by another member. */
   #latestRefutationMs = -Infinity;
   /** Time of the last refutation of each alive member, by slot. */
@@ -70,6 +69,7 @@ export class Suspicions extends Map<number, Suspicion> {
     this.#config = config;
     this.#roster = roster;
     this.#interner = interner;
+    this.#partition = new PartitionDetector(config);
     this.#firewallDetector = config.massRefusal ? new RejectingFirewallDetector() : undefined;
     this.#accusersMax = Math.max(
       config.confirmations + 1,
@@ -115,7 +115,7 @@ export class Suspicions extends Map<number, Suspicion> {
    */
   isPartitioned(slot: number): boolean {
     const suspicion = this.get(slot);
-    if (suspicion === undefined || suspicion.sinceMs > this.#partitionSeenMs) return false;
+    if (suspicion === undefined || !this.#partition.wasSeenSince(suspicion.sinceMs)) return false;
     const { accusers } = suspicion.update;
     return accusers.length > 0 && hasOnlyTimeouts(accusers);
   }
@@ -159,9 +159,7 @@ export class Suspicions extends Map<number, Suspicion> {
     received: number,
   ): void {
     if (wasAccused && update.status === 'alive' && (!this.has(slot) || this.isConfirmed(slot))) {
-      // The partition has healed, or the suspects are only overloaded. Each needs a full check.
-      this.#comebackMs = env.now;
-      this.#partitionSeenMs = -Infinity;
+      this.#partition.noteComeback(env.now);
     }
     this.delete(slot);
     if (update.status !== 'alive') this.#refutedAtMs?.delete(slot);
@@ -261,21 +259,9 @@ export class Suspicions extends Map<number, Suspicion> {
     };
     this.#liveMax = Math.max(this.size === 0 ? 0 : this.#liveMax, this.#roster.live);
     this.set(slot, suspicion);
-    if (this.#suggestPartition(env.now)) this.#partitionSeenMs = env.now;
+    this.#partition.noteSuspects(env.now, this.size, this.#roster.live);
     if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
     this.#setDeadline(env, slot, suspicion);
-  }
-
-  #suggestPartition(now: number): boolean {
-    const { adaptivePace, probeIntervalMs } = this.#config;
-    const areMany = this.size >= Math.max(PARTITION_MIN, this.#roster.live * PARTITION_SHARE);
-    return adaptivePace && areMany && now - this.#comebackMs >= DOUBT_PERIODS * probeIntervalMs;
-  }
-
-  /** Rounds a time up, so that the timers of many suspicions wake the process only once. */
-  #batched(atMs: number): number {
-    const stepMs = this.#config.probeTimeoutMs;
-    return this.#partitionSeenMs + Math.ceil((atMs - this.#partitionSeenMs) / stepMs) * stepMs;
   }
 
   /** Moves the deadline earlier, never later. Returns true if it moved. */
@@ -292,67 +278,12 @@ export class Suspicions extends Map<number, Suspicion> {
       suspicion.isReportedDead ? this.#options.intervalMs : Infinity,
     );
     const endMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);
-    const deadlineMs = this.isPartitioned(slot) ? this.#batched(endMs) : endMs;
+    const deadlineMs = this.isPartitioned(slot) ? this.#partition.batched(endMs) : endMs;
     if (deadlineMs >= suspicion.deadlineMs) return false;
     suspicion.deadlineMs = deadlineMs;
     this.timeouts.set(env, slot, deadlineMs);
     if (lastQuestion) this.finalProbes.set(env, slot, deadlineMs - probeTimeoutMs);
     return true;
-  }
-}
-
-/**
- * Timers of one kind, by member. Timers cannot be cancelled, so one for each suspicion would let
- * forged suspicions fill the memory. Instead each member has at most one pending timer that is
- * early enough; if it fires too early, it is set again.
- */
-class MemberTimers {
-  readonly #timer: number;
-  /** Time of the earliest pending timer, by slot. */
-  #pending: Map<number, number> | undefined;
-
-  constructor(timer: number) {
-    this.#timer = timer;
-  }
-
-  /** Makes a timer fire at this time or earlier. */
-  set(env: MembershipEnv, slot: number, atMs: number): void {
-    const pending = this.#pending?.get(slot);
-    if (pending !== undefined && pending <= atMs) return;
-    (this.#pending ??= new Map()).set(slot, atMs);
-    env.after(Math.max(0, atMs - env.now), this.#timer, slot);
-  }
-
-  /** True if this time has come. Otherwise sets the timer that has just fired again. */
-  isDue(env: MembershipEnv, slot: number, atMs: number): boolean {
-    const pending = this.#pending?.get(slot);
-    if (pending !== undefined && pending <= env.now + ROUNDING_MS) this.#pending?.delete(slot);
-    if (env.now >= atMs - ROUNDING_MS) return true;
-    this.set(env, slot, atMs);
-    return false;
-  }
-}
-
-/**
- * The option `massRefusal`: if more than 10 % of the members refuse connections at once, a firewall
- * probably rejects them, so refusals count as timeouts.
- */
-class RejectingFirewallDetector {
-  /** Time of the last refusal by slot, oldest first. */
-  readonly #refusedAtMs = new Map<number, number>();
-
-  noteRefusal(slot: number, now: number): void {
-    this.#refusedAtMs.delete(slot);
-    this.#refusedAtMs.set(slot, now);
-  }
-
-  isFirewallSuspected(now: number, roster: MemberTable): boolean {
-    let members = roster.live;
-    for (const [slot, atMs] of this.#refusedAtMs) {
-      if (now - atMs > WINDOW_MS) this.#refusedAtMs.delete(slot);
-      else if (!roster.isLive(slot)) members++; // It was declared dead because of the refusal.
-    }
-    return this.#refusedAtMs.size > Math.max(1, members * REFUSED_SHARE);
   }
 }
 
@@ -362,13 +293,7 @@ const CONCLUSIVE_ACCUSERS_KEPT = 3;
 const HOLD_DOWN_PERIODS = 20;
 /** Two minutes by default, as long as a node counts its own refutations. */
 const DOUBT_PERIODS = 120;
-const REFUSED_SHARE = 0.1;
-/** Number and share of suspected members that indicate a partition. Fewer are cheap to check. */
-export const PARTITION_MIN = 8;
-const PARTITION_SHARE = 0.15;
 /** A suspicion is shortened a few times at most, also if hundreds of members fail at once. */
 const SHORTENED_SHARE = 0.75;
 /** With more of the members left, a suspicion would be at most a few percent shorter. */
 const UNCHANGED_SHARE = 0.95;
-/** All nodes notice a cut within this: their first probes across it end after 2 s. */
-const WINDOW_MS = 10_000;
