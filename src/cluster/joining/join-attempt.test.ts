@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { HearsayError, HostEvent } from '../../core/index.ts';
 import type { HearsayEvent } from '../../entries/designs/hearsay.ts';
 import { JoinAttempt, type JoinAttemptOptions } from './join-attempt.ts';
@@ -346,4 +346,13 @@ test('asks its first member only after the seeds are known', async () => {
   expect(state.askedMembers).toEqual([]);
   joining.handleReturnedSeeds([own, first]);
   expect(state.askedMembers).toEqual([7]);
+});
+
+test('a mostly stale seed list causes a warning even without a logger', async () => {
+  const warn = vi.fn<(text: string) => void>();
+  const app = Array.from({ length: 300 }, (_, i) => `10.0.1.1:${8000 + i}`);
+  const { emit, outcome } = await attempt({ seeds: ['app'], warn }, { app });
+  emit({ type: 'joined', members: 3 });
+  expect(await outcome).toBe('joined');
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('has 300 addresses')]]);
 });

@@ -6,22 +6,18 @@
  * seeds are resolved again meanwhile, because a wrong DNS entry may be the cause.
  */
 import { HearsayError, UsageError } from '../../core/index.ts';
-import type { Address, HostEvent, NodeId } from '../../core/index.ts';
-import { IDENTITY_FAULTS } from '../../membership/identity/identity-faults.ts';
+import type { Address, HostEvent } from '../../core/index.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
-import type { IdentityEvent } from '../../membership/events.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import { NodeInstance } from '../node-instance.ts';
 import type { Logger } from '../events/logger.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { Platform } from '../platform.ts';
-import { rejectionText } from './rejection-text.ts';
 import { slowRefereeError } from '../referee-calls.ts';
 import { seedsError } from './returned-seeds.ts';
 import type { SeedsListener } from './seed-calls.ts';
-import { adviceForNames, adviceForSeeds, errorCodeOf } from './seed-problems.ts';
-import { isFinal, isRefusal, PROBLEMS, staleSeedsWarning } from './seed-problems.ts';
-import type { ProblemCode, SeedProblem } from './seed-problems.ts';
+import { SeedDiagnosis } from './seed-diagnosis.ts';
+import { staleSeedsWarning } from './seed-problems.ts';
 
 export interface JoinAttemptOptions {
   /** Name of the cluster, for the text of a refusal. */
@@ -50,10 +46,7 @@ export class JoinAttempt implements SeedsListener {
   readonly #options: JoinAttemptOptions;
   /** Called with the new instance before its first event. */
   readonly #onOpened: (instance: NodeInstance) => void;
-  /** Why a seed has not accepted this node, by address or by seed as given. */
-  readonly #problems = new Map<string, SeedProblem>();
-  /** Contacted address of each seed that has answered. It can advertise another one. */
-  readonly #contactedAt = new Map<NodeId, Address>();
+  readonly #diagnosis: SeedDiagnosis;
   #seeds: readonly string[] = [];
   /** Known addresses of each seed, perhaps not all of them yet. */
   readonly #found = new Map<string, ReadonlySet<Address>>();
@@ -83,6 +76,13 @@ export class JoinAttempt implements SeedsListener {
     this.#platform = platform;
     this.#options = options;
     this.#onOpened = onOpened;
+    this.#diagnosis = new SeedDiagnosis(options, {
+      seeds: () => this.#seeds,
+      addresses: () => this.#addresses,
+      ownAddress: () => this.#instance?.self.address,
+      isResolved: (seed) => this.#resolved.has(seed),
+      fail: (error) => this.#fail(error),
+    });
   }
 
   /** Resolves when a seed has accepted this node. Rejects after the sockets are closed. */
@@ -188,15 +188,14 @@ export class JoinAttempt implements SeedsListener {
       // Without seeds, a node asks the members that it knew, and then starts a cluster.
       if (this.#seeds.length === 0) return;
       if (retry) this.#reportWaiting(waitMs);
-      else if (!this.#failIfRefused())
-        this.#fail(new HearsayError('JOIN_TIMEOUT', this.#timeoutText(waitMs)));
+      else this.#fail(this.#diagnosis.timeoutError(waitMs));
     });
   }
 
   /** Warns now, after as long again, and then less often. */
   #reportWaiting(waitedMs: number): void {
     if (this.#isOver) return;
-    this.#options.logger.warn(this.#timeoutText(waitedMs));
+    this.#options.logger.warn(this.#diagnosis.timeoutText(waitedMs));
     this.#after(Math.min(waitedMs, REPORT_WAIT_MS_MAX), () => {
       this.#reportWaiting(waitedMs + Math.min(waitedMs, REPORT_WAIT_MS_MAX));
     });
@@ -205,7 +204,7 @@ export class JoinAttempt implements SeedsListener {
   /** Starts a cluster, unless a seed answers. One that rejects this node does answer. */
   #startAlone(instance: NodeInstance, mayWait: boolean): void {
     if (this.#isOver || instance.phase !== 'running') return;
-    if (!this.#isRejected())
+    if (!this.#diagnosis.isRejected)
       instance.command('join', (protocol, env) => protocol.startAlone(env, mayWait));
     this.#after(START_ALONE_RETRY_MS, () => this.#startAlone(instance, mayWait));
   }
@@ -216,7 +215,7 @@ export class JoinAttempt implements SeedsListener {
    */
   #askFirstMember(instance: NodeInstance): void {
     if (this.#hasAskedMember || this.#options.startAloneAfterMs === undefined) return;
-    if (instance.phase !== 'running' || this.#awaitsSeeds || this.#isRejected()) return;
+    if (instance.phase !== 'running' || this.#awaitsSeeds || this.#diagnosis.isRejected) return;
     const [member] = instance.protocol.allMembers(true);
     if (member === undefined) return;
     this.#hasAskedMember = true;
@@ -241,9 +240,7 @@ export class JoinAttempt implements SeedsListener {
       add(addresses);
       this.#found.set(seed, new Set(addresses));
       this.#resolved.add(seed);
-      const [problem] = unresolved;
-      if (problem !== undefined) this.#noteProblem(seed, 'UNRESOLVED', problem.why);
-      else if (this.#problems.get(seed)?.code === 'UNRESOLVED') this.#problems.delete(seed);
+      this.#diagnosis.noteLookup(seed, unresolved[0]?.why);
       await new Promise<void>((resolve) => this.#after(waitMs, resolve));
     }
   }
@@ -269,7 +266,7 @@ export class JoinAttempt implements SeedsListener {
     if (isSame && awaitsSeeds === this.#awaitsSeeds) return;
     if (!this.#awaitsSeeds) this.#options.logger.info(`seeds are now at ${addresses.join(', ')}`);
     for (const address of this.#addresses) {
-      if (!addresses.includes(address)) this.#problems.delete(address);
+      if (!addresses.includes(address)) this.#diagnosis.forget(address);
     }
     // The results of the function are listed by `SeedCalls`.
     const listed = [...this.#found]
@@ -290,8 +287,7 @@ export class JoinAttempt implements SeedsListener {
    */
   #isAwaited(seed: string): boolean {
     if (!this.#resolved.has(seed)) return true;
-    const isUnresolved = this.#problems.get(seed)?.code === 'UNRESOLVED';
-    return isUnresolved && this.#options.startAloneAfterMs !== undefined;
+    return this.#diagnosis.isUnresolved(seed) && this.#options.startAloneAfterMs !== undefined;
   }
 
   /** Like `#after`, but waits once more if this process was paused at that time. */
@@ -324,48 +320,19 @@ export class JoinAttempt implements SeedsListener {
     if (event.type === 'member-joined') this.#askFirstMember(instance);
     if (event.type === 'failed') this.#fail(toHearsayError(event.error));
     if (event.type === 'stopped') this.cancel(`the node stopped (${event.reason})`);
-    const asksKnownMembers = this.#seeds.length === 0;
-    if (event.type === 'rejected' && (asksKnownMembers || this.#addresses.includes(event.source))) {
-      if (event.reason === 'wrong-cluster') this.#noteProblem(event.source, 'WRONG_CLUSTER');
-      if (event.reason === 'wrong-key') this.#noteProblem(event.source, 'WRONG_KEY');
-      if (event.reason.startsWith('tls-')) {
-        const why = `${PROBLEMS.TLS_REFUSED}: ${rejectionText(event.reason, event.detail)}`;
-        const code = event.reason === 'tls-handshake' ? 'TLS_SUSPECTED' : 'TLS_REFUSED';
-        this.#noteProblem(event.source, code, why);
-      }
-    }
-    if (event.type === 'introduced' && this.#addresses.includes(event.address)) {
-      this.#contactedAt.set(event.nodeId, event.address);
-    }
-    if (event.type === 'stream-unanswered') this.#noteProblem(event.address, 'STREAM_CLOSED');
-    if ('fault' in event) this.#noteIdentityProblem(event);
-    if (event.type !== 'join-failed') return;
-    const { code, seed } = event;
-    if (code === 'STREAM_BLOCKED' && this.#problems.get(seed)?.code === 'STREAM_CLOSED') {
-      // The seed runs, and its TCP port is open.
-      return this.#noteProblem(seed, 'TLS_SUSPECTED');
-    }
-    if (code !== 'NAME_TAKEN') return this.#noteProblem(seed, code);
+    this.#diagnosis.handleEvent(event);
+    if (event.type !== 'join-failed' || event.code !== 'NAME_TAKEN') return;
+    const { seed } = event;
     const text = `a live member already has the name ${instance.self.name}, according to ${seed}`;
     this.#fail(new HearsayError('NAME_TAKEN', `${text}: choose another name`));
-  }
-
-  #noteIdentityProblem(event: Extract<IdentityEvent, { fault: unknown }>): void {
-    const isRefused = event.type === 'identity-refused';
-    const advertised = isRefused ? event.by : event.isSender ? event.from : undefined;
-    if (advertised === undefined) return;
-    const seed = this.#contactedAt.get(event.nodeId) ?? advertised;
-    const what = isRefused ? PROBLEMS.IDENTITY_REFUSED : 'is refused by this node';
-    this.#noteProblem(seed, 'IDENTITY_REFUSED', `${what}: ${IDENTITY_FAULTS[event.fault]}`);
   }
 
   #logNewCluster({ self }: NodeInstance): void {
     const { logger } = this.#options;
     const start = 'this node started a new cluster';
     if (this.#seeds.length === 0) {
-      const codes = [...this.#problems.values()].map(({ code }) => code);
-      const advice = adviceForSeeds(codes, this.#options.cluster);
-      if (codes.some(isRefusal))
+      const advice = this.#diagnosis.rejectionAdvice();
+      if (this.#diagnosis.isRejected)
         logger.warn(`${start}, because its previous peers rejected it: ${advice}`);
     } else if (this.#seeds.includes(FUNCTION)) {
       logger.info(`${start}: no other listed node answered`);
@@ -373,67 +340,6 @@ export class JoinAttempt implements SeedsListener {
       const advice = "to join an existing cluster, use a member's address as a seed";
       logger.info(`${start}, because it found no other node through its seeds: ${advice}`);
     }
-  }
-
-  #noteProblem(seed: string, code: ProblemCode, why: string = PROBLEMS[code]): void {
-    const codes = Object.keys(PROBLEMS);
-    const existing = this.#problems.get(seed);
-    if (existing !== undefined && codes.indexOf(existing.code) >= codes.indexOf(code)) return;
-    this.#problems.set(seed, { code, why });
-    // Seeds start and end all the time. A join that fails for that reason lists them.
-    const level = code === 'UNREACHABLE' || code === 'STREAM_CLOSED' ? 'info' : 'warn';
-    if (why !== existing?.why) this.#options.logger[level](`seed ${seed} ${why}`);
-    if (!this.#options.retry && this.#seedCodes().every(isFinal)) this.#failIfRefused();
-  }
-
-  /** Fails if each seed has answered, and none accepts this node. Returns true in that case. */
-  #failIfRefused(): boolean {
-    const code = this.#addresses.length === 0 ? undefined : errorCodeOf(this.#seedCodes());
-    if (code !== undefined) this.#fail(new HearsayError(code, this.#describeSeeds(this.#advice())));
-    return code !== undefined;
-  }
-
-  #seedCodes(): (ProblemCode | undefined)[] {
-    return this.#otherSeeds().map((seed) => this.#problems.get(seed)?.code);
-  }
-
-  #timeoutText(waitMs: number): string {
-    const { retry, startAloneAfterMs } = this.#options;
-    const canStartAlone = startAloneAfterMs === undefined && !this.#isRejected();
-    const alone = canStartAlone ? ', or set `startAloneAfterMs` to start a new cluster' : '';
-    const next = retry ? '; this node will keep trying' : ', or set `retry` to keep trying';
-    const seeds = this.#describeSeeds(this.#advice() + alone + next);
-    return `no seed accepted this node within ${waitMs / 1000} s: ${seeds}`;
-  }
-
-  #advice(): string {
-    if (this.#addresses.length === 0) return adviceForNames([...this.#problems.values()]);
-    return adviceForSeeds(this.#seedCodes(), this.#options.cluster);
-  }
-
-  /** True if a seed has answered, but cannot accept this node. */
-  #isRejected(): boolean {
-    return [...this.#problems.values()].some(({ code }) => isRefusal(code));
-  }
-
-  #describeSeeds(hint: string): string {
-    const seeds = this.#otherSeeds();
-    const parts = seeds.slice(0, SEEDS_LISTED).map((seed) => {
-      const isPending = this.#addresses.includes(seed) || this.#resolved.has(seed);
-      const state = isPending ? 'has not answered yet' : 'is not resolved yet';
-      return `${seed} ${this.#problems.get(seed)?.why ?? state}`;
-    });
-    if (seeds.length > SEEDS_LISTED) parts.push(`and ${seeds.length - SEEDS_LISTED} more`);
-    return `${parts.join(', ')}; ${hint}`;
-  }
-
-  /** Addresses of the seeds without this node, and the seeds that are not fully resolved. */
-  #otherSeeds(): string[] {
-    const unresolved = this.#seeds.filter(
-      (seed) => !this.#resolved.has(seed) || this.#problems.get(seed)?.code === 'UNRESOLVED',
-    );
-    const own = this.#instance?.self.address;
-    return [...new Set([...this.#addresses, ...unresolved])].filter((seed) => seed !== own);
   }
 }
 
@@ -447,8 +353,6 @@ const START_ALONE_RETRY_MS = 1000;
 /** A timer that is this late shows a pause, in which no seed could be heard. */
 const PAUSE_MS = 1000;
 const REPORT_WAIT_MS_MAX = 600_000;
-/** Seeds in an error message. */
-const SEEDS_LISTED = 8;
 
 function haveSameAddresses(some: readonly Address[], others: readonly Address[]): boolean {
   const all = new Set(others);
