@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../../test/support/temporary-folder.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { DiscoveryOptions } from '../../../cluster/options/join-cluster-options.ts';
@@ -64,6 +64,15 @@ test('nodes without options find each other in a private folder, and leave no fi
   expect(entries()).toHaveLength(1);
   await b.join();
   expect(await b.lock('x', () => 'held')).toBe('held');
+});
+
+test('a new process greets only eight of eleven others, and all of them list it', async () => {
+  for (let i = 0; i < 11; i++) await start();
+  const greet = vi.spyOn(HearsayProtocol.prototype, 'join');
+  onTestFinished(() => greet.mockRestore());
+  await start();
+  await expect.poll(() => clusters.every(({ members }) => members.size === 12), PATIENT).toBe(true);
+  expect(Math.max(...greet.mock.calls.map(([, addresses]) => addresses.length))).toBe(8);
 });
 
 test('checkouts and environments stay apart, and a missing NODE_ENV is reported', async () => {
