@@ -3,6 +3,7 @@ import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { application, largerApplication } from './application/application.ts';
 import { rest } from './application/rest.ts';
+import { fleetEvents } from './fleet/events.ts';
 import { fleet, packedFleet } from './fleet/fleet.ts';
 import { stateHealing } from './state/state.ts';
 import { detection } from './membership/detect.ts';
@@ -38,6 +39,7 @@ import { systems } from './systems/systems.ts';
 const GROUPS: Readonly<Record<string, Bench>> = {
   fleet,
   'fleet-packed': packedFleet,
+  'fleet-events': fleetEvents,
   application,
   'application-12': largerApplication,
   rest,

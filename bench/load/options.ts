@@ -22,7 +22,7 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
   --members N,…     locks: numbers of processes; fleet (40), fleet-packed (500): one number
   --rounds N        brokers, locks, cache: rounds after the warm-up (15, 7, 9);
                     fleet, application, rest (3); fleet-packed (1); import (15); reality (6);
-                    lock-recovery: trials (3); released: pairs
+                    fleet-events: starts (5); lock-recovery: trials (3); released: pairs
   --seconds N       length of a round (application 180, rest 30, brokers 0.5, locks 0.25),
                     or of soak and lock-faults (600); fleet, fleet-packed: limit of a phase (120)
   --profile FOLDER  application, rest, brokers, locks, soak: writes a CPU profile of each process`;

@@ -12,6 +12,17 @@ export function fleetTable(group) {
   return `Measured with ${lines[0].on}, ${loadText(group)}.\n\n${figureTable(head, rows, 2)}`;
 }
 
+/** A column for each build. Only the last row has all of them. */
+export function eventTable() {
+  const lines = linesOf('fleet-events');
+  const builds = Object.keys(namedFigures(lines.at(-1)));
+  const rows = lines.map((line) => [
+    ...line.what.split(': '),
+    ...builds.map((build) => namedFigures(line)[build] ?? '–'),
+  ]);
+  return figureTable(['cluster', 'measure', ...builds], rows, 2);
+}
+
 /** Returns the figures of hearsay and Serf in a row of the `fleet` group. */
 export function fleetFigures(pattern) {
   const [line] = linesOf('fleet', pattern);
