@@ -4,7 +4,15 @@ import { hearsayAdapter } from '../../lab/systems/hearsay.ts';
 import { addressOf } from '../../entries/sim.ts';
 
 /** Lets nodes join a running cluster within `overMs`, through its first members. */
-function burst({ older = 1, joining = 100, seeds = 1, overMs = 10, loss = 0, seed = 1 } = {}) {
+function burst({
+  older = 1,
+  joining = 100,
+  seeds = 1,
+  overMs = 10,
+  loss = 0,
+  seed = 1,
+  stallMs = 0,
+} = {}) {
   const { simulation } = new LargeCluster(older, { loss, seed });
   const addresses = Array.from({ length: seeds }, (_, node) => addressOf(node));
   const gossips = { count: 0 };
@@ -15,6 +23,10 @@ function burst({ older = 1, joining = 100, seeds = 1, overMs = 10, loss = 0, see
     },
     handleReceipt() {},
   });
+  for (let atMs = 5000; stallMs > 0 && atMs < 5000 + overMs; atMs += stallMs + 10) {
+    simulation.schedule(atMs + 1, { type: 'pause', node: 'n0' });
+    simulation.schedule(atMs + stallMs, { type: 'resume', node: 'n0' });
+  }
   for (let node = 0; node < joining; node++) {
     simulation.add(`m${node}`, hearsayAdapter.config(`m${node}`, addresses, {}));
     simulation.run(overMs / joining);
@@ -47,6 +59,14 @@ test('nodes that join one after another do not wait', () => {
   const { simulation } = burst({ overMs: 10_000 });
   const viewers = simulation.hosts.filter(({ protocol }) => protocol.member('m80') !== undefined);
   expect(viewers).toHaveLength(101);
+});
+
+test('slower joins count as a burst if the seed is short of CPU', () => {
+  const calm = burst({ overMs: 6000 });
+  const { simulation, sizes, gossips } = burst({ overMs: 6000, stallMs: 80 });
+  expect(gossips.count).toBeLessThan(0.7 * calm.gossips.count);
+  simulation.run(1000);
+  expect(sizes()).toEqual(new Set([101]));
 });
 
 test('a burst has an end while nodes go on joining', () => {

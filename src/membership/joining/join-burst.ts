@@ -35,6 +35,7 @@ export class JoinBurst {
   readonly #view: MembershipView;
   readonly #pushPull: PushPull;
   readonly #startMs: number;
+  readonly #lateTimersAtStart: number;
   /** Last time with an open join request. */
   #lastMs: number;
   /** Nodes accepted in quick succession, oldest first. */
@@ -50,12 +51,15 @@ export class JoinBurst {
     this.#view = view;
     this.#pushPull = pushPull;
     this.#startMs = now;
+    this.#lateTimersAtStart = view.broadcasts.lateTimers;
     this.#lastMs = now;
   }
 
   /** True if nothing is left to do, so that the next join starts another burst. */
   isOver(now: number): boolean {
-    return this.#isActive ? this.#unserved?.length === 0 : now - this.#startMs > START_MS_MAX;
+    if (this.#isActive) return this.#unserved?.length === 0;
+    const isOverloaded = this.#view.broadcasts.lateTimers > this.#lateTimersAtStart;
+    return now - this.#startMs > (isOverloaded ? OVERLOADED_START_MS_MAX : START_MS_MAX);
   }
 
   /** Call it before a node gets the member list. Returns true if the rest follows later. */
@@ -124,6 +128,8 @@ export class JoinBurst {
 const NODES_MIN = 32;
 /** Time for so many joins. Slower ones leave enough CPU time for gossip. */
 const START_MS_MAX = 1000;
+/** The same if the seed's timers are late: the joins are then slow because CPU time is short. */
+const OVERLOADED_START_MS_MAX = 4000;
 const NEW_SHARE_MIN = 1 / 4;
 /** Later nodes join as they do without a burst. */
 const NODES_MAX = 4096;

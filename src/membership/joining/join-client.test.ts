@@ -559,3 +559,13 @@ test('a time near the end of 48 bits is not taken over', () => {
   const [reply] = world.sentOf('admit', 'c');
   expect(reply?.message.wallMs).toBeCloseTo(world.env.wallMs, -4);
 });
+
+test('a seed that has answered any ping gets another round before other members are asked', () => {
+  const world = newcomer();
+  const asked = () => new Set(world.sentOf('join').map(({ to }) => to));
+  world.receive('s1', { type: 'ack', seq: 999, updates: [world.update('b', 'alive')] });
+  world.run(2000);
+  expect(asked()).toEqual(new Set([world.anyoneAt('s1'), world.anyoneAt('s2')]));
+  world.run(2000);
+  expect(asked()).toContain(world.anyoneAt('b'));
+});

@@ -39,6 +39,8 @@ export class JoinClient {
   #readySeed: Peer | undefined;
   /** True if the accepting seed has sent something since the last round. */
   #isReceiving = false;
+  /** The last sender of an ack in this round. Discovery pings the seeds before this class does. */
+  #ackedBy: Address | undefined;
   #nextRoundMs = 0;
   #round = 0;
   /** True if the next round asks seeds that were not asked yet. */
@@ -175,6 +177,7 @@ export class JoinClient {
   #sendRound(env: MembershipEnv, candidates: readonly Address[], triesBefore: number): void {
     this.#joinsSent = undefined;
     this.#pings?.startRound();
+    this.#ackedBy = undefined;
     this.#acceptedBy = undefined;
     this.awaitsBurst = false;
     if (triesBefore === 0) return this.#askSeeds(env, candidates.slice(0, REQUESTS_MAX));
@@ -331,6 +334,7 @@ export class JoinClient {
   }
 
   handleAck(env: MembershipEnv, from: Peer, seq: number): void {
+    if (!this.hasJoined) this.#ackedBy = this.#view.book.addressOf(from);
     const seed = this.#pings?.handleAck(env, from, seq);
     if (seed !== undefined && this.#acceptedBy === undefined) this.#sendJoin(env, seed);
   }
@@ -365,7 +369,9 @@ export class JoinClient {
     const { book } = this.#view;
     const candidates = this.#allAddresses();
     const asked = [...(this.#joinsSent?.values() ?? [])];
-    const isSeedBusy = asked.some((seed) => this.#pings?.hasAnswered(seed) === true);
+    const isSeedBusy = asked.some(
+      (seed) => seed === this.#ackedBy || this.#pings?.hasAnswered(seed) === true,
+    );
     const members = isSeedBusy || this.#asksOnlySeeds(round) ? [] : [...this.#view.liveMembers()];
     for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++) {
       const { peer } = members[(round * MEMBERS_EACH_ROUND + i) % members.length]!;

@@ -13,7 +13,7 @@ import { MESSAGE_BYTES } from '../codec.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
-import { maySlowDown, nextLagFactor } from './timer-lag.ts';
+import { isLate, maySlowDown, nextLagFactor } from './timer-lag.ts';
 
 export class BroadcastQueue {
   readonly #config: SharedConfig;
@@ -23,6 +23,8 @@ export class BroadcastQueue {
   isHeld = false;
   /** Factor for intervals and timeouts: above 1 while timers are late. */
   lagFactor = 1;
+  /** Also counted in a small cluster, where `lagFactor` stays 1. */
+  lateTimers = 0;
   /** Number of updates queued since the queue was empty. */
   #queuedSinceIdle = 0;
   #nextRoundMs = 0;
@@ -104,6 +106,7 @@ export class BroadcastQueue {
   }
 
   noteLag(lateMs: number, live: number): void {
+    if (isLate(lateMs, this.#config)) this.lateTimers++;
     this.lagFactor = nextLagFactor(this.lagFactor, lateMs, live, this.#config);
   }
 

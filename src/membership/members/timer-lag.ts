@@ -10,6 +10,10 @@ export function maySlowDown(config: SharedConfig, live: number): boolean {
   return config.adaptivePace && sizeFactor(live) > 1;
 }
 
+export function isLate(lateMs: number, config: SharedConfig): boolean {
+  return lateMs > config.gossipIntervalMs * LATE_SHARE;
+}
+
 /** Doubles the factor after a late timer, and lowers it by one after a punctual one. */
 export function nextLagFactor(
   factor: number,
@@ -17,8 +21,8 @@ export function nextLagFactor(
   live: number,
   config: SharedConfig,
 ): number {
-  const isLate = lateMs > config.gossipIntervalMs * LATE_SHARE && maySlowDown(config, live);
-  return isLate ? Math.min(FACTOR_MAX, 2 * factor) : Math.max(1, factor - 1);
+  const slowsDown = isLate(lateMs, config) && maySlowDown(config, live);
+  return slowsDown ? Math.min(FACTOR_MAX, 2 * factor) : Math.max(1, factor - 1);
 }
 
 /** A slow join shows an overloaded seed or machine, so the node starts at the slowest pace. */
