@@ -9,15 +9,21 @@ export function tuneV8(): void {
   // could hide one. V8 also expects that a starting program soon needs four times as much.
   setFlagsFromString(`--heap-growing-percent=${GROWING_PERCENT}`);
   setFlagsFromString(`--incremental-marking-soft-trigger=${TRIGGER_PERCENT}`);
-  // Node.js 20 optimizes so early that compiling takes a fifth of the CPU time of a burst of
-  // gossip, and finishes when the burst is over. Later versions don't have this flag.
-  if (process.versions.v8.startsWith('11.3.'))
-    setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES}`);
+  for (const flag of lateOptimizationFlags(process.versions.v8)) setFlagsFromString(flag);
+}
+
+/**
+ * By default, V8 optimizes so early that compiling takes a fifth of the CPU time of a burst of
+ * gossip, and finishes when the burst is over. These thresholds are 20 to 30 times the defaults.
+ * Only known versions get them, because V8 prints an error for a flag that it doesn't have.
+ */
+function lateOptimizationFlags(v8Version: string): string[] {
+  if (v8Version.startsWith('11.3.')) return ['--interrupt-budget=2000000']; // Node.js 20
+  if (!/^1[2-4]\./.test(v8Version)) return []; // Node.js 22 to 26 have V8 12 to 14.
+  return ['--invocation-count-for-maglev=12000', '--invocation-count-for-turbofan=60000'];
 }
 
 /** Percent. V8 allows at least 8 MB. */
 const GROWING_PERCENT = 10;
 /** Percent of these 8 MB. Saves 4 MB of memory for some 50 ms of CPU per collection. */
 const TRIGGER_PERCENT = 25;
-/** Bytecode that a function runs before V8 considers optimizing it: 30 times the default. */
-const INTERRUPT_BUDGET_BYTES = 2_000_000;
