@@ -1,7 +1,7 @@
 /** Timeouts of connections, with a clock that the tests advance. */
 import { once } from 'node:events';
 import { connect, createServer, Socket } from 'node:net';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { answerOpen, openFrame, RAW_NODE_ID } from '../../../test/live/net/raw-peer.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { Keyring } from '../../core/transport/keyring.ts';
@@ -207,6 +207,31 @@ test('an accepted connection without messages stays open, and needs no checks', 
   const { connection } = await accepted(openFrame(PLACE, OWN_ID));
   connection.checkTimeouts(3_600_000);
   expect([connection.isOpen, connection.isAtRest]).toEqual([true, true]);
+});
+
+test('a busy node that accepts dials but never answers does not look like a firewall', async () => {
+  const busy = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
+  onTestFinished(() => void busy.close());
+  await once(busy, 'listening');
+  let nowMs = 0;
+  const detector = new TcpBlockDetector(
+    () => nowMs,
+    () => {},
+  );
+  const context = { ...createContext(), tcpBlockDetector: detector };
+  const dialled = { lane: 'control', nodeId: RAW_NODE_ID, isWatch: false } as const;
+  for (let dial = 0; dial < 3; dial++) {
+    const socket = connect((busy.address() as { port: number }).port, '127.0.0.1');
+    const listener = new TestListener();
+    const connection = new Connection(context, socket, listener, PLACE, dialled);
+    await expect.poll(() => connection.isDialling).toBe(false);
+    detector.handleDialFailure(PLACE);
+    connection.reset();
+    await listener.whenClosed;
+    nowMs += 5000;
+    detector.handlePacketFrom(PLACE);
+  }
+  expect(detector.isBlocked).toBe(false);
 });
 
 test('a dial without descriptors is reported, and says nothing about the other node', async () => {

@@ -63,6 +63,8 @@ export class Connection implements ConnectionEnd {
   readonly #pending: UnconfirmedSends;
   #state: ConnectionState;
   #stateSince: number;
+  /** True once a dial has connected. The port is then open, even if its process never answers. */
+  #wasAccepted = false;
   /** Set if this side has closed the connection with a reason. */
   #closeReason: SendFailure | undefined;
   #hasCarriedMessage = false;
@@ -276,6 +278,7 @@ export class Connection implements ConnectionEnd {
   #handleConnect(): void {
     this.#context.counters.inputs++;
     if (this.#state !== 'dialling') return;
+    this.#wasAccepted = true;
     this.#setState('opening');
     this.#progress.awaitOpen(this.#stateSince);
   }
@@ -417,10 +420,10 @@ export class Connection implements ConnectionEnd {
     const tlsFailure = isUnanswered && tls?.failure(errorCode, this.isDialled);
     if (tlsFailure) this.#countRejection(tlsFailure, tls?.detail);
     if (isCut) this.#countRejection('cut');
-    const wasAccepted = isUnanswered && this.isDialled;
-    if (wasAccepted && tls === undefined) this.#context.onUnanswered(this.source);
+    if (isUnanswered && this.isDialled && tls === undefined)
+      this.#context.onUnanswered(this.source);
     this.#pending.failAll(why, closedLocally);
-    if (wasAccepted) this.#context.tcpBlockDetector.handleDialAccepted(this.source);
+    if (this.#wasAccepted) this.#context.tcpBlockDetector.handleDialAccepted(this.source);
     this.#wire.releaseWaiting();
   }
 }

@@ -37,7 +37,7 @@ export class TcpBlockDetector {
       targets.set(address, this.#now());
   }
 
-  /** Takes back the last failure, because the port was open: TLS may have refused the stream. */
+  /** Takes back the last failure, because the port was open: the node is busy, or TLS refused. */
   handleDialAccepted(address: Address): void {
     this.#failedTargets.delete(address);
   }
