@@ -23,7 +23,8 @@ function burst({
     },
     handleReceipt() {},
   });
-  for (let atMs = 5000; stallMs > 0 && atMs < 5000 + overMs; atMs += stallMs + 10) {
+  const stalledUntilMs = stallMs > 0 ? 5000 + overMs : 0;
+  for (let atMs = 5000; atMs < stalledUntilMs; atMs += stallMs + 10) {
     simulation.schedule(atMs + 1, { type: 'pause', node: 'n0' });
     simulation.schedule(atMs + stallMs, { type: 'resume', node: 'n0' });
   }
