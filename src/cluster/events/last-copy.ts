@@ -6,7 +6,7 @@ import type { HearsayProtocol } from '../protocol/protocol.ts';
 /**
  * Undefined if the map has no keys of the application, or if another member keeps them.
  *
- * @param unsynced members that were still copying the map from this node
+ * @param unsynced members that were copying the map when this node last heard from them
  */
 export function lastCopyWarning(
   name: string,
@@ -21,6 +21,6 @@ export function lastCopyWarning(
   return isLast
     ? `this node left, and no other member is known to have ${map}: to keep it, set \`dataDir\`, ` +
         'or stop the last old process only after a new one is ready'
-    : `this node left before ${unsynced[0]} had finished copying ${map}, so keys may be lost: ` +
+    : `this node left before ${unsynced[0]} confirmed its copy of ${map}, so keys may be lost: ` +
         'raise `leaveTimeoutMs`, or stop old processes only after a new one is ready';
 }

@@ -66,7 +66,7 @@ test.for(sweep([10, 30]))(
     startNew();
     expect(await synced('c', 'd', 'e')).toEqual([KEYS, KEYS, KEYS]);
     expect(world.elapsedMs - startMs).toBeLessThan(7000);
-    expect(warnings.join()).not.toMatch(/cannot fetch missing|finished copying/);
+    expect(warnings.join()).not.toMatch(/cannot fetch missing|finished copying|confirmed its copy/);
   },
 );
 
