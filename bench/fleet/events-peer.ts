@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SILENT } from '../../src/core/logger.ts';
 import type * as Library from '../../src/entries/hearsay.ts';
+import { until } from '../../test/systems/live/program-process.ts';
 
 export type LoadName = keyof typeof LOADS;
 type Cluster = Library.Cluster;
@@ -14,7 +15,7 @@ const EVENTS = 400;
 const EVENT_INTERVAL_MS = 20;
 /** Gossip about the joins continues after the member lists are complete. */
 const AFTERMATH_MS = 5000;
-const LIMIT_MS = 180_000;
+const LIMIT_S = 180;
 
 const [folder = '', load, size] = process.argv.slice(2);
 const { joinCluster } = createRequire(join(folder, 'package.json'))('hearsay') as typeof Library;
@@ -22,8 +23,8 @@ const secret = randomBytes(32).toString('base64');
 let received = 0;
 
 setTimeout(() => {
-  throw new Error(`${load} with ${size} members did not finish within ${LIMIT_MS / 1000} s`);
-}, LIMIT_MS);
+  throw new Error(`${load} with ${size} members did not finish within ${LIMIT_S} s`);
+}, 1000 * LIMIT_S);
 const figure = await LOADS[load as LoadName](await startListeners(Number(size)));
 process.stdout.write(JSON.stringify(figure), () => process.exit());
 
@@ -50,7 +51,11 @@ async function startListeners(count: number): Promise<Cluster[]> {
     startListener(i + 1, [seed.self.address]),
   );
   const members = [seed, ...(await Promise.all(others))];
-  await until(() => members.every((member) => member.members.size === count));
+  await until(
+    'complete lists',
+    () => members.every((member) => member.members.size === count),
+    LIMIT_S,
+  );
   return members;
 }
 
@@ -69,15 +74,11 @@ async function publish(members: readonly Cluster[]): Promise<void> {
     await sleep(Math.max(0, startMs + index * EVENT_INTERVAL_MS - performance.now()));
     await members[index % members.length]!.topic('news').publish({ index });
   }
-  await until(() => received >= expected);
+  await until('all events', () => received >= expected, LIMIT_S);
 }
 
 function messagesSent(members: readonly Cluster[]): number {
   return members
     .flatMap((member) => Object.values(member.counters().host!.messagesOut))
     .reduce((sum, { packets, streamed }) => sum + packets + streamed, 0);
-}
-
-async function until(isDone: () => boolean): Promise<void> {
-  while (!isDone()) await sleep(20);
 }

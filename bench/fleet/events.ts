@@ -1,7 +1,7 @@
 /** The traffic that topics cause in a fleet, compared with earlier releases. */
 import { median, sorted } from '../../src/lab/statistics.ts';
 import { RELEASE_WITH_LOCKS } from '../../test/released/build.ts';
-import { inTurn, rounded } from '../load/rounds.ts';
+import { inTurn, rangeText, rounded } from '../load/rounds.ts';
 import { obstacleOf, packageFolderOf, SYSTEMS } from '../load/systems/systems.ts';
 import { inFreshProcess } from '../support/fresh-process.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
@@ -54,9 +54,7 @@ function compare(
       values.push(inFreshProcess('fleet/events-peer.js', folder, load, size) as number);
   }
   const medians = columns.map(({ values }) => median(sorted(values)));
-  const ranges = columns.map(
-    ({ values }) => `${rounded(Math.min(...values))} to ${rounded(Math.max(...values))}`,
-  );
+  const ranges = columns.map(({ values }) => rangeText(values));
   return {
     medians,
     measured: columns.map(({ title }, i) => `${title}: ${rounded(medians[i]!)}`).join('; '),

@@ -52,9 +52,7 @@ export function* compared(
       columns.push({ title: `÷ ${SYSTEMS[system].title}`, values, goal });
     }
     const judged = columns.filter(({ goal }) => goal !== undefined);
-    const ranges = columns.map(
-      ({ values }) => `${rounded(values[0]!)} to ${rounded(values.at(-1)!)}`,
-    );
+    const ranges = columns.map(({ values }) => rangeText(values));
     yield {
       what,
       on:
@@ -72,6 +70,10 @@ export function* compared(
 
 export function medianOf(rounds: readonly Round[], figure: (round: Round) => number): number {
   return median(sorted(rounds.map(figure)));
+}
+
+export function rangeText(values: Iterable<number>): string {
+  return `${rounded(Math.min(...values))} to ${rounded(Math.max(...values))}`;
 }
 
 /** Three significant digits. */

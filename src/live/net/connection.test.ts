@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { connect, createServer, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { answerOpen, openFrame, RAW_NODE_ID } from '../../../test/live/net/raw-peer.ts';
+import { answerOpen, openFrame, RAW_NODE_ID, RawServer } from '../../../test/live/net/raw-peer.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { Keyring } from '../../core/transport/keyring.ts';
-import { Xoshiro128, type SendFailure, encodeFrame, FrameKind } from '../../core/index.ts';
+import { Xoshiro128, type SendFailure, encodeFrame, FrameKind, portOf } from '../../core/index.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
 import { Counters } from './counters.ts';
 import { ObservedAddresses } from './observed-addresses.ts';
@@ -210,9 +210,8 @@ test('an accepted connection without messages stays open, and needs no checks', 
 });
 
 test('a busy node that accepts dials but never answers does not look like a firewall', async () => {
-  const busy = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
-  onTestFinished(() => void busy.close());
-  await once(busy, 'listening');
+  const busy = await RawServer.listen(() => {});
+  onTestFinished(() => busy.destroy());
   let nowMs = 0;
   const detector = new TcpBlockDetector(
     () => nowMs,
@@ -221,7 +220,7 @@ test('a busy node that accepts dials but never answers does not look like a fire
   const context = { ...createContext(), tcpBlockDetector: detector };
   const dialled = { lane: 'control', nodeId: RAW_NODE_ID, isWatch: false } as const;
   for (let dial = 0; dial < 3; dial++) {
-    const socket = connect((busy.address() as { port: number }).port, '127.0.0.1');
+    const socket = connect(portOf(busy.address), '127.0.0.1');
     const listener = new TestListener();
     const connection = new Connection(context, socket, listener, PLACE, dialled);
     await expect.poll(() => connection.isDialling).toBe(false);
