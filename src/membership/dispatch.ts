@@ -10,7 +10,6 @@ import { isHello } from './messages.ts';
 import { sendGossip } from './members/gossip-round.ts';
 import { Timer } from './timers.ts';
 import { UDP_CHECK_SEQ } from './udp-fallback.ts';
-import { readLeavingNotice } from './release-0-4.ts';
 
 export function handleMessage(
   parts: Parts,
@@ -68,12 +67,9 @@ export function handleMessage(
       return parts.view.refusals.rejectSender(env, from, 'unexpected');
     case 'identity-refusal':
       return parts.view.refusals.handleRefusal(env, from, message.fault);
-    default: {
-      const notice = readLeavingNotice(message, from, parts.view.phases);
-      if (notice) parts.view.phases.apply(env, from, notice);
-      else parts.useFeatures().handleMessage(env, from, message);
+    default:
+      parts.useFeatures().handleMessage(env, from, message);
       return parts.lifecycle.checkHandOver(env);
-    }
   }
 }
 

@@ -7,8 +7,14 @@ import type { Announcement } from './wire/announcement.ts';
 /** A feature adds its messages `M` and its events `E`. */
 export type MembershipEnv<M = never, E = never> = Env<
   BaseMessage | M,
-  MembershipEvent | IdentityEvent | E
+  MembershipEvent | IdentityEvent | MemberOutdated | E
 >;
+
+/** A member runs a release before 0.5. Each part that notices may report it. */
+export interface MemberOutdated {
+  readonly type: 'member-outdated';
+  readonly name: string;
+}
 
 /** Calls of the features to membership, about packets that got no reply. */
 export interface PacketChecks {

@@ -1,10 +1,14 @@
 /** An isolated node that joins through two seeds, and the replies of those seeds. */
 import { expect } from 'vitest';
 import type { HearsayConfig } from '../../src/membership/config.ts';
+import type { JoinReply } from '../../src/membership/messages.ts';
+import type { Announcement } from '../../src/membership/wire/announcement.ts';
 import { IsolatedNode, type IsolatedNodeOptions } from '../support/isolated-node.ts';
 
 /** Addresses of the simulated nodes s1 and s2. */
 export const SEEDS = ['10.0.1.1:7946', '10.0.1.2:7946'];
+export const SYNCING = { level: 1, phase: 'syncing', hasData: false } as const;
+export const READY = { level: 1, phase: 'ready', hasData: true } as const;
 
 /** A joining node that has sent a request to both seeds. */
 export function newcomer(
@@ -22,8 +26,13 @@ export function admit(
   start = 0,
   streams: 'yes' | 'no' = 'yes',
 ): void {
+  world.receive(by, { ...welcome(world, READY), generation: start, streams });
+}
+
+export function welcome(world: IsolatedNode, announcement?: Announcement): JoinReply {
   const wallMs = Math.floor(world.env.wallMs);
-  world.receive(by, { type: 'admit', outcome: 'welcome', generation: start, streams, wallMs });
+  const reply = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
+  return { ...reply, wallMs, ...(announcement && { announcement }) };
 }
 
 /** The last page of a member list: the seed itself and these members. */

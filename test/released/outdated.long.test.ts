@@ -90,8 +90,8 @@ test.concurrent('an old member that takes no lock is named by its batches', asyn
   const { app } = openShell(context);
   const young = await app('new', 'write');
   await app('old', 'write');
-  const [warning] = await young.line(/is running a release before 0\.4, which is incompatible.*/);
-  context.expect(warning).toContain('to 0.4 first');
+  const [warning] = await young.line(/is running a release before 0\.5, which is incompatible.*/);
+  context.expect(warning).toContain('to 0.5 first');
 });
 
 test.concurrent('the old command `lock` works through an agent of this build', async (context) => {

@@ -1,22 +1,21 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { caches, KEYS } from '../../../test/support/world-caches.ts';
-import type { Sync } from './messages.ts';
 import { CacheFeature } from './protocol.ts';
 
-/** Makes `c` omit the lease from one kind of sync, as an older release does. */
-function omitLease(kind: Sync['kind']): void {
+/** Makes `c` omit the lease from its replies, as 0.3 does. */
+function omitLease(): void {
   // oxlint-disable-next-line typescript/unbound-method -- It is called with `this` below.
   const { send } = CacheFeature.prototype;
   const spy = vi.spyOn(CacheFeature.prototype, 'send');
   spy.mockImplementation(function (this: CacheFeature, env, to, body) {
-    const isOld = this.self.name === 'c' && body.kind === kind;
+    const isOld = this.self.name === 'c' && body.kind === 'synced';
     send.call(this, env, to, isOld ? { ...body, lease: undefined } : body);
   });
   onTestFinished(() => spy.mockRestore());
 }
 
 test('a member running 0.3 is named once and gets no values, but its deletes count', async () => {
-  omitLease('synced');
+  omitLease();
   const { a, b, c, settle, warnings, world } = await caches();
   const valuesAt = async (one: typeof a) => [
     ...new Set(await settle(...KEYS.map((key) => one.get(key)))),
@@ -29,8 +28,7 @@ test('a member running 0.3 is named once and gets no values, but its deletes cou
   expect(warnings).toEqual([a, b].map(() => expect.stringContaining('member c ')));
 });
 
-test('an empty sync from 0.4 takes no lease, so older entries stay usable', async () => {
-  omitLease('sync');
+test('the empty sync of a leaving member takes no lease, so older entries stay usable', async () => {
   const { fill, nodes, settle } = await caches();
   await fill('old');
   await settle(nodes.c.leave());

@@ -13,7 +13,6 @@
  * A lease decides whether a stale entry can be read. So it travels with the list, in order with the
  * invalidations, and is never inferred from an announced phase, which may be lost or late.
  */
-import { impliesNoLease } from '../../membership/release-0-4.ts';
 import type { Contact, Contacts } from './contacts.ts';
 import { stemOf, type Sync } from './messages.ts';
 
@@ -57,7 +56,7 @@ export function noteListing(from: Contact, sync: Sync, now: number, hasAll: () =
   }
   // Only a member with a cache asks, so an empty list is incomplete.
   if (caches.length === 0) from.lease &&= false;
-  if (lease !== false && !impliesNoLease(sync, from)) {
+  if (lease !== false) {
     from.reliesUntilMs = now + LEASE_MS * CLOCK_FACTOR;
   } else if (hasAll()) {
     from.reliesUntilMs = -Infinity;

@@ -1,6 +1,6 @@
 /** Timers and events of channels, and their calls to the node. */
 import type { Codec, Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MemberOutdated, MembershipEnv } from '../../membership/env.ts';
 import type { Gate } from '../../membership/identity/gate.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { Message } from '../../membership/messages.ts';
@@ -21,9 +21,7 @@ export const Timer = {
 
 export type ChannelEvent =
   /** This node does not reach a member, so a third one passes their messages on. */
-  | { readonly type: 'relay-used'; readonly name: string; readonly relay: string }
-  /** A member runs a release before 0.4. Each feature that notices may report it. */
-  | { readonly type: 'member-outdated'; readonly name: string };
+  { readonly type: 'relay-used'; readonly name: string; readonly relay: string } | MemberOutdated;
 
 /** What channels need of their node. */
 export interface ChannelNode {

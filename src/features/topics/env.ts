@@ -1,13 +1,12 @@
 /** Timers and events of topics. */
 import type { NodeId } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/env.ts';
-import type { ChannelEvent } from '../channel/env.ts';
 import type { TopicMessage } from './messages.ts';
 import type { Format, Origin, PublishedEvent } from './published-event.ts';
 
 export type TopicEnv = MembershipEnv<
   TopicMessage,
-  TopicEvent | PackPublished | EventsDrained | ReceiverLags | MemberOutdated
+  TopicEvent | PackPublished | EventsDrained | ReceiverLags
 >;
 
 /** Timer numbers, with their argument in brackets. */
@@ -76,8 +75,6 @@ export interface PackPublished {
 export interface EventsDrained {
   readonly type: 'events-drained';
 }
-
-type MemberOutdated = Extract<ChannelEvent, { type: 'member-outdated' }>;
 
 /** This node goes on without a member. */
 export interface ReceiverLags {

@@ -126,7 +126,7 @@ export type StartScope = 'own' | 'all';
 /** 24 days, the most that the wire format can hold. */
 export const AGE_MS_MAX = 2 ** 31 - 2;
 
-/** How 0.4 announces that it is leaving. Only `membership/release-0-4.ts` sends and handles it. */
+/** Ignored. Release 0.5 sends it along with its announcement, in case the receiver runs 0.4. */
 interface LeavingNotice {
   readonly type: 'topic-doubt';
   readonly scope: 'leaving';

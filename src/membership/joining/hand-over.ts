@@ -54,9 +54,7 @@ export class HandOver {
     const staying = [...this.#view.liveMembers()].filter(
       (info) => !isGuest(info) && !this.#view.isLeaving(info.peer),
     );
-    // Below level 1, a member would never say that it has finished.
-    const isSyncing = ({ peer }: MemberInfo): boolean =>
-      phases.levelOf(peer) > 0 && phases.of(peer)?.phase === 'syncing';
+    const isSyncing = ({ peer }: MemberInfo): boolean => phases.of(peer)?.phase === 'syncing';
     return staying.every(isSyncing) ? staying : [];
   }
 

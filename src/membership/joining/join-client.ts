@@ -12,7 +12,6 @@ import type { MembershipEnv } from '../env.ts';
 import { sample } from '../saved-records.ts';
 import { Timer } from '../timers.ts';
 import { isBurstNotice } from './join-burst.ts';
-import { impliedPhase } from '../release-0-4.ts';
 import { SeedPings } from './seed-pings.ts';
 import { OPEN_REQUESTS_MAX, SeedQueue } from './seed-queue.ts';
 import { type JoinProgress, SeedReplies } from './seed-replies.ts';
@@ -215,8 +214,20 @@ export class JoinClient {
 
   /** Handles the end of a member list. */
   handleLastPage(env: MembershipEnv, from: Peer): void {
+    if (!this.hasJoined && from === this.#acceptedBy) this.#reportIfOutdated(env, from);
     if (from !== this.#readySeed || this.#queue === undefined) return;
     for (const seed of this.#view.withoutMembers(this.#queue.release())) this.#sendJoin(env, seed);
+  }
+
+  /**
+   * Since 0.5, a seed announces itself when it accepts a node. A lone `admit` proves nothing: one
+   * that only corrects the time may have no announcement.
+   */
+  #reportIfOutdated(env: MembershipEnv, seed: Peer): void {
+    const { book, phases, roster } = this.#view;
+    if (phases.of(seed) !== undefined) return;
+    const name = roster.info(roster.slotOfPeer(seed))?.name ?? book.addressOf(seed);
+    env.emit({ type: 'member-outdated', name });
   }
 
   /**
@@ -259,7 +270,7 @@ export class JoinClient {
     const { self, clusterClock, roster } = this.#view;
     if (reply.announcement) this.#view.phases.apply(env, from, reply.announcement);
     this.replies?.handleReply(from, env.now);
-    if ((reply.announcement?.phase ?? impliedPhase(reply)) === 'ready') this.#readySeed ??= from;
+    if (reply.announcement?.phase === 'ready') this.#readySeed ??= from;
     else this.#askNextSeed(env);
     // A node that started a cluster alone takes over the time, too, until a member shares its own.
     const isTimeShared = self.isClockConfirmed && roster.size > 1;

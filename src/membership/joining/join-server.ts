@@ -14,7 +14,6 @@ import type { JoinReply, Join } from '../messages.ts';
 import type { MembershipEnv } from '../env.ts';
 import { Timer } from '../timers.ts';
 import type { MembershipView } from '../members/membership-view.ts';
-import { JOINING } from '../release-0-4.ts';
 
 export class JoinServer {
   readonly #view: MembershipView;
@@ -36,14 +35,15 @@ export class JoinServer {
     return this.#pending?.size ?? 0;
   }
 
-  handleJoin(env: MembershipEnv, from: Peer, { info, announcement = JOINING }: Join): void {
+  handleJoin(env: MembershipEnv, from: Peer, { info, announcement }: Join): void {
     const { book } = this.#view;
     if (from !== env.self && book.addressOf(from) === book.addressOf(env.self)) {
       env.emit({ type: 'own-address-claimed', name: info.name }); // No reply would reach it.
       return;
     }
     this.#pingSender.noteInboundStream(env, from); // The joining node opened a connection.
-    this.#view.phases.apply(env, from, announcement);
+    if (announcement) this.#view.phases.apply(env, from, announcement);
+    else env.emit({ type: 'member-outdated', name: info.name });
     this.#view.clusterClock.receiveGeneration(env, info.generation);
     for (const { joiningNode } of this.#allPending()) if (joiningNode === from) return;
     if (this.pendingCount >= PENDING_JOINS_MAX || !env.keep(from)) {

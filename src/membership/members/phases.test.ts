@@ -50,10 +50,10 @@ test('every question gets a reply, since one may be lost, and a reply gets none'
   expect(sent).toMatchObject([{ seq: seqOf(READY) }, { seq: seqOf(READY) }]);
 });
 
-test('only a member of unknown level gets the leaving notice of 0.4', () => {
+test('a leaving node sends the same announcement whether or not it knows the level', () => {
   const { env, phases, receive, sent } = setUp();
   receive(seqOf(READY));
   phases.isLeaving = true;
   for (const peer of [NEW, OLD]) phases.tell(env, peer);
-  expect(sent.map(({ type }) => type)).toEqual(['ack', 'ack', 'topic-doubt']);
+  expect(sent).toMatchObject([{ seq: seqOf(LEAVING) }, { seq: seqOf(LEAVING) }]);
 });

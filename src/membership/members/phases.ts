@@ -8,7 +8,6 @@ import { BoundedMap, type Book, type NodeId, type Peer } from '../../core/index.
 import type { FeatureHooks, MembershipEnv } from '../env.ts';
 import { ANNOUNCEMENT_SEQ, decodeAnnouncement, encodeAnnouncement } from '../wire/announcement.ts';
 import { PHASES, PROTOCOL_LEVEL, type Announcement } from '../wire/announcement.ts';
-import { sendLeavingNotice } from '../release-0-4.ts';
 
 interface PhasedNode {
   readonly book: Book;
@@ -36,7 +35,7 @@ export class Phases {
     return { level: PROTOCOL_LEVEL, phase, hasData };
   }
 
-  /** Undefined if the member has announced nothing to this node. It may then run 0.4. */
+  /** Undefined if the member has announced nothing to this node. */
   of(peer: Peer): Announcement | undefined {
     return this.#known?.get(this.#node.book.nodeIdOf(peer));
   }
@@ -85,7 +84,6 @@ export class Phases {
   #send(env: MembershipEnv, to: Peer, wantsReply: boolean): void {
     const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(this.own) + Number(wantsReply);
     env.send(to, { type: 'ack', seq, updates: [] });
-    if (this.isLeaving && this.levelOf(to) === 0) sendLeavingNotice(env, to);
   }
 }
 

@@ -1,6 +1,7 @@
 /** The choices of one node in its first sync, with scripted seeds s1 and s2. */
 import { describe, expect, test } from 'vitest';
 import { admit, lastPage, newcomer, SEEDS } from '../../../../test/membership/joining-node.ts';
+import { READY, SYNCING, welcome } from '../../../../test/membership/joining-node.ts';
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../../membership/wire/announcement.ts';
 import type { Announcement } from '../../../membership/wire/announcement.ts';
 import { missingFeature } from '../../missing/index.ts';
@@ -8,9 +9,6 @@ import { ReconciliationSet } from '../reconcile/reconciliation-set.ts';
 import { randomSaltKey } from '../reconcile/salt.ts';
 import { SymbolEncoder } from '../reconcile/symbol-encoder.ts';
 import { SYMBOLS_FIRST } from '../reconcile/symbol-plan.ts';
-
-const SYNCING = { level: 1, phase: 'syncing', hasData: false } as const;
-const READY = { level: 1, phase: 'ready', hasData: true } as const;
 
 function setUp() {
   const world = newcomer({ probeIntervalMs: 60_000 });
@@ -29,8 +27,7 @@ function setUp() {
     announce,
     /** A seed accepts the node. Without an announcement, it runs 0.4. */
     accept: (seed: string, announcement?: Announcement, ...members: string[]) => {
-      if (announcement) announce(seed, announcement);
-      admit(world, seed);
+      world.receive(seed, welcome(world, announcement));
       lastPage(world, seed, ...members);
       world.run(20);
     },
