@@ -13,17 +13,26 @@ const PACKET_STREAMS_MAX = 64;
 /** Number of connections that are compared to find an unused one. All would be quadratic. */
 const SAMPLE_SIZE = 64;
 
-/** All connections of one instance, within their limits. No method visits all of them. */
+/** All connections of one instance, within their limits. Only `snapshot` visits all of them. */
 export class ConnectionPool {
-  readonly #limits = connectionLimits();
+  readonly #limits: ConnectionLimits;
   readonly #all = new Set<Connection>();
   /** Accepted connections without an `open` frame, with their IP. Oldest first. */
   readonly #unidentified = new Map<Connection, string>();
   readonly #unidentifiedByIp = new Map<string, Set<Connection>>();
   readonly #packetStreams = new Set<Connection>();
 
-  get all(): ReadonlySet<Connection> {
-    return this.#all;
+  constructor(limits = connectionLimits()) {
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#all.size;
+  }
+
+  /** Returns a copy, because a loop that dials reorders the pool and might never reach its end. */
+  snapshot(): Connection[] {
+    return [...this.#all];
   }
 
   add(connection: Connection): void {

@@ -2,25 +2,19 @@
 import { once } from 'node:events';
 import { connect, createServer, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { instanceContext, OWN_ID, PLACE } from '../../../test/live/net/instance-context.ts';
 import { answerOpen, openFrame, RAW_NODE_ID, RawServer } from '../../../test/live/net/raw-peer.ts';
-import { RouteBook } from '../../core/transport/route-book.ts';
 import { Keyring } from '../../core/transport/keyring.ts';
-import { Xoshiro128, type SendFailure, encodeFrame, FrameKind, portOf } from '../../core/index.ts';
+import { type SendFailure, encodeFrame, FrameKind, portOf } from '../../core/index.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
 import { Counters } from './counters.ts';
-import { ObservedAddresses } from './observed-addresses.ts';
-import { hashCluster } from './system-random.ts';
-import { Impairments } from './impairments.ts';
 import type { InstanceContext } from './instance-context.ts';
 import type { EncodedSend } from './unconfirmed-sends.ts';
-import { Rejections } from './rejections.ts';
-import { keyringOf, drawSecret, parseSecret } from './secret.ts';
+import { drawSecret, parseSecret } from './secret.ts';
 import { StreamFrames } from './stream-frames.ts';
 import { StreamTransport } from './stream-transport.ts';
 import { TcpBlockDetector } from './tcp-block-detector.ts';
 
-const OWN_ID = 'bbbbbbbbbbbbbbbb';
-const PLACE = '127.0.0.1:9';
 const server = createServer();
 let port = 0;
 let clock = 0;
@@ -46,25 +40,8 @@ afterEach(() => {
 
 function createContext(): InstanceContext {
   return {
-    book: new RouteBook(),
-    nodeId: OWN_ID,
-    clusterHash: hashCluster('test'),
-    keyring: keyringOf('none'),
-    address: PLACE,
-    random: new Xoshiro128(1),
+    ...instanceContext(() => clock, counters),
     timers: { after: (_delayMs, run) => timers.push(run), within: () => {} },
-    counters,
-    rejections: new Rejections(counters, () => {}),
-    impairments: new Impairments(),
-    places: [],
-    observedAddresses: new ObservedAddresses([4]),
-    tcpBlockDetector: new TcpBlockDetector(
-      () => 0,
-      () => {},
-    ),
-    onIntroduced: () => {},
-    onUnanswered: () => {},
-    now: () => clock,
   };
 }
 

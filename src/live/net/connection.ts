@@ -263,9 +263,10 @@ export class Connection implements ConnectionEnd {
   handleKeyRemoved(): void {
     if (!this.isUsable) return;
     const wasOpen = this.#state === 'open';
-    this.#pending.handleKeyRemoved(wasOpen);
     if (wasOpen) this.end();
     else this.destroy('lost');
+    // After closing, or the retries would be queued on this connection again.
+    this.#pending.handleKeyRemoved(wasOpen);
   }
 
   /** Closes the connection because the instance ends. Pending sends are not reported. */

@@ -65,7 +65,7 @@ export interface StreamTransportOptions {
 export class StreamTransport implements ConnectionListener {
   readonly #context: InstanceContext;
   readonly #options: StreamTransportOptions;
-  readonly #pool = new ConnectionPool();
+  readonly #pool: ConnectionPool;
   readonly #routes: Readonly<Record<StreamLane, Map<Peer, Connection>>> = {
     control: new Map(),
     bulk: new Map(),
@@ -79,13 +79,18 @@ export class StreamTransport implements ConnectionListener {
   #isClosed = false;
   #onAllClosed: (() => void) | undefined;
 
-  constructor(context: InstanceContext, options: StreamTransportOptions) {
+  constructor(
+    context: InstanceContext,
+    options: StreamTransportOptions,
+    pool = new ConnectionPool(),
+  ) {
     this.#context = context;
     this.#options = options;
+    this.#pool = pool;
   }
 
   get count(): number {
-    return this.#pool.all.size;
+    return this.#pool.size;
   }
 
   /** The body must not change afterwards. */
@@ -166,13 +171,13 @@ export class StreamTransport implements ConnectionListener {
   /** Sends the remaining data, for a second at most, and closes all connections. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const connection of this.#pool.all) connection.shutDown();
-    if (this.#pool.all.size === 0) return;
+    for (const connection of this.#pool.snapshot()) connection.shutDown();
+    if (this.#pool.size === 0) return;
     const closed = new Promise<void>((resolve) => {
       this.#onAllClosed = resolve;
     });
     const timeout = setTimeout(() => {
-      for (const connection of this.#pool.all) connection.destroy('local');
+      for (const connection of this.#pool.snapshot()) connection.destroy('local');
     }, FLUSH_TIMEOUT_MS);
     await closed;
     clearTimeout(timeout);
@@ -180,14 +185,14 @@ export class StreamTransport implements ConnectionListener {
 
   /** Closes the connections that use a removed key. */
   forgetKey(fingerprint: string): void {
-    for (const connection of this.#pool.all) {
+    for (const connection of this.#pool.snapshot()) {
       if (connection.keyFingerprint === fingerprint) connection.handleKeyRemoved();
     }
   }
 
   /** Replaces all connections that carry messages, because their `open` frame is outdated. */
   renew(): void {
-    for (const connection of Array.from(this.#pool.all)) {
+    for (const connection of this.#pool.snapshot()) {
       if (!connection.isUsable || connection.isWatch || connection.lane === undefined) continue;
       const routes = this.#routes[connection.lane];
       const peer = connection.peers.findLast((each) => routes.get(each) === connection);
@@ -269,7 +274,7 @@ export class StreamTransport implements ConnectionListener {
       }
       this.#context.book.forget(peer);
     }
-    if (this.#pool.all.size === 0) this.#onAllClosed?.();
+    if (this.#pool.size === 0) this.#onAllClosed?.();
   }
 
   #dispatch(send: EncodedSend): void {
@@ -387,7 +392,7 @@ export class StreamTransport implements ConnectionListener {
       if (!isWanted) standby.destroy('local');
       if (!standby.isUsable) this.#standbys.delete(silent);
     }
-    for (const connection of this.#pool.all) {
+    for (const connection of this.#pool.snapshot()) {
       connection.checkTimeouts(now);
       if (connection.isSilent(now)) this.#handleSilence(connection, now);
       if (!connection.isAtRest) this.onBusy();
