@@ -21,18 +21,24 @@ import { decode } from './value.ts';
  * Reads a value from its source. `signal` is aborted after `timeoutMs`. `setOptions` sets the TTL
  * of the result, and adds tags to those of the call. A TTL of 0 or less keeps nothing.
  *
- * A test or wrapper that calls a loader may omit `setOptions`. `InLoader` exists only for that: it
- * is `true` inside a loader, and allows both shapes in a call.
+ * A test or wrapper that calls a loader may omit `setOptions`. `Side` exists only for that: it
+ * selects the first shape inside a loader, and the second in a call.
  */
-// oxlint-disable-next-line typescript/no-explicit-any -- Only `any` selects both branches.
-export type Loader<T> = <InLoader extends true = any>(
-  load: InLoader extends true
-    ? {
-        readonly key: string;
-        readonly signal: Signal;
-        readonly setOptions: (options: EntryOptions) => void;
-      }
-    : { readonly key: string; readonly signal: Signal },
+// A conditional type would stay unresolved for a loader inside a generic wrapper.
+// oxlint-disable-next-line typescript/no-explicit-any -- Only `any` selects the index signature.
+export type Loader<T> = <Side extends 'inside' = any>(
+  load: {
+    inside: {
+      readonly key: string;
+      readonly signal: Signal;
+      readonly setOptions: (options: EntryOptions) => void;
+    };
+    [caller: string]: {
+      readonly key: string;
+      readonly signal: Signal;
+      readonly setOptions?: (options: EntryOptions) => void;
+    };
+  }[Side],
 ) => T | PromiseLike<T>;
 
 /** A call of `getOrLoad`. Its loader may change the TTL and the tags. */
