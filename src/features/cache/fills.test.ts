@@ -114,3 +114,29 @@ test('a delete counts even if its sender has had no reply from this member yet',
   await settle(a.setToFill(store, 'k', 'old', { tags }));
   expect(await settle(a.get('k'))).toEqual([undefined]);
 });
+
+test.for([
+  { deleter: 'a', slow: 1 },
+  { deleter: 'b', slow: 1 },
+  { deleter: 'b', slow: 3 },
+] as const)('an overtaken load is kept for a second, but later sets last: %o', async (given) => {
+  const all = await caches();
+  const { a, b, settle, world } = all;
+  const miss = (key: string) => settle(a.getToFill(store, key, tags));
+  const set = (key: string, value: string) => settle(a.setToFill(store, key, value, { tags }));
+  for (const key of ['overtaken', 'abandoned']) {
+    for (let i = 0; i < (key === 'overtaken' ? given.slow : 1); i++) await miss(key);
+    await settle(all[given.deleter].deleteAs(store, 'key', key));
+    await miss(key);
+    await set(key, 'new');
+  }
+  await world.run(900);
+  for (let i = 0; i < given.slow; i++) await set('overtaken', 'old');
+  await world.run(1000);
+  for (const key of ['overtaken', 'abandoned']) {
+    expect(await settle(a.getToFill(store, key, tags), b.get(key))).toEqual([undefined, undefined]);
+    await set(key, 'new');
+  }
+  await world.run(5000);
+  expect(await settle(b.get('overtaken'), b.get('abandoned'))).toEqual(['new', 'new']);
+});

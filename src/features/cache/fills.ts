@@ -3,7 +3,9 @@
  * *fill* must not undo a delete that came in between.
  *
  * Nothing says which miss a `set` belongs to, so they are paired in order: each miss that a delete
- * has outdated affects one `set`. If loads finish out of order, an old value can still get in.
+ * has outdated affects one `set`. If a newer miss is open by then, the loads may have finished out
+ * of order, so the fills of the next second get a short TTL. A slower load can still store an old
+ * value, because it looks the same as a new write after a miss that was never filled.
  */
 import { BoundedMap } from '../../core/index.ts';
 import type { Target } from './messages.ts';
@@ -20,6 +22,8 @@ interface Fill {
   outdatedUntilMs: number;
   /** True if the last delete came from the same store. */
   isOwnDelete: boolean;
+  /** Until then, a `set` that is paired with a fresh miss may come from an overtaken load. */
+  ambiguousUntilMs: number;
 }
 
 export class Fills {
@@ -36,6 +40,7 @@ export class Fills {
       outdated: 0,
       outdatedUntilMs: -Infinity,
       isOwnDelete: false,
+      ambiguousUntilMs: -Infinity,
     };
     fill.fresh++;
     fill.untilMs = now + timeoutMs;
@@ -52,8 +57,9 @@ export class Fills {
     if (isOutdated) fill.outdated--;
     else fill.fresh--;
     if (fill.fresh + fill.outdated === 0) this.#byStore.get(store)!.delete(key);
-    if (!isOutdated) return Infinity;
-    return fill.isOwnDelete ? OWN_WRITE_TTL_MS : 0;
+    if (!isOutdated) return now < fill.ambiguousUntilMs ? SHORT_TTL_MS : Infinity;
+    if (fill.fresh > 0) fill.ambiguousUntilMs = now + AMBIGUOUS_MS;
+    return fill.isOwnDelete ? SHORT_TTL_MS : 0;
   }
 
   /** @param deleter the store that made the call, if it is on this node */
@@ -91,4 +97,6 @@ export class Fills {
 /** Far more loads than a database runs at once. */
 const KEYS_MAX = 16_384;
 /** Lets a program read its own write, and bounds the time for which an old value can show. */
-const OWN_WRITE_TTL_MS = 1000;
+const SHORT_TTL_MS = 1000;
+/** Ends when the first short-lived value expires, so the fill after that gets its full TTL. */
+const AMBIGUOUS_MS = SHORT_TTL_MS;
