@@ -49,6 +49,8 @@ export class Freshness {
   /** This node has applied all that a majority had applied at this time. */
   #majorityMs = -Infinity;
   #askedMs = -Infinity;
+  /** Time of the last sync that skipped no member. */
+  #askedAllMs = -Infinity;
   #heldMs = -Infinity;
   /** The last time at which this node was known to run. */
   #awakeMs = -Infinity;
@@ -134,7 +136,10 @@ export class Freshness {
         this.#contacts.setState(contact, 'silent');
       this.#compare(env, contact);
     }
-    if (env.now - this.#askedMs >= SYNC_MS - TICK_MS / 2) this.#askRound(env);
+    const isDue = (lastMs: number): boolean => env.now - lastMs >= SYNC_MS - TICK_MS / 2;
+    // Members often fail together, and a miss must not time out on one owner after another.
+    if (isDue(this.#askedAllMs) && this.#hasStalledMiss(env.now)) this.#askAll(env);
+    else if (isDue(this.#askedMs)) this.#askRound(env);
   }
 
   /** The ages for a member whose list of members has this digest. */
@@ -216,8 +221,15 @@ export class Freshness {
     return true;
   }
 
+  /** True if a miss waits for a member that has stopped replying since all were last asked. */
+  #hasStalledMiss(now: number): boolean {
+    return [...this.#node.awaited()].some(
+      ({ awaitedMs }) => awaitedMs > this.#askedAllMs && now - awaitedMs >= STALLED_MS,
+    );
+  }
+
   #askAll(env: CacheEnv): void {
-    this.#askedMs = this.#node.self.syncedMs = env.now;
+    this.#askedAllMs = this.#askedMs = this.#node.self.syncedMs = env.now;
     for (const contact of this.#contacts.list) this.#node.sendSync(env, contact);
   }
 
@@ -227,6 +239,7 @@ export class Freshness {
     const digest = sampled.size > 0 ? this.#ageTable().digest : undefined;
     const isBehind = env.now - this.#majorityMs > BEHIND_MS;
     this.#askedMs = this.#node.self.syncedMs = env.now;
+    if (isBehind || skipped.size === 0) this.#askedAllMs = env.now;
     for (const contact of list) {
       if (sampled.has(contact)) this.#node.sendSync(env, contact, digest);
       else if (isBehind || !skipped.has(contact)) this.#node.sendSync(env, contact);
@@ -270,6 +283,8 @@ export const CUT_OFF_MS = 5000;
 const SYNC_MS = 1000;
 /** If the majority's time is older, every member is asked. That leaves two tries until cut-off. */
 const BEHIND_MS = 3000;
+/** Longer than a round trip, and early enough to find all failed members within two seconds. */
+const STALLED_MS = ANSWER_MS / 2;
 /** Tells apart the holds of one moment. */
 const HOLD_STEP_MS = 0.001;
 /** Precision of the timeouts. While nothing waits, every second tick is left out. */

@@ -3,7 +3,7 @@ import { cacheFleet } from '../../../test/support/world-caches.ts';
 import { nodeId } from '../../core/index.ts';
 import { Contact } from './contacts.ts';
 import { CacheFeature } from './protocol.ts';
-import { SyncOrder } from './sync-order.ts';
+import { SAMPLE_SIZE, SyncOrder } from './sync-order.ts';
 
 const HELD_MS = 1000;
 
@@ -91,4 +91,27 @@ test('a minority that relays ages among itself stops using old entries within 5 
   expect(new Set(await everywhere('new'))).toEqual(new Set(['new']));
   const kept = await settle(...caches.slice(10).map((one) => one.get('kept')));
   expect(new Set(kept)).toEqual(new Set(['old']));
+});
+
+test('misses wait at most 2 s, even if the next owners of their keys have failed too', async () => {
+  const { caches, names, settle, world } = await cacheFleet(30);
+  for (const name of names.slice(0, 12)) world.powerOff(name);
+  const startMs = world.elapsedMs;
+  const calls = caches
+    .slice(12)
+    .flatMap((one, i) => [0, 1, 2].map((j) => one.getOrLoad(`${i}/${j}`, () => 1)));
+  expect(new Set(await settle(...calls))).toEqual(new Set([1]));
+  expect(world.elapsedMs - startMs).toBeLessThanOrEqual(2000);
+});
+
+test('neither a slow load nor a failure that no miss waits for polls every member', async () => {
+  const { caches, sleep, world } = await cacheFleet(20);
+  const syncs = vi.spyOn(CacheFeature.prototype, 'sendSync');
+  onTestFinished(() => syncs.mockRestore());
+  for (const [i, one] of caches.entries())
+    void one.getOrLoad('k', () => sleep(`n${i}`, 900).then(() => 1));
+  await world.run(1000);
+  world.pause('n0');
+  await world.run(3000);
+  expect(syncs.mock.calls.length).toBeLessThanOrEqual(4 * 20 * (SAMPLE_SIZE + 1));
 });
