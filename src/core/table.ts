@@ -41,8 +41,8 @@ export function textTable(
   return [columns, rule, ...body].map((cells) => `${line(cells)}\n`).join('');
 }
 
-/** A number, a range of numbers, a mean with its deviation, a dash, or bars below numbers. */
-const NUMERIC = /^[-–.,0-9▁-█]*(e[-+]\d+)?( ± [-+.0-9e]+)?$/;
+/** A number, a lower bound, a range, a mean with its deviation, a dash, or bars below numbers. */
+const NUMERIC = /^>?[-–.,0-9▁-█]*(e[-+]\d+)?( ± [-+.0-9e]+)?$/;
 
 function csvField(cell: Cell): string {
   const shown = String(cell ?? '').replaceAll(/[^\r\n]+/g, printable);

@@ -71,6 +71,15 @@ export class SimHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return this.#node.isFaultFree;
   }
 
+  /** Indices of the running nodes that hold a connection to this one to notice its crash. */
+  get watchers(): number[] {
+    const { world } = this.#engine;
+    return (this.#node.watchers ?? []).flatMap((peer) => {
+      const node = world.nodes[world.ownerOf(peer)];
+      return node?.self === peer && node.isAlive ? node.index : [];
+    });
+  }
+
   /** Protocol object of the current or last instance, for reading. */
   get protocol(): P {
     return this.#node.protocol ?? throwNotRunning(this.#node.name, 'has not started');

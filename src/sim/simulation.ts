@@ -29,6 +29,8 @@ import { CheckerRunner, type WatchOptions } from './engine/checker-runner.ts';
 /** Range of start times, wide enough for packed times to wrap. */
 const START_MS_MAX = 2 ** 34;
 
+export const CLUSTER_DEFAULT = 'simulated';
+
 /** Port of Serf, the best-known gossip agent. */
 const PORT = 7946;
 
@@ -111,7 +113,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
     }
     const startMs = options.startMs ?? new Xoshiro128(seed, 'start').float() * START_MS_MAX;
     this.#snapshotEveryMs = options.snapshotEveryMs;
-    this.#cluster = options.cluster ?? 'simulated';
+    this.#cluster = options.cluster ?? CLUSTER_DEFAULT;
     this.#world = new SimWorld(seed, startMs, network, options.queue ?? 'wheel');
     this.#checkerRunner = new CheckerRunner(this.#world);
     const checkedBook =

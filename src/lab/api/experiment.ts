@@ -94,6 +94,7 @@ function readOptions(
     const list = [...new Set([values].flat())].map((value) => {
       if (name !== 'design' || typeof value !== 'function')
         return readOption(name, parameters[name]!, value);
+      if (parameters[name]!.isBuiltInOnly) refuse(`design: ${parameters[name]!.advice}`);
       if (own !== undefined) refuse('design: pass one function at a time');
       return (own = designOf(value as LabProgram)).name;
     });

@@ -18,7 +18,7 @@ export function listOption(name: string, parameter: Parameter): Option {
   const flag = `--${kebabCase(name)}`;
   if (placeholder === undefined) return new Option(flag, help);
   const read = (text: string): unknown[] => {
-    if (name === 'design')
+    if (name === 'design' && !parameter.isBuiltInOnly)
       return splitDesigns(text).flatMap((one) =>
         isDesignPath(one) ? one : readList(parameter, one),
       );

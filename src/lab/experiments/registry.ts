@@ -1,3 +1,4 @@
+import { burst } from './burst.ts';
 import { clusters } from './clusters.ts';
 import { converge } from './converge.ts';
 import { detect } from './detect.ts';
@@ -14,6 +15,7 @@ export const EXPERIMENTS = {
   detect,
   rumor,
   exchange,
+  burst,
   aggregate,
   clusters,
   fabric,

@@ -2,6 +2,7 @@
 import { Xoshiro128 } from '../../core/index.ts';
 import type { Tuning } from '../systems/adapter.ts';
 import { milliseconds } from '../statistics.ts';
+import { listAgreement, nodesBetween } from './list-agreement.ts';
 import { openTrial, type DesignName, type Trial } from './trial.ts';
 
 export interface StormOptions {
@@ -30,7 +31,7 @@ export interface StormResult {
 /** Gives the seed time to start. */
 const FIRST_JOIN_MS = 1000;
 /** All nodes start within this time. */
-const JOINS_WITHIN_MS = 10;
+export const JOINS_WITHIN_MS = 10;
 const WAIT_MS_MAX = 120_000;
 
 export function joinStorm(options: StormOptions): StormResult {
@@ -58,23 +59,11 @@ export function joinStorm(options: StormOptions): StormResult {
 
 /** Runs until all member lists are complete and have the same checksum. */
 function untilAgreed(trial: Trial): boolean {
-  const checksums = new Map<number, number>(); // Number of complete member lists by checksum.
-  const held: (number | undefined)[] = Array.from({ length: trial.size });
+  const nodes = nodesBetween(0, trial.size);
+  const agree = listAgreement(trial);
+  let hasAgreed = false;
   trial.watch((viewer) => {
-    const before = held[viewer];
-    const after = trial.live(viewer) === trial.size ? trial.checksum(viewer) : undefined;
-    if (before === after) return;
-    held[viewer] = after;
-    if (before !== undefined) {
-      const left = checksums.get(before)! - 1;
-      if (left > 0) checksums.set(before, left);
-      else checksums.delete(before);
-    }
-    if (after !== undefined) checksums.set(after, (checksums.get(after) ?? 0) + 1);
+    hasAgreed ||= trial.live(viewer) === trial.size && agree(nodes);
   });
-  const agree = (): boolean => {
-    for (const count of checksums.values()) if (count === trial.size) return true;
-    return false;
-  };
-  return trial.runUntil(agree, WAIT_MS_MAX);
+  return trial.runUntil(() => hasAgreed, WAIT_MS_MAX);
 }

@@ -16,6 +16,7 @@ import { heartbeatAdapter } from '../systems/heartbeat.ts';
 import { redisClusterAdapter } from '../systems/redis-cluster.ts';
 import { serfAdapter } from '../systems/serf.ts';
 import { drawPeers } from './draw-peers.ts';
+import { listAgreement, nodesBetween } from './list-agreement.ts';
 import { statusChangeOf, type StatusChange, type DesignEvent } from './status-change.ts';
 
 /** Names of the designs that experiments can use. */
@@ -48,11 +49,13 @@ export interface TrialOptions {
   readonly seedNodes?: number;
   /** Gives each node this many random others as its seeds instead. */
   readonly peers?: number | undefined;
-  /** Start time of each node; only for 'seeded'. Default: 0. */
+  /** Start time of each node; only for 'seeded'. Infinity leaves it stopped. Default: 0. */
   readonly startsAtMs?: (node: number) => number;
   readonly tuning?: Tuning;
   readonly wire?: boolean;
   readonly queue?: 'wheel' | 'heap';
+  /** Frees the lists of stopped nodes, which can't be read afterwards. Default false. */
+  readonly bury?: boolean;
 }
 
 /** One-way latency of most experiments: a network of one region. */
@@ -134,6 +137,7 @@ export class ProtocolTrial<
       network: { latency: options.latency ?? LATENCY, loss },
       wire: options.wire ?? false,
       queue: options.queue ?? 'wheel',
+      bury: options.bury ?? false,
     });
     const addresses = Array.from({ length: seedNodes }, (_, node) => addressOf(node));
     const drawn = peers === undefined ? undefined : drawPeers(nodes, peers, seed);
@@ -144,7 +148,11 @@ export class ProtocolTrial<
         addresses.filter((_, seedNode) => seedNode !== node);
       const config = adapter.config(name, seeds, tuning);
       const atMs = startsAtMs?.(node);
-      this.#simulation.add(name, config, atMs === undefined ? {} : { atMs });
+      this.#simulation.add(
+        name,
+        config,
+        atMs === undefined ? {} : { atMs, idle: atMs === Infinity },
+      );
       this.#nodes.set(name, node);
       this.#starts.push({ config, atMs: atMs ?? 0 });
     }
@@ -157,6 +165,10 @@ export class ProtocolTrial<
         (drawn?.[host.index] ?? [0]).map((peer) => this.#hosts[peer]!),
       );
     }
+  }
+
+  get simulation(): Simulation<C, M, E, S, P> {
+    return this.#simulation;
   }
 
   get elapsedMs(): number {
@@ -225,11 +237,7 @@ export class ProtocolTrial<
 
 /** Checks if all nodes of a trial list all others as alive. */
 export function allAlive(trial: Trial): boolean {
-  const checksum = trial.checksum(0);
-  for (let node = 0; node < trial.size; node++) {
-    if (trial.live(node) !== trial.size || trial.checksum(node) !== checksum) return false;
-  }
-  return notAlive(trial).size === 0;
+  return listAgreement(trial)(nodesBetween(0, trial.size)) && notAlive(trial).size === 0;
 }
 
 /** Names of members that any node lists as suspect, dead or left. */

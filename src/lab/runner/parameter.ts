@@ -11,6 +11,8 @@ export interface Parameter<T = unknown> {
   readonly defaults?: readonly T[] | undefined;
   /** Default step of a range such as `1..10`. Without it, the parameter takes no ranges. */
   readonly step?: number;
+  /** True for a choice of designs that excludes the user's own protocols. */
+  readonly isBuiltInOnly?: boolean;
   /** Returns undefined for a bad value. */
   read(text: string): T | undefined;
 }

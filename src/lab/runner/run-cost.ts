@@ -54,6 +54,9 @@ const BYTES_PER_BARE_ENTRY: Readonly<Record<string, number>> = {
   'redis-cluster': 2500,
 };
 
+/** For a queued update or a tombstone at one node. */
+const BYTES_PER_CHANGED_ENTRY = 130;
+
 const MS_PER_MODEL_NODE = 0.005;
 const MS_PER_MODEL_BIT = { seed: 0.7e-6, peers: 2e-6 };
 
@@ -100,6 +103,18 @@ export function detectCost({ design, nodes }: Cluster, seconds = 60): RunCost {
   const perNode = Math.max(MS_PER_NODE_SECOND, nodes * (MS_PER_SENT_ENTRY[design] ?? 0));
   const perEntry = design === 'hearsay' ? 0 : BYTES_PER_BARE_ENTRY[design];
   return { ms: nodes * seconds * perNode, bytes: bareBytes(nodes, perEntry) };
+}
+
+/** Predicts a run of `burst`, in which every node learns of `count` changes. */
+export function burstCost(
+  setting: Cluster & { readonly count: number; readonly tombstones?: number },
+): RunCost {
+  const { count, nodes, tombstones = 0 } = setting;
+  const quiet = detectCost(setting);
+  return {
+    ms: quiet.ms + nodes * (count * MS_PER_ENTRY + tombstones * MS_PER_BARE_ENTRY),
+    bytes: quiet.bytes + nodes * (count + tombstones) * BYTES_PER_CHANGED_ENTRY,
+  };
 }
 
 function bareBytes(nodes: number, perEntry = BYTES_PER_ENTRY): number {

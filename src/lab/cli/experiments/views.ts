@@ -7,6 +7,7 @@ export const VIEWS: Readonly<Record<ExperimentName, () => Promise<{ readonly vie
   detect: async () => import('./detect.ts'),
   rumor: async () => import('./rumor.ts'),
   exchange: async () => import('./exchange.ts'),
+  burst: async () => import('./burst.ts'),
   aggregate: async () => import('./aggregate.ts'),
   sync: async () => import('./sync.ts'),
   quorum: async () => import('./quorum.ts'),

@@ -28,7 +28,8 @@ export function registerExperiment(sim: Command, name: string, view: View): void
   addPlanFlags(command, measureOption(Object.keys(measures)), `${view.experiment.runs}`).action(
     action,
   );
-  if ('design' in parameters) addOwnDesign(command);
+  if ('design' in parameters && !(parameters.design as Parameter).isBuiltInOnly)
+    addOwnDesign(command);
   view.extend?.(command, action);
 }
 

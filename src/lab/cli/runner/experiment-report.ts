@@ -43,7 +43,7 @@ export function experimentReport(
   const inColumns = hasTheory ? measures.toSpliced(1, 0, theory) : measures;
   const inTable = [...new Set([...varied.filter((name) => !columns.includes(name)), ...columns])];
   const table =
-    (measure === undefined ? view.table?.(results) : undefined) ??
+    (measure === undefined ? view.table?.(results, lang) : undefined) ??
     (inTable.length === 0
       ? singleTable(shown, samples)
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));

@@ -21,7 +21,7 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   /** Notes that the chart must show too. */
   caveats?(results: Results<S, R>, lang: Language): readonly (string | false)[];
   /** These three replace the standard part, unless they return undefined. */
-  table?(results: Results<S, R>): string | undefined;
+  table?(results: Results<S, R>, lang: Language): string | undefined;
   summary?(results: Results<S, R>, lang: Language): string | undefined;
   chart?(results: Results<S, R>, lang: Language): Chart['spec'] | undefined;
   /** Adds to the command. `measure` is its standard action. */

@@ -42,6 +42,10 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'Expected one of {0}.': '可选值：{0}。',
   'Use {0}.': '请用 {0}。',
   'Expected a whole number, {0} to {1}.': '请给出 {0} 到 {1} 的整数。',
+  'Expected a number, {0} to {1}.': '请给出 {0} 到 {1} 的数。',
+  'expected 1 to {0} for {1} with {2} nodes': '{2} 个节点的 {1} 应为 1 到 {0}',
+  '{0} only applies to {1} and {2}': '{0} 只适用于 {1} 和 {2}',
+  '{0} has no effect with {1}': '使用 {1} 时，{0} 不起作用',
   'Write the list without spaces.': '列表中不要加空格。',
   'Expected a fraction from 0 to below 1, such as {0} or {1}.':
     '请给出不小于 0 且小于 1 的比例，例如 {0} 或 {1}。',

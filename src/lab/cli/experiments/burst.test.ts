@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { hearsay } from '../../../../test/support/sim-command.ts';
+import { widthOf } from '../../../cli/text/width.ts';
+import { burst } from '../../burst/burst.ts';
+
+const run = (flags: string) => hearsay(...`sim burst --nodes 8 --workers 1 ${flags}`.split(' '));
+
+test('the tables show the median and the worst of the runs in --json', async () => {
+  const results = [1, 2, 3].map((seed) => burst({ change: 'outage', nodes: 8, seed }));
+  expect(JSON.parse((await run('--change outage --runs 3 --json')).out)).toEqual(results);
+  const { out } = await run('--change outage --runs 3');
+  const seconds = results.map(({ agreedMs }) => agreedMs! / 1000).toSorted((a, b) => a - b);
+  const shown = Array.from(out.matchAll(/^outage +(\S+)/gm), ([, cell]) => Number(cell));
+  expect(shown).toEqual(seconds.slice(1));
+});
+
+test('an unfinished run appears as a lower bound', async () => {
+  const flags = '--change outage --crash 0 --limit 1s';
+  expect(JSON.parse((await run(`${flags} --json`)).out)).toMatchObject([
+    { finished: false, agreedMs: null, observedMs: 1000 },
+  ]);
+  expect((await run(flags)).out).toMatch(/^outage +>1\.00 .* 0\/1$[^]*--limit/m);
+  expect((await run(`${flags} --chart -`)).out).toContain('&gt;1.00');
+});
+
+test.each(['en', 'zh'])('the table fits into 80 columns in %s', async (lang) => {
+  const { out } = await run(`--design hearsay,serf --change tags,restart --lang ${lang}`);
+  expect(out.match(/ 1\/1$/gm)).toHaveLength(4);
+  expect(Math.max(...out.split('\n').map(widthOf))).toBeLessThanOrEqual(80);
+});
+
+test('CSV has a column for a setting that only some changes use', async () => {
+  const { out } = await run('--change tags,restart --rate 5 --csv -');
+  const rows = out
+    .trim()
+    .split('\n')
+    .map((line) => line.split(','));
+  expect(rows.map((row) => row[rows[0]!.indexOf('rate')])).toEqual(['rate', '', '5']);
+});
+
+test.each([
+  '--count 6 --change restart',
+  '--tombstones 10 --design serf',
+  '--design akka',
+  '--design ./agent.mjs',
+  '--tag-bytes 501',
+  '--rate 0',
+  '--limit 120',
+  '--crash-after 2h',
+])('%s is refused', async (flags) => {
+  const error = expect.stringContaining(flags.split(' ')[0]!);
+  expect(await run(flags)).toMatchObject({ code: expect.toBeOneOf([1, 2]), out: '', error });
+});

@@ -1,0 +1,190 @@
+import type { Language } from '../../../cli/text/language.ts';
+import type { Row } from '../../../core/table.ts';
+import type { BurstSetting } from '../../burst/burst-setting.ts';
+import type { BurstResult } from '../../burst/burst.ts';
+import { burst } from '../../experiments/burst.ts';
+import { bySetting, pick, type Results } from '../../runner/experiment.ts';
+import { quantile, sorted } from '../../statistics.ts';
+import { barRows } from '../charts/row-charts.ts';
+import type { ViewOf } from '../runner/view.ts';
+import { sections } from '../text/settings-table.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+
+const COLUMNS = [
+  { key: 'agreedMs', unit: 1000, digits: 2, en: 'agree, s', zh: '一致/秒' },
+  { key: 'crashKnownMs', unit: 1000, digits: 2, en: 'crash, s', zh: '崩溃/秒' },
+  { key: 'bytesPerNode', unit: 1000, digits: 0, en: 'mean kB', zh: '平均 kB' },
+  { key: 'busiestBytes', unit: 1000, digits: 0, en: 'max kB', zh: '最多 kB' },
+  { key: 'connectionsPerNode', unit: 1, digits: 1, en: 'conns', zh: '连接' },
+  { key: 'falseFailures', unit: 1, digits: 0, en: 'false', zh: '误判' },
+  { key: 'observedMs', unit: 1000, digits: 0, en: 'ran, s', zh: '观测/秒' },
+] as const;
+type Column = (typeof COLUMNS)[number];
+
+const TEXTS = {
+  en: {
+    median: 'Median',
+    worst: 'Worst',
+    crash: 'Lists only agree once they drop the crashed member; --crash 0 turns that off.',
+    axes: ['seconds until all lists agree', 'seconds until all know of the crash', 'kB per member'],
+    axis: (title: string) => `${title}: median (worst)`,
+    unfinished: (count: number, all: number) =>
+      `${count} of ${all} runs did not finish, so their counts are incomplete and ">" marks a ` +
+      'lower bound. Raise --limit to wait longer.',
+  },
+  zh: {
+    median: '中位数',
+    worst: '最差',
+    crash: '列表须剔除崩溃的成员才算一致；--crash 0 可关闭崩溃。',
+    axes: ['所有列表一致所需秒数', '所有成员得知崩溃所需秒数', '每个成员发送的 kB'],
+    axis: (title: string) => `${title}：中位数（最差）`,
+    unfinished: (count: number, all: number) =>
+      `${all} 次运行中有 ${count} 次未完成，其计数不完整，“>”表示下限。可调大 --limit。`,
+  },
+};
+
+export const view: ViewOf<typeof burst> = {
+  experiment: burst,
+  description: 'time and traffic when many members change at once',
+  help: `
+Changes, and how many members take part unless you set --count:
+  start    all but one start within 10 ms, and join through one seed
+  tags     all change a tag
+  restart  all but three seeds leave in turn, and return 3 s later
+  outage   a third lose power
+  merge    half were cut off and listed as dead, and the partition heals
+  churn    a tenth leave in turn, and members with new names replace them
+
+Latency is 0.2 to 2 ms. A run ends 4 s after the lists agree and all know of
+the crash. Bytes include each message's envelope, but no IP, UDP or TCP headers.
+
+Examples:
+  hearsay sim burst --design hearsay,serf --loss 1% --runs 5
+  hearsay sim burst --change tags --nodes 1000 --count 100 --crash 0
+  hearsay sim burst --change churn --rate 0.2 --tombstones 0,16000`,
+  table(results, lang) {
+    const groups = groupsOf(results, lang);
+    const tableAt = (share: number): string => {
+      const rows = groups.map(({ runs, settings }) => ({
+        ...settings,
+        ...Object.fromEntries(COLUMNS.map((one) => [one[lang], statistic(runs, one, share).text])),
+        [label('finished', lang)]: `${runs.filter((run) => run.finished).length}/${runs.length}`,
+      }));
+      return sections(rows, Object.keys(groups[0]!.settings));
+    };
+    if (groups.length === results.runs.length) return tableAt(1);
+    return `${TEXTS[lang].median}\n\n${tableAt(0.5)}\n${TEXTS[lang].worst}\n\n${tableAt(1)}`;
+  },
+  notes: ({ runs }, lang) => [runs.some(({ settings }) => settings.crash > 0) && TEXTS[lang].crash],
+  summary: () => '',
+  caveats({ runs }, lang) {
+    const { length } = runs.filter(({ result }) => !result.finished);
+    return [length > 0 && TEXTS[lang].unfinished(length, runs.length)];
+  },
+  chart(results, lang) {
+    const groups = groupsOf(results, lang);
+    const isRepeated = groups.length < results.runs.length;
+    const vconcat = TEXTS[lang].axes.flatMap((title, i) => {
+      const bars = groups.map(({ runs, settings }) => {
+        const { text, value } = statistic(runs, COLUMNS[i]!, 0.5);
+        const worst = isRepeated ? ` (${statistic(runs, COLUMNS[i]!, 1).text})` : '';
+        return { row: Object.values(settings).join(', '), value, text: text ? text + worst : '–' };
+      });
+      if (bars.every(({ value }) => value === null)) return [];
+      return barRows(bars, isRepeated ? TEXTS[lang].axis(title) : title);
+    });
+    return { vconcat };
+  },
+  en: {
+    question: 'How soon do the lists agree when many members change?',
+    about:
+      '"agree" counts from the end of the change, and "crash" from a crash during it until all ' +
+      'know. Traffic is what the average and the busiest member sent while the simulation ran. ' +
+      '"conns" are TCP connections opened per member. "false" counts member-failed events about ' +
+      'members that were running or had left cleanly.',
+    labels: {
+      count: 'members changing',
+      rate: 'rate per second',
+      tagBytes: 'tag bytes',
+      crash: 'crashes',
+      crashAfter: 'crash after (ms)',
+      limit: 'limit (ms)',
+      agreedMs: 'all lists agree, ms',
+      crashKnownMs: 'crash known to all, ms',
+      bytesPerNode: 'bytes/member',
+      busiestBytes: 'bytes, busiest member',
+      connectionsPerNode: 'connections/member',
+      falseFailures: 'false failures',
+      observedMs: 'observed, ms',
+    },
+  },
+  zh: {
+    question: '大量成员同时变化后，成员列表多久能一致？',
+    about:
+      '“一致”从变化结束时算起；“崩溃”是中途的一次崩溃被所有成员得知所需的时间。' +
+      '流量是观测期间每个成员的平均发送量和最忙成员的发送量。“连接”是每个成员发起的 TCP 连接数。' +
+      '“误判”是针对仍在运行或已正常离开的成员的 member-failed 事件数。',
+    labels: {
+      change: '变化',
+      start: '启动',
+      tags: '修改标签',
+      restart: '滚动重启',
+      outage: '断电',
+      merge: '合并',
+      churn: '成员更替',
+      count: '变化的成员数',
+      rate: '每秒变化数',
+      tagBytes: '标签字节数',
+      tombstones: '墓碑数',
+      crash: '崩溃节点数',
+      crashAfter: '崩溃时刻 (ms)',
+      limit: '时限 (ms)',
+      finished: '完成',
+      agreedMs: '所有列表一致 (ms)',
+      crashKnownMs: '所有成员得知崩溃 (ms)',
+      bytesPerNode: '字节/成员',
+      busiestBytes: '最忙成员的字节数',
+      connectionsPerNode: '连接数/成员',
+      falseFailures: '误判次数',
+      observedMs: '观测时长 (ms)',
+    },
+  },
+};
+
+function label(key: string, lang: Language): string {
+  return view[lang].labels[key] ?? SIM_TEXTS[lang].parameters[key] ?? key;
+}
+
+/** The runs of each setting, with the labelled values that tell it from the others. */
+function groupsOf(
+  { runs, varied }: Results<BurstSetting, BurstResult>,
+  lang: Language,
+): { readonly settings: Row; readonly runs: readonly BurstResult[] }[] {
+  return bySetting(runs).map((same) => {
+    const { settings } = same[0]!;
+    const design = SIM_TEXTS[lang].system(settings.design);
+    const shown = { ...settings, design, change: label(settings.change, lang) };
+    const entries = Object.entries(pick(shown, varied.length > 0 ? varied : ['change']));
+    return {
+      settings: Object.fromEntries(entries.map(([key, value]) => [label(key, lang), value ?? '-'])),
+      runs: same.map(({ result }) => result),
+    };
+  });
+}
+
+/** A quantile in which an unfinished run counts with the time that it waited, as a lower bound. */
+function statistic(
+  runs: readonly BurstResult[],
+  { digits, key, unit }: Column,
+  share: number,
+): { readonly value: number | null; readonly text: string | null } {
+  const sinceMs = (run: BurstResult): number | null =>
+    key === 'crashKnownMs' ? run.crashedAtMs : run.changeMs;
+  const begun = runs.filter((run) => sinceMs(run) !== null);
+  if (begun.length === 0) return { value: null, text: null };
+  const quantileWith = (missing: (run: BurstResult) => number): number =>
+    quantile(sorted(begun.map((run) => run[key] ?? missing(run))), share) / unit;
+  const value = quantileWith((run) => run.observedMs - sinceMs(run)!);
+  const isExact = value === quantileWith(() => Infinity);
+  return { value, text: `${isExact ? '' : '>'}${value.toFixed(digits)}` };
+}
