@@ -25,7 +25,11 @@ const TEXTS = {
   en: {
     median: 'Median',
     worst: 'Worst',
-    crash: 'Lists only agree once they drop the crashed member; --crash 0 turns that off.',
+    legend:
+      '"crash" is the time until all know of it. Traffic is what the average and the busiest ' +
+      'member sent while the simulation ran. "conns" are TCP connections opened per member. ' +
+      '"false" counts member-failed events about members that were running or had left cleanly.',
+    crash: 'Lists must also drop the crashed member. --crash 0 measures the change alone.',
     axes: ['seconds until all lists agree', 'seconds until all know of the crash', 'kB per member'],
     axis: (title: string) => `${title}: median (worst)`,
     unfinished: (count: number, all: number) =>
@@ -35,6 +39,9 @@ const TEXTS = {
   zh: {
     median: '中位数',
     worst: '最差',
+    legend:
+      '流量是观测期间每个成员的平均发送量和最忙成员的发送量。“连接”是每个成员发起的 TCP 连接数。' +
+      '“误判”是针对仍在运行或已正常离开的成员的 member-failed 事件数。',
     crash: '列表须剔除崩溃的成员才算一致；--crash 0 可关闭崩溃。',
     axes: ['所有列表一致所需秒数', '所有成员得知崩溃所需秒数', '每个成员发送的 kB'],
     axis: (title: string) => `${title}：中位数（最差）`,
@@ -75,7 +82,10 @@ Examples:
     if (groups.length === results.runs.length) return tableAt(1);
     return `${TEXTS[lang].median}\n\n${tableAt(0.5)}\n${TEXTS[lang].worst}\n\n${tableAt(1)}`;
   },
-  notes: ({ runs }, lang) => [runs.some(({ settings }) => settings.crash > 0) && TEXTS[lang].crash],
+  notes: ({ runs }, lang) => [
+    TEXTS[lang].legend,
+    runs.some(({ settings }) => settings.crash > 0) && TEXTS[lang].crash,
+  ],
   summary: () => '',
   caveats({ runs }, lang) {
     const { length } = runs.filter(({ result }) => !result.finished);
@@ -97,11 +107,7 @@ Examples:
   },
   en: {
     question: 'How soon do the lists agree when many members change?',
-    about:
-      '"agree" counts from the end of the change, and "crash" from a crash during it until all ' +
-      'know. Traffic is what the average and the busiest member sent while the simulation ran. ' +
-      '"conns" are TCP connections opened per member. "false" counts member-failed events about ' +
-      'members that were running or had left cleanly.',
+    about: 'Agreement counts from the end of the change, and detection from a crash during it.',
     labels: {
       count: 'members changing',
       rate: 'rate per second',
@@ -120,10 +126,7 @@ Examples:
   },
   zh: {
     question: '大量成员同时变化后，成员列表多久能一致？',
-    about:
-      '“一致”从变化结束时算起；“崩溃”是中途的一次崩溃被所有成员得知所需的时间。' +
-      '流量是观测期间每个成员的平均发送量和最忙成员的发送量。“连接”是每个成员发起的 TCP 连接数。' +
-      '“误判”是针对仍在运行或已正常离开的成员的 member-failed 事件数。',
+    about: '列表一致的时间从变化结束时算起，得知崩溃的时间从中途的那次崩溃算起。',
     labels: {
       change: '变化',
       start: '启动',
