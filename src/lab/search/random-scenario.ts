@@ -13,6 +13,7 @@ import type { NetworkModel } from '../../core/network/network.ts';
 import type { Scenario, ScenarioCheck, ScenarioNode } from '../../sim/scenario/scenario.ts';
 import { areClocksNear, clockErrorMs, dataWrites, isStateWrite } from './data-writes.ts';
 import type { ProgramOptions } from './data-writes.ts';
+import { BURST_NODES_MIN, bursts } from './bursts.ts';
 import { CACHE_CALM_MS, cacheCalls, cacheDeploys } from './cache-calls.ts';
 import { featureCalls } from './feature-calls.ts';
 import { forgottenFlows } from './network-faults.ts';
@@ -28,7 +29,7 @@ import { minorityFaults } from './minority-faults.ts';
 import { newcomers } from './newcomers.ts';
 import { Choices, ScenarioChoices, type FaultGenerator } from './scenario-choices.ts';
 
-export const FAULT_SETS = ['all', 'half-broken', 'cache'] as const;
+export const FAULT_SETS = ['all', 'half-broken', 'cache', 'bursts'] as const;
 export type FaultSet = (typeof FAULT_SETS)[number];
 
 export interface RandomScenarioOptions {
@@ -42,6 +43,7 @@ export interface RandomScenarioOptions {
   /**
    * `half-broken`: only a minority of three or more nodes has faults, and must harm no other node.
    * `cache`: short runs of nodes that use only a cache, with all kinds of faults.
+   * `bursts`: many of 36 to 64 members change at once, and must agree again within seconds.
    * Default: `all`, in which some scenarios have a broken minority, and some a cache.
    */
   readonly faults?: FaultSet;
@@ -51,6 +53,7 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   const { seed, design, build } = options;
   const target = targetOf(design);
   if (options.faults === 'cache') return cacheScenario(options, target);
+  if (options.faults === 'bursts') return burstScenario(options, target);
   if (hasBrokenMinority(options)) return minorityScenario(options, target);
   if (hasNewcomers(options)) return newcomerScenario(options, target);
   const random = new Xoshiro128(seed, 'search');
@@ -198,6 +201,20 @@ function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Sc
     untilMs: span.untilMs + CACHE_CALM_MS,
     checks: [{ type: 'invariants' }],
   };
+}
+
+function burstScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
+  const { seed, design, build, nodes } = options;
+  if (design !== 'hearsay' || (nodes ?? Infinity) < BURST_NODES_MIN) {
+    const text = `bursts needs the design hearsay and at least ${BURST_NODES_MIN} nodes`;
+    throw new UsageError('BAD_OPTION', `faults: ${text}`);
+  }
+  const { checks, ...scenario } = bursts(seed, nodes);
+  // These runs end before the usual time bounds, so they bring their own.
+  const untimed = [...CHECKS, ...target.checks].filter(
+    (check) => !('boundMs' in check || 'graceMs' in check),
+  );
+  return { version: 1, build, seed, design, ...scenario, checks: [...checks, ...untimed] };
 }
 
 function hasNewcomers({ design, nodes, seed }: RandomScenarioOptions): boolean {

@@ -126,6 +126,8 @@ const check = variant({
   departure: { boundMs: time },
   'no-ghosts': { 'boundMs?': time },
   'no-stuck-suspicion': { boundMs: time },
+  'no-false-failure': {},
+  'watched-crash': { boundMs: time },
   'broken-minority': { broken: list(text), 'markedAtMs?': time },
   data: { boundMs: time, rememberedMs: time, 'errorMs?': time, 'ghosts?': flag },
 } satisfies Record<ScenarioCheck['type'], Shapes>);

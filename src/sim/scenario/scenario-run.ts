@@ -1,6 +1,7 @@
 import { HearsayError, UsageError } from '../../core/index.ts';
 import type { Design, Membership, NodeId, Protocol } from '../../core/index.ts';
 import type { Checker } from '../checkers/checker.ts';
+import type { Fault } from '../faults/fault.ts';
 import { RunError } from '../run-error.ts';
 import type {
   CommandListener,
@@ -40,6 +41,7 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
   /** Number of times that each rare check was reached. */
   readonly #checked = new Map<string, number>();
   readonly #commandListeners: CommandListener[] = [];
+  readonly #faultListeners: ((fault: Fault) => void)[] = [];
   #hasStarted = false;
   #failure: Outcome['failure'];
 
@@ -61,7 +63,9 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
     this.#schedule = simulation.reserve();
     for (const fault of scenario.faults) this.add(fault);
     for (const check of scenario.checks) {
-      const checker = checkerOf(check, simulation, this.#checked);
+      const checker = checkerOf(check, simulation, this.#checked, (listener) => {
+        this.#faultListeners.push(listener);
+      });
       simulation.watch(checker, { collect: true });
     }
     for (const checker of parts.audit(simulation, this.#faults)) {
@@ -108,7 +112,12 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
 
   #taskOf(fault: ScenarioFault): () => void {
     const simulation = this.#simulation;
-    if (fault.type !== 'command') return () => simulation.apply(fault);
+    if (fault.type !== 'command') {
+      return () => {
+        for (const listener of this.#faultListeners) listener(fault);
+        simulation.apply(fault);
+      };
+    }
     const { commands, design } = this.#parts;
     const command = commands[fault.command];
     if (command === undefined) {

@@ -75,5 +75,7 @@ export type ScenarioCheck =
   | { readonly type: 'departure'; readonly boundMs: number }
   | { readonly type: 'no-ghosts'; readonly boundMs?: number }
   | { readonly type: 'no-stuck-suspicion'; readonly boundMs: number }
+  | { readonly type: 'no-false-failure' }
+  | { readonly type: 'watched-crash'; readonly boundMs: number }
   | ({ readonly type: 'broken-minority' } & BrokenMinorityOptions)
   | ({ readonly type: 'data' } & DataAgreementOptions);

@@ -40,6 +40,7 @@ Examples:
   hearsay sim search --seeds 2000
   hearsay sim search --from 194 --seeds 1 --json
   hearsay sim search --faults half-broken --seeds 1000
+  hearsay sim search --faults bursts --seeds 200
   hearsay sim search --faults application --seeds 2000
   hearsay sim search --design heartbeat --nodes 5
   hearsay sim search --design ./agent.mjs`;
@@ -65,6 +66,7 @@ export function registerSearch(sim: Command): void {
       new Option(
         '--faults <set>',
         'half-broken: only a minority has faults; cache: short runs of a cache; ' +
+          'bursts: many of 36 to 64 members change at once; ' +
           'application: deploys of a program that uses discovery. ' +
           `For your own protocol, none or a list of: ${FAULT_NAMES.join(', ')}`,
       ).default('all'),
