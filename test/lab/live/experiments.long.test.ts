@@ -19,6 +19,7 @@ const SMALL = {
   detect: { nodes: 3, suspectAfter: [1000, 2000] },
   rumor: { nodes: 20, mode: ['push', 'pull'] },
   exchange: { nodes: 5, fanout: [1, 3] },
+  burst: { nodes: 5, change: ['tags', 'restart'] },
   aggregate: { nodes: 5, rounds: 3 },
   clusters: { nodes: 4, clusters: [1, 2] },
   fabric: { nodes: 4 },
