@@ -3,6 +3,7 @@ import type { Address, Book, Env, Host, HostEvent, NodeId, Peer, Protocol } from
 import type { Engine } from './engine/engine.ts';
 import { NodeState, type SimNode } from './engine/sim-node.ts';
 import { EventKind } from './engine/world.ts';
+import { portState, type PortState } from './transport/port-state.ts';
 
 /** Options of a new instance. */
 export interface InstanceOptions {
@@ -99,6 +100,11 @@ export class SimHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return () => {
       node.listeners = node.listeners.filter((other) => other !== listener);
     };
+  }
+
+  /** @internal What a TCP dial from this node would find. */
+  portState(address: Address): PortState {
+    return portState(this.#engine.world, this.#node, address);
   }
 
   /** Starts a new instance with the saved log. `start` runs as the next event. */

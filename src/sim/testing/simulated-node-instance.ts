@@ -1,8 +1,9 @@
 import type { HearsayEnv, HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayHost } from '../../cluster/platform.ts';
-import { HearsayError, type Book, type HostEvent } from '../../core/index.ts';
+import { HearsayError, type Address, type Book, type HostEvent } from '../../core/index.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import type { SimHost } from '../sim-host.ts';
+import type { PortState } from '../transport/port-state.ts';
 import type { ProgramRun } from './program-run.ts';
 
 export type HearsaySimHost = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
@@ -32,6 +33,10 @@ export class SimulatedNodeInstance implements HearsayHost {
 
   get wallSkewMs(): number {
     return this.#host.wallSkewMs;
+  }
+
+  portState(address: Address): PortState {
+    return this.#host.portState(address);
   }
 
   call<R>(command: (protocol: HearsayProtocol, env: HearsayEnv) => R): R {

@@ -7,11 +7,13 @@ import type {
 import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
 import { type Address, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
 import type { WatchPort } from '../../features/missing/api.ts';
+import type { PortState } from '../transport/port-state.ts';
 import type { Machine } from './machine.ts';
 import type { NormalizedOptions } from './node-options.ts';
 import { DISCOVERED_SEED, SeedList, type Registry } from './process-lists.ts';
 import type { ProgramRun } from './program-run.ts';
 import type { SimulatedNodeInstance } from './simulated-node-instance.ts';
+import { watchSimulatedPort } from './simulated-port-watch.ts';
 
 /** Resolves the name of a machine to its IP address. */
 type FindHost = (name: string) => string | undefined;
@@ -26,7 +28,6 @@ export interface WorldNames {
 export class SimulatedPlatform implements Platform {
   readonly processes: Platform['processes'];
   readonly startsLocks: boolean;
-  readonly watchPort: WatchPort | undefined;
   readonly missingWaitMs: number | undefined;
   readonly #machine: Machine;
   readonly #run: ProgramRun;
@@ -43,7 +44,6 @@ export class SimulatedPlatform implements Platform {
     this.#names = names;
     this.processes = this.#createList();
     this.startsLocks = options.isDiscovering;
-    this.watchPort = this.#isRegistered ? this.#watchProcess.bind(this) : undefined;
     this.missingWaitMs = options.missingWaitMs;
   }
 
@@ -100,6 +100,11 @@ export class SimulatedPlatform implements Platform {
     return () => stop();
   }
 
+  readonly watchPort: WatchPort = (address, report) => {
+    const connectMsMax = this.#options.config.probeTimeoutMs / 2;
+    return watchSimulatedPort(this.#run, () => this.#portState(address), connectMsMax, report);
+  };
+
   wrapPromise<T>(promise: Promise<T>): Promise<T> {
     return this.#run.promise(promise);
   }
@@ -142,18 +147,10 @@ export class SimulatedPlatform implements Platform {
     });
   }
 
-  /** Stands for all signs that a process runs, so it also finds one that is unreachable. */
-  #watchProcess(address: Address, report: (isOpen: boolean) => void): () => void {
-    const runs = (): boolean => this.#names.registry.runsAt(address, this.#options.cluster);
-    const check = (): void => {
-      if (runs()) stop = this.after(CHECK_MS, check);
-      else report(false);
-    };
-    let stop = this.after(0, () => {
-      check();
-      if (runs()) report(true);
-    });
-    return () => stop();
+  #portState(address: Address): PortState {
+    if (!this.#isRegistered) return this.#host!.portState(address);
+    // The registry stands for all signs that a process runs, so it also finds an unreachable one.
+    return this.#names.registry.runsAt(address, this.#options.cluster) ? 0 : 'refused';
   }
 
   #createList(): Platform['processes'] {
@@ -181,7 +178,5 @@ export class SimulatedPlatform implements Platform {
   }
 }
 
-/** As often as a process checks the folder of a real machine. */
-const CHECK_MS = 250;
 /** A query in one data centre. So after a pause, the program runs before the list is current. */
 const READ_MS = 2;

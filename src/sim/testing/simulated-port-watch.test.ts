@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
+import { World } from './world.ts';
+
+const SEEDS = ['old', 'a', 'b'];
+
+/** Two nodes join after a fault hits the only holder of a flag. `seen` is read after `synced`. */
+async function joinAfter(fault: (world: World) => void, options: DiscoveryOptions = {}) {
+  const world = new World({ seed: 1 });
+  const seen: unknown[] = [];
+  world.start('old', async (io) => {
+    await (await io.joinCluster({ name: 'old', seeds: [] })).map.set('flag', 'on');
+  });
+  await world.run(3000);
+  fault(world);
+  for (const name of ['a', 'b']) {
+    world.start(name, async (io) => {
+      const cluster = await io.joinCluster({ name, seeds: SEEDS, ...options });
+      await cluster.synced;
+      seen.push(cluster.map.get('flag'));
+    });
+  }
+  await world.run(7000);
+  return { world, seen };
+}
+
+const pause = (world: World) => world.pause('old');
+const crash = (world: World) => world.crash('old');
+const powerOff = (world: World) => world.powerOff('old');
+const isolate = (world: World) => world.partition([['old']]);
+
+test.for<[string, DiscoveryOptions]>([
+  ['a list', {}],
+  ['a list, without a name', { name: undefined }],
+  ['a function', { seeds: () => SEEDS }],
+])('`synced` waits for a paused seed from %s', async ([, options]) => {
+  const { seen, world } = await joinAfter(pause, options);
+  world.resume('old');
+  await world.until(() => seen.length === 2);
+  expect(seen).toEqual(['on', 'on']);
+});
+
+test.for<[string, (world: World) => void, DiscoveryOptions?]>([
+  ['has crashed', crash],
+  ['has no power', powerOff],
+  ['is unreachable', isolate],
+  ['belongs to another cluster', () => {}, { cluster: 'other' }],
+  ['is paused beyond `startAloneAfterMs`', pause, { startAloneAfterMs: 2000 }],
+])('`synced` does not wait for a seed that %s', async ([, fault, options]) => {
+  expect((await joinAfter(fault, options)).seen).toEqual([undefined, undefined]);
+});
+
+test.for([
+  ['crashes', crash, 0],
+  ['loses power', powerOff, 14_000],
+  ['becomes unreachable', isolate, 14_000],
+] as const)('the wait ends once a paused seed %s', async ([, fault, unnoticedMs]) => {
+  const { seen, world } = await joinAfter(pause);
+  fault(world);
+  await world.run(unnoticedMs);
+  expect(seen).toEqual([]);
+  await world.run(3000);
+  expect(seen).toEqual([undefined, undefined]);
+});
