@@ -18,7 +18,7 @@ const withoutOptions =
   ({ key, signal }) =>
     load({ key, signal });
 
-test('a loader has `setOptions`, even in a generic wrapper, but its callers may omit it', async () => {
+test('a loader has `setOptions`, even in a generic wrapper, but callers may omit it', async () => {
   const { a, settle } = await caches();
   const { signal } = new AbortController();
   const load: Loader<string> = ({ key }) => key;
