@@ -73,14 +73,16 @@ export const SECOND_RELEASE = new Release('373cee04', BUNDLING);
 export const RELEASE_WITH_LOCKS = new Release('9c359f58', BUNDLING);
 /** 0.3.0. It added the referee and the cache. */
 export const RELEASE_0_3 = new Release('bf652ddb', BUNDLING);
-/** 0.4.0. It is the reference for the JSON and CSV of experiments. */
+/** 0.4.0. It added `--design` files. */
 export const RELEASE_0_4 = new Release('78e4acea', BUNDLING);
+/** 0.5.0. It added announcements, topologies, and `--out` for every experiment. */
+export const RELEASE_0_5 = new Release('06c9135b', BUNDLING);
 /**
  * The only release that shares a cluster with this build.
  *
  * @alias
  */
-export const LAST_RELEASE = RELEASE_0_4;
+export const LAST_RELEASE = RELEASE_0_5;
 /** The programs, flags, files and stored data of all of them keep working. */
 export const RELEASES = [
   FIRST_RELEASE,
@@ -88,4 +90,5 @@ export const RELEASES = [
   RELEASE_WITH_LOCKS,
   RELEASE_0_3,
   RELEASE_0_4,
+  RELEASE_0_5,
 ];

@@ -2,26 +2,25 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { scratch } from '../support/sim-command.ts';
-import { RELEASE_0_4 } from './build.ts';
+import { hearsay, scratch } from '../support/sim-command.ts';
+import { RELEASE_0_5 } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
-requireRelease(RELEASE_0_4);
+requireRelease(RELEASE_0_5);
 
 const SETTINGS = /^(nodes|fanout|loss|seed|runs|crash|clusters|facts|design|mode|strategy|stop)$/;
 
+type Run = (...words: string[]) => Promise<{ readonly out: string }>;
+
+function spawning(program: string): Run {
+  return async (...words) => ({ out: String(execFileSync(process.execPath, [program, ...words])) });
+}
+
 /** Blanks the measured values, which change when a protocol does. */
-function outputOf(program: string, line: string) {
+async function outputOf(run: Run, line: string) {
   const file = scratch()('a.csv');
-  const out = execFileSync(process.execPath, [
-    program,
-    'sim',
-    ...line.split(' '),
-    '--json',
-    '--csv',
-    file,
-  ]);
-  const json = JSON.parse(String(out), (key, value) =>
+  const { out } = await run('sim', ...line.split(' '), '--json', '--csv', file);
+  const json = JSON.parse(out, (key, value) =>
     SETTINGS.test(key) || value instanceof Object ? value : null,
   );
   const [head = '', ...rows] = readFileSync(file, 'utf8').split('\n');
@@ -53,8 +52,9 @@ test.for([
   'sync --facts 20 --strategy rateless --free-trips',
   'sync --facts 20 --mode push',
   'compare --vary nodes=4 --vary design=serf --runs 1',
-])('sim %s', (line) => {
-  const released = outputOf(RELEASE_0_4.program(), line);
-  const now = outputOf('dist/cli/main.js', line);
+])('sim %s', async (line) => {
+  const released = await outputOf(spawning(RELEASE_0_5.program()), line);
+  // Only a design file needs a process of its own.
+  const now = await outputOf(line.includes('.mjs') ? spawning('dist/cli/main.js') : hearsay, line);
   expect({ ...now, head: now.head.slice(0, released.head.length) }).toMatchObject(released);
 });

@@ -127,31 +127,34 @@ hearsay/kubernetes:
   values: kubernetesReferee
   types: KubernetesRefereeOptions
 hearsay/lab:
-  classes: Coverage SearchCoverage SimulatorBenchmark SpeedRun SyncTrial
+  classes: Coverage SearchCoverage SimulatorBenchmark SpeedRun SyncTrial UsageError
   values: ADVICE_RUNS_MAX COMPARED_DESIGNS DESIGN_NAMES EXCEPTION LATENCY LATENCY_MAX REFERENCES
     RUMOR_MODES RUMOR_NODES_MAX SCENARIO_DESIGNS SITUATION SPREAD_PERCENTS STOP_RULES SUBJECT_NAMES
     SYNC_FACT_BYTES SYNC_STRATEGIES advise ask cheapestFrom combinations compare confidence95
     converge csv csvRow dataHealing detect deviation differenceGrid estimateConverge eventsHealing
-    expectedMeasures falseAlarmRun firstViolation fixedPoint flapping groupBy hasMemberLists headOf
-    infectAndDieMessages isComparison isUnexpected joinStorm largeValue mainMeasure massRestart mean
-    measureScenario median middleOf milliseconds openTrial parseSweepValue planComparison planSweep
-    quantile queryRun quiet randomScenario recordEventRoute recordTimeline residueInTheory
-    roundsInTheory rumor rumorBytes runsFor searchSeed searchSettings shrink sorted spreadEvents
-    spreadRumors startMeasures starve storm summarize sweepRow sweepSync systemResults textTable
+    expectedMeasures experiment falseAlarmRun firstViolation fixedPoint flapping groupBy
+    hasMemberLists headOf infectAndDieMessages isComparison isUnexpected joinStorm largeValue
+    mainMeasure massRestart mean measureScenario median middleOf milliseconds openTrial
+    parseSweepValue planComparison planSweep quantile queryRun quiet randomScenario recordEventRoute
+    recordTimeline residueInTheory roundsInTheory rumor rumorBytes runsFor search searchSeed
+    searchSettings shrink simulate sorted spreadEvents spreadRumors startMeasures starve storm
+    summarize sweepRow sweepSync systemResults textTable
   types: Advice AdviceOptions AdviceSearch Alarm AskOptions AskResult Belief Cell ChangeKind
     ChangeTimes CheapestFrom Comparison ComparisonOptions ConvergeOptions ConvergeResult
     ConvergeRoundsOptions DataHealingOptions DataHealingResult DesignName DetectOptions DetectResult
     EventBytes EventReceipt EventRoute EventsHealingOptions EventsHealingResult EventsOptions
-    EventsResult Expectation Expectations FalseAlarmCounts FlappingOptions FlappingResult Formula
-    GossipAgent GossipNode GossipProgram GossipStatus LargeValueOptions LargeValueResult
+    EventsResult Expectation Expectations ExperimentOptions ExperimentRow FalseAlarmCounts
+    FlappingOptions FlappingResult Formula GossipAgent GossipModule GossipNode GossipProgram
+    GossipStatus GossipWorld GossipWrite LabNode LabProgram LargeValueOptions LargeValueResult
     LatencyRange MassRestartOptions MassRestartResult MeasuredRun MeasuredSettings Measurements
     Measures MessageTotal Opinion OpinionSpan Prediction QuietOptions QuietResult
     RandomScenarioOptions Reached Reference ReferenceValue Row RumorMeasure RumorMode RumorOptions
-    RumorResult RumorRun RumorSample SeedResult SettingSummary ShrinkOptions Shrunk ShutPorts
-    Situation SpeedOptions SpeedPhase SpreadTimes StarveOptions StarveResult StatusChange
-    StopRuleName StormOptions StormResult SweepHead SweepOptions SweepParameter SweepPlan
-    SweepResults SweepRow SweepRun SweepValue SyncLoad SyncMode SyncResult SyncStrategy SyncWay
-    SystemResult SystemValue Timeline Trial TrialOptions Tuning Verdict
+    RumorResult RumorRun RumorSample SearchFinding SearchOptions SearchResult SeedResult
+    SettingSummary ShrinkOptions Shrunk ShutPorts SimulateOptions SimulateResult Situation
+    SpeedOptions SpeedPhase SpreadTimes StarveOptions StarveResult StatusChange StopRuleName
+    StormOptions StormResult SweepHead SweepOptions SweepParameter SweepPlan SweepResults SweepRow
+    SweepRun SweepValue SyncLoad SyncMode SyncResult SyncStrategy SyncWay SystemResult SystemValue
+    Timeline Trial TrialOptions Tuning Verdict
 hearsay/metrics:
   values: createMetrics
   types: Metrics MetricsOptions TracingContexts

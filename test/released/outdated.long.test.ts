@@ -1,15 +1,19 @@
-/** Members of release 0.2 are recognised and named, and never share a lock with this build. */
+/** Members of unsupported releases are named. Those of 0.2 never share a lock with this build. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test, type TestContext } from 'vitest';
 import type { AppProcess } from '../support/app-process.ts';
 import { root } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { freePorts } from '../systems/live/program-process.ts';
-import { RELEASE_WITH_LOCKS } from './build.ts';
+import { RELEASE_0_4, RELEASE_WITH_LOCKS } from './build.ts';
 import { requireRelease } from './required-release.ts';
 import { Shell } from './shell.ts';
 
-const PACKAGES = { old: () => RELEASE_WITH_LOCKS.build(), new: () => root };
+const PACKAGES = {
+  old: () => RELEASE_WITH_LOCKS.build(),
+  '0.4': () => RELEASE_0_4.build(),
+  new: () => root,
+};
 type Version = keyof typeof PACKAGES;
 /** Obeys its input: `lock NAME` holds a lock for ever, and `write` keeps setting a key. */
 const APP = `
@@ -30,6 +34,7 @@ const GRANT_MS = 6000;
 const folder = temporaryFolder();
 
 requireRelease(RELEASE_WITH_LOCKS);
+requireRelease(RELEASE_0_4);
 
 function openShell(context: TestContext) {
   const shell = new Shell(context, folder, APP);
@@ -86,13 +91,26 @@ test.concurrent('an old guest gets no lock, and stops none', async (context) => 
   context.expect([locksOf(guest), guest.child.exitCode]).toEqual([[], null]);
 });
 
-test.concurrent('an old member that takes no lock is named by its batches', async (context) => {
+test.concurrent('an old member that takes no lock is named', async (context) => {
   const { app } = openShell(context);
   const young = await app('new', 'write');
   await app('old', 'write');
   const [warning] = await young.line(/is running a release before 0\.5, which is incompatible.*/);
   context.expect(warning).toContain('to 0.5 first');
 });
+
+test.concurrent.for([
+  { seed: 'new', newcomer: '0.4' },
+  { seed: '0.4', newcomer: 'new' },
+] as const)(
+  '0.4 is named when $newcomer joins through $seed',
+  async ({ seed, newcomer }, context) => {
+    const { app } = openShell(context);
+    const apps = { [seed]: await app(seed, 'status'), [newcomer]: await app(newcomer, 'status') };
+    const [warning] = await apps['new']!.line(/is running a release before 0\.5.*/);
+    context.expect(warning).toContain('to 0.5 first');
+  },
+);
 
 test.concurrent('the old command `lock` works through an agent of this build', async (context) => {
   const { hearsay } = openShell(context);

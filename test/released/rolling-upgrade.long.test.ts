@@ -14,7 +14,6 @@ const SIZE = 3;
 const ORDERS_PER_STEP = 5;
 /** The only warning that says nothing about the upgrade. */
 const BUSY_MACHINE = /the event loop was blocked/;
-const GAP_WARNING = /^missed events/;
 
 requireRelease(LAST_RELEASE);
 
@@ -38,20 +37,13 @@ class Server {
   readonly #traffic: Promise<unknown>;
   #isRunning = true;
 
-  constructor(cluster: Cluster, shop: Shop, isOld: boolean) {
+  constructor(cluster: Cluster, shop: Shop) {
     this.cluster = cluster;
     this.#shop = shop;
     this.earlier = shop.orders.size;
-    // 0.4 reports a gap at its own join if a publisher replies more slowly than the seed did.
-    const publishers = [...shop.orders.keys()].map((id) => id.split('/')[0]);
-    const mayBeInDoubt = new Set(isOld ? publishers : []);
     cluster.topic('orders').on((notice) => {
-      const isFirst = mayBeInDoubt.delete(notice.origin);
       if (notice.type !== 'gap') this.heard.push(notice.value);
-      else if (!isFirst || notice.to - notice.from >= ORDERS_PER_STEP) shop.problems.push(notice);
-      else
-        for (let seq = notice.from; seq <= notice.to; seq++)
-          this.heard.push(`${notice.origin}/${seq - 1}`);
+      else shop.problems.push(notice);
     });
     this.#traffic = this.#run().catch((error: unknown) => shop.problems.push(error));
   }
@@ -111,15 +103,13 @@ test('an upgrade and a rollback cause no loss and no warning', async (context) =
   for (const [version, join] of Object.entries({ old, new: joinCluster, back: old })) {
     for (let i = 0; i < SIZE; i++) {
       const name = `${version}-${i}`;
-      const isOld = join === old;
       const warn = (text: string): void => {
-        if (isOld && GAP_WARNING.test(text)) return; // `Server` checks each gap itself.
         if (!BUSY_MACHINE.test(text)) shop.problems.push(`${name}: ${text}`);
       };
       const logger = { debug() {}, info() {}, warn, error: warn };
       const cluster = await nodes.join(name, { ...shared, logger }, join);
       await cluster.synced;
-      servers.push(new Server(cluster, shop, isOld));
+      servers.push(new Server(cluster, shop));
       await serve();
       if (servers.length <= SIZE) continue;
       await expectAllOrders(servers[0]!, shop);

@@ -10,13 +10,15 @@ import { eventually, Nodes } from '../live/security/nodes.ts';
 import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
-import { RELEASE_0_3, RELEASE_0_4, RELEASES, SECOND_RELEASE, type Release } from './build.ts';
+import { RELEASE_0_3, RELEASE_0_4, RELEASE_0_5 } from './build.ts';
+import { RELEASES, SECOND_RELEASE, type Release } from './build.ts';
 import { Shell } from './shell.ts';
 
 const nodes = new Nodes();
 const program = new Program();
 const certified = certifier(nodes);
 const LARGE = 'x'.repeat(100_000);
+const BALLAST = 'y'.repeat(LARGE.length);
 /** A voter does not vote on a job that was due before it joined. */
 const DUE_IN_MS = 500;
 /** The log record that marks a large value as missing. Releases up to 0.4 don't know it. */
@@ -106,72 +108,98 @@ describe.for(WITH_JOBS)('$commit', (release) => {
   );
 });
 
+/** Leaves a data directory in which the newest value of `key` is marked as missing. */
+async function storeMissingValue(name: string, hasCopy: boolean, { joinCluster }: typeof library) {
+  const secret = drawSecret();
+  const dataDir = join(nodes.folder, name);
+  const own = { secret, dataDir, startAloneAfterMs: 100 };
+  const before = await nodes.join(
+    'a',
+    { ...own, tuning: { valuesBytesMax: 150_000 } },
+    joinCluster,
+  );
+  if (hasCopy) await before.map.set('key', LARGE);
+  await before.map.set('key', 'small');
+  await before.map.set('ballast', BALLAST);
+  const writer = await nodes.join('writer', { secret });
+  await writer.synced;
+  await writer.map.set('key', LARGE); // `a` has no room for it.
+  await writer.map.set('later', 1, { replicas: 1 });
+  const kinds = () => readLog(join(dataDir, 'log'))!.records.map((record) => record[0]);
+  await eventually(() => expect(kinds()).toContain(MISSING_VALUE));
+  await writer.leave();
+  await before.leave();
+  expect(kinds()).toContain(MISSING_VALUE);
+  return { own, kinds };
+}
+
+function valuesOf({ map }: library.Cluster): unknown[] {
+  return ['key', 'ballast', 'later'].map((key) => map.get(key));
+}
+
+test('a value that 0.5 has marked as missing is read as 0.5 reads it', async (context) => {
+  skipWithoutCommit(context, RELEASE_0_5);
+  const { own } = await storeMissingValue('missing-released', true, RELEASE_0_5.library());
+  for (const { joinCluster } of [library, RELEASE_0_5.library()]) {
+    const node = await nodes.join('a', own, joinCluster);
+    expect(valuesOf(node)).toEqual(['small', BALLAST, 1]);
+    await node.leave();
+  }
+});
+
 test.for([false, true])(
   'a directory that marks a value as missing survives a rollback to 0.4, old copy on disk: %s',
   async (hasCopy, context) => {
     skipWithoutCommit(context, RELEASE_0_4);
-    const secret = drawSecret();
-    const dataDir = join(nodes.folder, `missing-${hasCopy}`);
-    const own = { secret, dataDir, startAloneAfterMs: 100 };
-    const before = await nodes.join('a', { ...own, tuning: { valuesBytesMax: 150_000 } });
-    if (hasCopy) await before.map.set('key', LARGE);
-    await before.map.set('key', 'small');
-    const ballast = 'y'.repeat(LARGE.length);
-    await before.map.set('ballast', ballast);
-    const writer = await nodes.join('writer', { secret });
-    await writer.synced;
-    await writer.map.set('key', LARGE); // `a` has no room for it.
-    await writer.map.set('later', 1, { replicas: 1 });
-    const kinds = () => readLog(join(dataDir, 'log'))!.records.map((record) => record[0]);
-    await eventually(() => expect(kinds()).toContain(MISSING_VALUE));
-    await writer.leave();
-    await before.leave();
-    expect(kinds()).toContain(MISSING_VALUE);
-
-    const valuesOf = ({ map }: library.Cluster) =>
-      ['key', 'ballast', 'later'].map((key) => map.get(key));
+    const { own, kinds } = await storeMissingValue(`missing-${hasCopy}`, hasCopy, library);
     // 0.4 skips the mark, so it finds the newest value if that is on disk.
     const old = await nodes.join('a', own, RELEASE_0_4.library().joinCluster);
-    expect(valuesOf(old)).toEqual([hasCopy ? LARGE : 'small', ballast, 1]);
+    expect(valuesOf(old)).toEqual([hasCopy ? LARGE : 'small', BALLAST, 1]);
     await old.map.set('key', LARGE);
     await old.leave();
 
     // The mark is still in the log, but must not cancel a later write of the same value.
     expect(kinds()).toContain(MISSING_VALUE);
-    expect(valuesOf(await nodes.join('a', own))).toEqual([LARGE, ballast, 1]);
+    expect(valuesOf(await nodes.join('a', own))).toEqual([LARGE, BALLAST, 1]);
   },
 );
 
-describe.concurrent.for(
-  WITH_REFEREE.flatMap((release) => [
+describe.concurrent("the referee's record", () => {
+  const moves = WITH_REFEREE.flatMap((release) => [
     { release, from: 'old', to: 'new' },
     { release, from: 'new', to: 'old' },
-  ]),
-)("the referee's record of $release.commit, from $from to $to", ({ release, from, to }) => {
-  function openShell(context: TestContext) {
+  ]);
+
+  function openShell(context: TestContext, release: Release) {
     skipWithoutCommit(context, release);
     const shell = new Shell(context, nodes.folder, APP);
-    return async (version: typeof from, env: NodeJS.ProcessEnv) => {
+    return async (version: string, env: NodeJS.ProcessEnv) => {
       const app = shell.app(version === 'old' ? release.build() : root, env);
       const [, json] = await app.line(/^ends (.*)/);
       return JSON.parse(json!) as { token: number; due: number; result: string };
     };
   }
 
-  test('on one machine, tokens rise although the clock goes back', async (context) => {
-    const run = openShell(context);
-    const first = await run(from, { AHEAD_MS: `${DAY_MS}` });
-    context.expect(first.token).toBeGreaterThan(1000 * (Date.now() + DAY_MS / 2));
-    context.expect((await run(to, {})).token).toBeGreaterThan(first.token);
-  });
+  test.for(moves)(
+    'of $release.commit, from $from to $to: on one machine, tokens rise despite the clock',
+    async ({ release, from, to }, context) => {
+      const run = openShell(context, release);
+      const first = await run(from, { AHEAD_MS: `${DAY_MS}` });
+      context.expect(first.token).toBeGreaterThan(1000 * (Date.now() + DAY_MS / 2));
+      context.expect((await run(to, {})).token).toBeGreaterThan(first.token);
+    },
+  );
 
-  test('in Postgres, a job does not run again', async (context) => {
-    const run = openShell(context);
-    const env = await postgres(context);
-    const first = await run(from, env);
-    const second = await run(to, { ...env, DUE: `${first.due}` });
-    context.expect([first.result, second.result]).toEqual(['ran', 'elsewhere']);
-  });
+  test.for(moves)(
+    'of $release.commit, from $from to $to: in Postgres, a job does not run again',
+    async ({ release, from, to }, context) => {
+      const run = openShell(context, release);
+      const env = await postgres(context);
+      const first = await run(from, env);
+      const second = await run(to, { ...env, DUE: `${first.due}` });
+      context.expect([first.result, second.result]).toEqual(['ran', 'elsewhere']);
+    },
+  );
 });
 
 /** Starts a server. Returns the variables of an application that uses it. */

@@ -64,3 +64,11 @@ test("a burst is acknowledged immediately, before the sender's window fills", ()
   expect(send(1000, burst)).toMatchObject([{ ack: count + 1 }]);
   expect(send(1000)).toEqual([]);
 });
+
+test('a member whose batches have the format of 0.2 is named once', () => {
+  const { isolated } = receiver();
+  const batch = { hasGap: false, wantsAck: false, ack: 0, oldest: 0, sentMs: 0, readsLarge: false };
+  for (const seq of [0, 1])
+    isolated.receive('a', { type: 'channel-batch', ...batch, seq, messages: [MESSAGE] });
+  expect(isolated.eventsOf('member-outdated')).toMatchObject([{ name: 'a' }]);
+});

@@ -1,0 +1,38 @@
+/** This build merges and resumes the `--out` files of release 0.5. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { hearsay, scratch } from '../support/sim-command.ts';
+import { RELEASE_0_5 } from './build.ts';
+import { requireRelease } from './required-release.ts';
+
+requireRelease(RELEASE_0_5);
+
+const released = (...words: string[]): string =>
+  String(execFileSync(process.execPath, [RELEASE_0_5.program(), 'sim', ...words]));
+const linesOf = (file: string): string[] => readFileSync(file, 'utf8').trim().split('\n');
+
+test.for([
+  'converge --nodes 5,8 --mode push --engine packets,model --runs 1',
+  'detect --nodes 4 --design hearsay,serf --runs 1',
+  'rumor --nodes 50 --mode push,pull --runs 2',
+  'sweep --design examples/gossip/average.mjs --vary topology=ring,grid --vary nodes=4 --runs 1',
+])('sim %s', async (line) => {
+  const path = scratch();
+  const words = [...line.split(' '), '--workers', '1'];
+  released(...words, '--out', path('all.jsonl'));
+  const [head, first, ...others] = linesOf(path('all.jsonl'));
+  const shards = [[first], others].map((runs, i) =>
+    path(`${i}.jsonl`, [head, ...runs, ''].join('\n')),
+  );
+
+  const merge = ['merge', ...shards, '--json', '--csv'];
+  const { out } = await hearsay('sim', ...merge, path('new.csv'));
+  expect(JSON.parse(out)).toMatchObject(JSON.parse(released(...merge, path('old.csv'))));
+  const rows = linesOf(path('old.csv'));
+  expect(linesOf(path('new.csv')).map((row, i) => row.slice(0, rows[i]?.length))).toEqual(rows);
+
+  const resume = ['dist/cli/main.js', 'sim', ...words, '--out', shards[0]!, '--resume'];
+  execFileSync(process.execPath, resume, { stdio: 'pipe' });
+  expect(linesOf(shards[0]!).slice(1)).toEqual([first, ...others.map(() => expect.any(String))]);
+});
