@@ -10,6 +10,7 @@ import { EVENTS, runPhases } from './phases.ts';
 import type { Phase, PhaseName, Phases, Schedule } from './phases.ts';
 import type { ProcessFleet } from './process-fleet.ts';
 import { SimulatedFleet } from './simulated-fleet.ts';
+import { TAG_BYTES } from './views.ts';
 
 interface Group {
   readonly systems: readonly SystemName[];
@@ -34,16 +35,17 @@ export function fleet(options: BenchOptions): AsyncIterable<Measurement> {
   });
 }
 
-/** Many members in a few processes. On a small machine, this is also an overload test. */
+/** Many members with tags in a few processes: hearsay, the last release and memberlist. */
 export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
   const { quick, members, rounds = 1, seconds: limit = 180 } = options;
   return compare(options, {
-    systems: ['hearsay', 'released'],
-    size: members?.[0] ?? (quick ? 20 : 500),
+    systems: ['hearsay', 'released', 'memberlist', 'memberlist-uncompressed'],
+    size: members?.[0] ?? (quick ? 20 : 200),
     rounds,
     seeds: 1,
     hasAgents: false,
-    schedule: scheduleOf(quick, limit),
+    // The start already lasts until its gossip has ended.
+    schedule: { ...scheduleOf(quick, limit), ...(!quick && { warmUpMs: 5000, idleMs: 10_000 }) },
   });
 }
 
@@ -73,7 +75,9 @@ async function* compare(options: BenchOptions, group: Group): AsyncIterable<Meas
     columns.push({ title: fullTitleOf(system), isSimulated: false, runs });
     if (system === 'hearsay' || system === 'serf') columns.push(await simulate(system, group));
   }
-  const members = hasAgents ? `${size} agents` : `${size} members in ${PACKED_PROCESSES} processes`;
+  const members = hasAgents
+    ? `${size} agents`
+    : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes`;
   const on = `${members}, ${rounds} round${rounds === 1 ? '' : 's'}`;
   for (const row of ROWS) {
     const cells = columns.map((column) => [column.title, cellOf(row, column, schedule)]);
@@ -88,7 +92,9 @@ async function run(system: SystemName, { size, hasAgents, schedule }: Group): Pr
   const real: ProcessFleet =
     system === 'serf'
       ? new SerfFleet(size)
-      : new (hasAgents ? HearsayFleet : PackedFleet)(size, packageFolderOf(system));
+      : hasAgents
+        ? new HearsayFleet(size, packageFolderOf(system))
+        : new PackedFleet(size, system);
   try {
     await real.open();
     const phases = await runPhases(real, schedule);
@@ -118,6 +124,8 @@ interface Row {
   readonly isPredicted?: boolean;
   /** True for a time that is only known if the phase has finished. */
   readonly isDuration?: boolean;
+  /** True if the figure is known even though the phase hasn't finished. */
+  readonly isFinal?: (phase: Phase) => boolean;
 }
 
 const ROWS: readonly Row[] = [
@@ -140,6 +148,7 @@ const ROWS: readonly Row[] = [
   },
   { phase: 'event', title: 'CPU time, ms', figureOf: (p) => p.cpuMs / EVENTS },
   { phase: 'event', title: 'traffic per member, kB', figureOf: (p) => p.bytes / EVENTS / 1000 },
+  ...changeRows('tag change', 'until all have every new tag'),
   ...changeRows('crash', 'until all know'),
   ...changeRows('freeze', 'until all know'),
   ...changeRows('partition', 'until all list only their side'),
@@ -149,8 +158,17 @@ const ROWS: readonly Row[] = [
 function changeRows(phase: PhaseName, goal: string, isPredicted = true): Row[] {
   return [
     { phase, title: `${goal}, s`, figureOf: (p) => p.ms / 1000, isPredicted, isDuration: true },
+    // A single missed update can keep one list wrong until the next periodic push-pull.
+    {
+      phase,
+      title: '99% of changes known, s',
+      figureOf: (p) => (p.mostMs ?? p.ms) / 1000,
+      isPredicted,
+      isFinal: (p) => p.mostMs !== undefined,
+    },
     { phase, title: 'CPU time, s', figureOf: (p) => p.cpuMs / 1000 },
     { phase, title: 'traffic per member, kB', figureOf: (p) => p.bytes / 1000 },
+    { phase, title: 'false failure events', figureOf: (p) => p.falseFailures, isFinal: () => true },
   ];
 }
 
@@ -160,7 +178,7 @@ function cellOf(row: Row, { runs, isSimulated }: Column, { limitMs }: Schedule):
   const middle = phases.toSorted((a, b) => row.figureOf(a) - row.figureOf(b))[phases.length >> 1];
   if (middle === undefined || (isSimulated && row.isPredicted !== true)) return '–';
   const figure = rounded(row.figureOf(middle));
-  if (middle.unfinished === 0) return figure;
+  if (middle.unfinished === 0 || row.isFinal?.(middle) === true) return figure;
   if (row.isDuration !== true) return `over ${figure}`;
   return `not finished after ${limitMs / 1000} s (${middle.unfinished} members)`;
 }

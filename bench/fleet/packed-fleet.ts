@@ -1,46 +1,71 @@
-import { join } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { join, resolve } from 'node:path';
 import type { AppProcess } from '../../test/support/app-process.ts';
+import type { SystemName } from '../load/systems/client.ts';
+import { packageFolderOf } from '../load/systems/systems.ts';
 import type { Change, PackedPeerOptions } from './packed-peer.ts';
 import { addressOf, ProcessFleet, SECRET } from './process-fleet.ts';
-import { sideOf } from './views.ts';
+import { nameOf, sideOf, tagOf } from './views.ts';
 
 /** Two on each side of the partition. */
 export const PACKED_PROCESSES = 4;
+/** Changes are printed in batches, because 500 members make 250,000 of them. */
+const BATCH_MS = 20;
+/** Time between two starts. They overlap, because a join can wait a second or more for its sync. */
+const START_EVERY_MS = 100;
 
 /** Encrypted library members that share a few processes. Each has its own sockets. */
 export class PackedFleet extends ProcessFleet {
-  readonly #folder: string;
+  readonly #command: readonly string[];
+  readonly #peers: AppProcess[] = [];
 
-  /** @param folder folder of the package */
-  constructor(size: number, folder: string) {
+  constructor(size: number, system: SystemName) {
+    const command = commandOf(system); // First, so that a failed build leaves no namespaces.
     super(size);
-    this.#folder = folder;
+    this.#command = command;
   }
 
   async start(): Promise<void> {
-    await this.#startProcess(0).line(/^\[/);
-    for (let index = 1; index < PACKED_PROCESSES; index++) this.#startProcess(index);
+    for (let index = 0; index < PACKED_PROCESSES; index++) {
+      const peer = this.#startProcess(index);
+      this.#peers.push(peer);
+      if (index === 0) await peer.line(/^\[/);
+    }
+  }
+
+  changeTags(): void {
+    for (const { child } of this.#peers) child.stdin.write('\n');
   }
 
   #startProcess(index: number): AppProcess {
-    const members = Array.from({ length: this.size }, (_, member) => member)
-      .filter((member) => member % PACKED_PROCESSES === index)
-      .map((member) => ({ member, bind: addressOf(member) }));
+    const members = Array.from({ length: this.size }, (_, member) => ({
+      member,
+      name: nameOf(member),
+      bind: addressOf(member),
+      tags: [tagOf(member, 0), tagOf(member, 1)] as const,
+    }));
     const options: PackedPeerOptions = {
-      folder: this.#folder,
-      members,
+      members: members.filter(({ member }) => member % PACKED_PROCESSES === index),
       seed: addressOf(0),
       secret: SECRET,
+      startEveryMs: START_EVERY_MS,
+      batchMs: BATCH_MS,
     };
-    const script = join(import.meta.dirname, 'packed-peer.js');
-    return this.spawn(
-      sideOf(index),
-      [process.execPath, script, JSON.stringify(options)],
-      (line) => {
-        if (!line.startsWith('[')) return;
-        for (const [viewer, member, isListed] of JSON.parse(line) as Change[])
-          this.views.setListed(viewer, member, isListed);
-      },
-    );
+    const command = [...this.#command, JSON.stringify(options)];
+    return this.spawn(sideOf(index), command, (line) => {
+      if (!line.startsWith('[')) return;
+      for (const change of JSON.parse(line) as Change[]) this.views.setListed(...change);
+    });
   }
+}
+
+/** Builds the system's peer if necessary. */
+function commandOf(system: SystemName): string[] {
+  if (!system.startsWith('memberlist'))
+    return [process.execPath, join(import.meta.dirname, 'packed-peer.js'), packageFolderOf(system)];
+  const program = resolve('.cache', 'memberlist-peer');
+  execFileSync('go', ['build', '-buildvcs=false', '-o', program], {
+    cwd: 'bench/fleet/memberlist',
+  });
+  return [program, `-compress=${system === 'memberlist'}`];
 }

@@ -1,47 +1,52 @@
-/** A process of `PackedFleet`. Starts its members, and prints how their lists change. */
+/**
+ * A process of `PackedFleet`. Starts its members, and prints how their lists change. A line of
+ * input makes all of them change their tag.
+ */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type * as Library from '../../src/entries/hearsay.ts';
-import { IS_LISTED_AFTER, memberOf, nameOf } from './views.ts';
+import { IS_LISTED_AFTER, memberOf, versionOf } from './views.ts';
 
 export interface PackedPeerOptions {
-  /** Folder of the package. */
-  readonly folder: string;
-  readonly members: readonly { readonly member: number; readonly bind: string }[];
+  readonly members: readonly PackedMember[];
   readonly seed: string;
   readonly secret: string;
+  readonly startEveryMs: number;
+  readonly batchMs: number;
 }
 
-export type Change = readonly [viewer: number, member: number, isListed: boolean];
+interface PackedMember {
+  readonly member: number;
+  readonly name: string;
+  readonly bind: string;
+  readonly tags: readonly [before: string, after: string];
+}
 
-/** Changes are printed in batches, because 500 members make 250,000 of them. */
-const BATCH_MS = 20;
-/** Time between two starts. They overlap, because a join can wait a second or more for its sync. */
-const START_EVERY_MS = 100;
+export type Change = readonly [viewer: number, member: number, isListed: boolean, version: number];
 
-const { folder, members, seed, secret } = JSON.parse(process.argv[2]!) as PackedPeerOptions;
-const { joinCluster } = createRequire(join(folder, 'package.json'))('hearsay') as typeof Library;
+const [folder, json] = process.argv.slice(2);
+const { members, seed, secret, startEveryMs, batchMs } = JSON.parse(json!) as PackedPeerOptions;
+const { joinCluster } = createRequire(join(folder!, 'package.json'))('hearsay') as typeof Library;
 const changes: Change[] = [];
 
-for (const { member, bind } of members) {
-  void startMember(member, bind);
-  await sleep(START_EVERY_MS);
+process.stdin.setMaxListeners(0);
+for (const member of members) {
+  void startMember(member);
+  await sleep(startEveryMs);
 }
 
-async function startMember(viewer: number, bind: string): Promise<void> {
-  const seeds = bind === seed ? [] : [seed];
-  const name = nameOf(viewer);
-  const cluster = await joinCluster({ name, bind, seeds, secret, retry: true });
-  for (const member of cluster.members) report([viewer, memberOf(member.name), true]);
-  for (const [type, isListed] of Object.entries(IS_LISTED_AFTER)) {
-    cluster.on(type as 'member-joined', ({ member }) =>
-      report([viewer, memberOf(member.name), isListed!]),
-    );
-  }
+async function startMember({ member: viewer, name, bind, tags }: PackedMember): Promise<void> {
+  const options = { name, bind, seeds: bind === seed ? [] : [seed], secret, retry: true };
+  const cluster = await joinCluster({ ...options, tags: { text: tags[0] } });
+  for (const member of cluster.members) report(viewer, member, true);
+  for (const [type, isListed] of Object.entries(IS_LISTED_AFTER))
+    cluster.on(type as 'member-joined', ({ member }) => report(viewer, member, isListed!));
+  cluster.on('member-updated', ({ member }) => report(viewer, member, true));
+  process.stdin.once('data', () => cluster.setTags({ text: tags[1] }));
 }
 
-function report(change: Change): void {
-  if (changes.push(change) > 1) return;
-  setTimeout(() => process.stdout.write(`${JSON.stringify(changes.splice(0))}\n`), BATCH_MS);
+function report(viewer: number, { name, tags }: Library.Member, isListed: boolean): void {
+  if (changes.push([viewer, memberOf(name), isListed, versionOf(tags)]) > 1) return;
+  setTimeout(() => process.stdout.write(`${JSON.stringify(changes.splice(0))}\n`), batchMs);
 }

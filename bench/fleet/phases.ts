@@ -6,13 +6,15 @@ export interface Fleet {
   readonly size: number;
   readonly views: Views;
   readonly nowMs: number;
-  /** Totals over all members so far. `bytes` includes the IP, UDP and TCP headers. */
-  costs(): Readonly<Record<'cpuMs' | 'bytes' | 'rssBytes', number>>;
+  /** Totals over all members so far. `bytes` includes all headers; `packets` counts UDP only. */
+  costs(): Readonly<Record<'cpuMs' | 'bytes' | 'packets' | 'rssBytes', number>>;
   sleep(ms: number): Promise<void>;
   /** Starts member 0, then all others with it as their seed. */
   start(): Promise<void>;
   partition(): Promise<void>;
   heal(): Promise<void>;
+  /** Gives every member version 1 of its tag. Missing if members have no tags. */
+  changeTags?(): void;
   /** Missing if members share their processes. */
   readonly agents?: Agents;
 }
@@ -34,14 +36,25 @@ export interface Schedule {
   readonly limitMs: number;
 }
 
-export type PhaseName = 'start' | 'idle' | 'event' | 'crash' | 'freeze' | 'partition' | 'merge';
+export type PhaseName =
+  | 'start'
+  | 'idle'
+  | 'tag change'
+  | 'event'
+  | 'crash'
+  | 'freeze'
+  | 'partition'
+  | 'merge';
 
 export interface Phase {
   /** Time until all members knew, or until the limit. */
   readonly ms: number;
+  /** Time until 99% of the list entries that had to change had done so, if within the limit. */
+  readonly mostMs?: number | undefined;
   /** Number of members that still didn't know at the limit. */
   readonly unfinished: number;
-  /** Total over all members. */
+  /** Totals over all members. */
+  readonly falseFailures: number;
   readonly cpuMs: number;
   /** Means per member. */
   readonly bytes: number;
@@ -49,11 +62,13 @@ export interface Phase {
 }
 
 export type Phases = Partial<Record<PhaseName, Phase>>;
-type Outcome = Pick<Phase, 'ms' | 'unfinished'>;
+type Outcome = Pick<Phase, 'ms' | 'mostMs' | 'unfinished'>;
 
 export const EVENTS = 10;
 /** The costs of a phase include this time after its end, in which members still gossip about it. */
 const AFTERMATH_MS = 2000;
+/** An idle member sends a ping and an ack per second. One that gossips sends 15 more packets. */
+const QUIET_PACKETS_PER_SECOND = 4;
 /** Precision of the measured times. */
 const POLL_MS = 2;
 
@@ -62,22 +77,35 @@ export async function runPhases(fleet: Fleet, schedule: Schedule): Promise<Phase
   const { views, agents } = fleet;
   const { warmUpMs, idleMs, limitMs } = schedule;
   const running = Array.from({ length: fleet.size }, (_, member) => member);
+  const settle = () => (fleet.changeTags ? untilQuiet(fleet, limitMs) : fleet.sleep(AFTERMATH_MS));
+  let tagVersion = 0;
   const change = (sides: readonly number[][], act: () => unknown): Promise<Phase> =>
-    measure(fleet, AFTERMATH_MS, async () => {
-      views.expect(...sides);
+    measure(fleet, settle, async () => {
+      views.expect(sides, tagVersion);
       const fromMs = fleet.nowMs;
+      const stragglers = views.wrongEntries / 100;
       await act();
-      return waitForAll(fleet, () => views.wrongLists, fromMs, limitMs);
+      const most = await waitForAll(fleet, () => views.wrongEntries - stragglers, fromMs, limitMs);
+      const all = await waitForAll(fleet, () => views.wrongLists, fromMs, limitMs);
+      return { ...all, mostMs: most.unfinished > 0 ? undefined : most.ms };
     });
 
   const phases: Phases = { start: await change([running], () => fleet.start()) };
-  if (phases.start!.unfinished > 0) return phases;
+  if (phases.start!.mostMs === undefined) return phases;
   await fleet.sleep(warmUpMs);
-  phases.idle = await measure(fleet, idleMs, async () => ({ ms: idleMs, unfinished: 0 }));
+  phases.idle = await measure(
+    fleet,
+    () => fleet.sleep(idleMs),
+    async () => ({ ms: idleMs, unfinished: 0 }),
+  );
+  if (fleet.changeTags !== undefined) {
+    tagVersion = 1;
+    phases['tag change'] = await change([running], () => fleet.changeTags!());
+  }
   if (agents !== undefined) {
     await agents.listen();
     await fleet.sleep(AFTERMATH_MS);
-    phases.event = await measure(fleet, AFTERMATH_MS, () => publishAll(fleet, agents, limitMs));
+    phases.event = await measure(fleet, settle, () => publishAll(fleet, agents, limitMs));
     for (const fault of ['crash', 'freeze'] as const) {
       const victim = running.pop()!;
       phases[fault] = await change([running], () => agents[fault](victim));
@@ -114,13 +142,28 @@ async function waitForAll(
   return { ms: fleet.nowMs - fromMs, unfinished: remaining() };
 }
 
-async function measure(fleet: Fleet, restMs: number, run: () => Promise<Outcome>): Promise<Phase> {
-  const before = fleet.costs();
+/** With tags, gossip can continue long after the lists agree, and would slow the next phase. */
+async function untilQuiet(fleet: Fleet, limitMs: number): Promise<void> {
+  const quietPackets = (QUIET_PACKETS_PER_SECOND * fleet.size * AFTERMATH_MS) / 1000;
+  for (let ms = 0; ms < limitMs; ms += AFTERMATH_MS) {
+    const { packets } = fleet.costs();
+    await fleet.sleep(AFTERMATH_MS);
+    if (fleet.costs().packets - packets < quietPackets) return;
+  }
+}
+
+async function measure(
+  fleet: Fleet,
+  rest: () => Promise<void>,
+  run: () => Promise<Outcome>,
+): Promise<Phase> {
+  const before = { ...fleet.costs(), falseFailures: fleet.views.falseFailures };
   const outcome = await run();
-  await fleet.sleep(restMs);
+  await rest();
   const { cpuMs, bytes, rssBytes } = fleet.costs();
   return {
     ...outcome,
+    falseFailures: fleet.views.falseFailures - before.falseFailures,
     cpuMs: cpuMs - before.cpuMs,
     bytes: (bytes - before.bytes) / fleet.size,
     rssBytes: rssBytes / fleet.size,

@@ -59,7 +59,14 @@ export abstract class ProcessFleet implements Fleet {
       cpuMs += cpuMsOf(child);
       rssBytes += rssBytesOf(child);
     }
-    return { cpuMs, rssBytes, bytes: sentBytesOf(this.sides[0]) + sentBytesOf(this.sides[1]) };
+    const total = (table: string, name: string): number =>
+      this.sides.reduce((sum, side) => sum + counterOf(side, table, name), 0);
+    return {
+      cpuMs,
+      rssBytes,
+      bytes: total('IpExt', 'OutOctets'),
+      packets: total('Udp', 'OutDatagrams'),
+    };
   }
 
   async sleep(ms: number): Promise<void> {
@@ -95,9 +102,10 @@ function ipOf(side: number): string {
   return `10.0.0.${side + 1}`;
 }
 
-/** Size of all IP packets that the namespace has sent, including those over loopback. */
-function sentBytesOf({ pid }: Namespace): number {
-  const rows = readFileSync(`/proc/${pid}/net/netstat`, 'utf8').match(/^IpExt:.*/gm)!;
+/** A network counter of the kernel for this namespace. It includes loopback. */
+function counterOf({ pid }: Namespace, table: string, name: string): number {
+  const texts = ['netstat', 'snmp'].map((file) => readFileSync(`/proc/${pid}/net/${file}`, 'utf8'));
+  const rows = texts.join('').match(new RegExp(`^${table}:.*`, 'gm'))!;
   const [names, values] = rows.map((row) => row.split(' '));
-  return Number(values![names!.indexOf('OutOctets')]);
+  return Number(values![names!.indexOf(name)]);
 }

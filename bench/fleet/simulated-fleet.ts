@@ -3,9 +3,10 @@ import { parseScenario } from '../../src/entries/sim.ts';
 import { statusChangeOf, type DesignEvent } from '../../src/lab/membership/status-change.ts';
 import { withAgentConditions } from '../../src/lab/cli/live/agent-conditions.ts';
 import { deliveredKey, type NodeEvent } from '../../src/lab/scenario/event-keys.ts';
+import type { Member } from '../../src/membership/events.ts';
 import type { ObservedRun, SteeredRun } from '../../src/sim/scenario/scenario-design.ts';
 import type { Agents, Fleet } from './phases.ts';
-import { memberOf, nameOf, sideOf, Views } from './views.ts';
+import { memberOf, nameOf, sideOf, tagOf, versionOf, Views } from './views.ts';
 
 /** IPv4 and UDP. The simulator doesn't model TCP's headers, so it only predicts idle traffic. */
 const HEADER_BYTES = 28;
@@ -17,6 +18,7 @@ export class SimulatedFleet implements Fleet {
   readonly size: number;
   readonly views: Views;
   readonly agents?: Agents;
+  readonly changeTags?: () => void;
   nowMs = 0;
   readonly #names: readonly string[];
   readonly #run: SteeredRun;
@@ -28,7 +30,9 @@ export class SimulatedFleet implements Fleet {
     this.size = size;
     this.views = new Views(size);
     this.#names = Array.from({ length: size }, (_, member) => nameOf(member));
-    const nodes = this.#names.map((name) => ({ name }));
+    const nodes = this.#names.map((name, member) =>
+      hasAgents ? { name } : { name, config: { tags: { text: tagOf(member, 0) } } },
+    );
     const given = { design, seed, nodes, network: LOOPBACK, untilMs: DAY_MS };
     const scenario = parseScenario(given, SCENARIO_DESIGNS);
     this.#run = SCENARIO_DESIGNS[design]!.open(
@@ -39,13 +43,21 @@ export class SimulatedFleet implements Fleet {
       },
     );
     if (hasAgents) this.agents = this.#agentsOf(design);
+    else
+      this.changeTags = () => {
+        for (const [member, node] of this.#names.entries())
+          this.#command(node, 'update', tagOf(member, 1));
+      };
   }
 
   costs() {
-    let bytes = 0;
-    for (let member = 0; member < this.size; member++)
-      bytes += this.#traffic.bytesOf(member) + HEADER_BYTES * this.#traffic.messagesOf(member);
-    return { bytes, cpuMs: Number.NaN, rssBytes: Number.NaN };
+    let [bytes, packets] = [0, 0];
+    for (let member = 0; member < this.size; member++) {
+      bytes += this.#traffic.bytesOf(member);
+      packets += this.#traffic.messagesOf(member);
+    }
+    bytes += HEADER_BYTES * packets;
+    return { bytes, packets, cpuMs: Number.NaN, rssBytes: Number.NaN };
   }
 
   async sleep(ms: number): Promise<void> {
@@ -69,22 +81,24 @@ export class SimulatedFleet implements Fleet {
     return this.nowMs + 0.001;
   }
 
+  #command(node: string, name: string, argument?: string): void {
+    this.#run.add({
+      atMs: this.#soonMs,
+      type: 'command',
+      node,
+      command: name,
+      ...(argument && { argument }),
+    });
+  }
+
   #agentsOf(design: string): Agents {
-    const command = (node: string, name: string, argument?: string): void =>
-      this.#run.add({
-        atMs: this.#soonMs,
-        type: 'command',
-        node,
-        command: name,
-        ...(argument && { argument }),
-      });
     return {
       listen: async () => {
-        if (design === 'hearsay') for (const node of this.#names) command(node, 'listen');
+        if (design === 'hearsay') for (const node of this.#names) this.#command(node, 'listen');
       },
       publish: async (event) => {
         this.#event = event;
-        command(nameOf(0), 'publish', `${event}=${event}`);
+        this.#command(nameOf(0), 'publish', `${event}=${event}`);
         return this.nowMs;
       },
       crash: (member) => this.#run.add({ atMs: this.#soonMs, type: 'crash', node: nameOf(member) }),
@@ -95,9 +109,13 @@ export class SimulatedFleet implements Fleet {
 
   #handleEvent(viewer: number, event: unknown): void {
     if (deliveredKey(event as NodeEvent) !== undefined) this.views.addReceipt(viewer, this.#event);
+    const { type, member } = event as { type: string; member?: Partial<Member> };
+    const version = versionOf(member?.tags ?? {});
+    if (type === 'member-updated')
+      this.views.setListed(viewer, memberOf(member!.name!), true, version);
     const change = statusChangeOf(event as DesignEvent);
     if (change === undefined) return;
     const isListed = change.verdict === 'alive' || change.verdict === 'suspect';
-    this.views.setListed(viewer, memberOf(change.name), isListed);
+    this.views.setListed(viewer, memberOf(change.name), isListed, version);
   }
 }

@@ -1,8 +1,17 @@
+import { createHash } from 'node:crypto';
+
+/** About what a service puts in its tags: role, version, zone and a few addresses. */
+export const TAG_BYTES = 200;
+const UNLISTED = -1;
+
 /** What each member of a fleet knows: whom it lists as live, and which events it has received. */
 export class Views {
+  /** How often a member has removed a running member on its own side. */
+  falseFailures = 0;
   readonly #size: number;
-  /** For each viewer and member, 1 if the member is listed as alive or suspect. */
-  readonly #listed: Uint8Array[];
+  /** For each viewer and member, the version of its tag if it is listed as alive or suspect. */
+  readonly #listed: Int8Array[];
+  #expectedVersion = 0;
   /** The side that each running member is on. */
   #sides = new Map<number, number>();
   /** For each viewer, the number of wrong entries in its list. */
@@ -11,12 +20,13 @@ export class Views {
 
   constructor(size: number) {
     this.#size = size;
-    this.#listed = Array.from({ length: size }, () => new Uint8Array(size));
+    this.#listed = Array.from({ length: size }, () => new Int8Array(size).fill(UNLISTED));
     this.#errors = new Int32Array(size);
   }
 
-  /** Sets the goal: each of these members lists exactly the members on its own side. */
-  expect(...sides: readonly (readonly number[])[]): void {
+  /** Sets the goal: each member lists exactly those on its own side, with this tag version. */
+  expect(sides: readonly (readonly number[])[], version: number): void {
+    this.#expectedVersion = version;
     this.#sides = new Map(sides.flatMap((side, i) => side.map((member) => [member, i] as const)));
     for (const viewer of this.#sides.keys()) {
       this.#errors[viewer] = 0;
@@ -25,9 +35,11 @@ export class Views {
     }
   }
 
-  setListed(viewer: number, member: number, isListed: boolean): void {
+  setListed(viewer: number, member: number, isListed: boolean, version = 0): void {
+    const isRemoved = !isListed && this.#listed[viewer]![member] !== UNLISTED;
+    if (isRemoved && this.#reaches(viewer, member)) this.falseFailures++;
     const before = this.#errorOf(viewer, member);
-    this.#listed[viewer]![member] = Number(isListed);
+    this.#listed[viewer]![member] = isListed ? version : UNLISTED;
     this.#errors[viewer]! += this.#errorOf(viewer, member) - before;
   }
 
@@ -42,14 +54,23 @@ export class Views {
     return count;
   }
 
+  /** Total over the lists of all running members. */
+  get wrongEntries(): number {
+    return [...this.#sides.keys()].reduce((sum, viewer) => sum + this.#errors[viewer]!, 0);
+  }
+
   /** Number of running members that haven't received an event yet. */
   missing(event: string): number {
     return this.#sides.size - (this.#receivers.get(event)?.size ?? 0);
   }
 
   #errorOf(viewer: number, member: number): number {
-    const isExpected = this.#sides.get(viewer) === this.#sides.get(member);
-    return Number(viewer !== member && isExpected !== (this.#listed[viewer]![member] === 1));
+    const expected = this.#reaches(viewer, member) ? this.#expectedVersion : UNLISTED;
+    return Number(viewer !== member && this.#listed[viewer]![member] !== expected);
+  }
+
+  #reaches(viewer: number, member: number): boolean {
+    return this.#sides.has(viewer) && this.#sides.get(viewer) === this.#sides.get(member);
   }
 }
 
@@ -60,6 +81,16 @@ export function nameOf(member: number): string {
 
 export function memberOf(name: string): number {
   return Number(name.slice(-5));
+}
+
+/** The version, then hex digits that differ between members, so it compresses only moderately. */
+export function tagOf(member: number, version: 0 | 1): string {
+  const hash = createHash('shake128', { outputLength: TAG_BYTES / 2 }).update(nameOf(member));
+  return `${version}${hash.digest('hex').slice(1)}`;
+}
+
+export function versionOf({ text = '0' }: { readonly text?: string | undefined }): number {
+  return Number(text[0]);
 }
 
 /** The half of the network that a member runs in: 0 or 1. */

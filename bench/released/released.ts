@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { median, sorted } from '../../src/entries/lab.ts';
 import { LAST_RELEASE } from '../../test/released/build.ts';
+import { SYSTEMS } from '../load/systems/systems.ts';
 import { inFreshProcess } from '../support/fresh-process.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import type { Costs, LoadName } from './released-peer.ts';
@@ -54,7 +55,7 @@ function* compare(
     yield {
       what,
       on: times === 1 ? on : `${on}; ${times} pairs: ${range} ×`,
-      measured: `${median(ratios).toFixed(3)} × (${text('now')}; released ${text('old')})`,
+      measured: `${median(ratios).toFixed(3)} × (${text('now')}; ${SYSTEMS.released.title} ${text('old')})`,
       target: `≤ ${RATIO_MAX} ×`,
       met: median(ratios) <= RATIO_MAX,
     };

@@ -3,7 +3,7 @@ import { benchResults, figureTable, linesOf, namedFigures } from './bench-result
 
 /** A row for each measure, and a column for each system or prediction. */
 export function fleetTable(group) {
-  const lines = linesOf(group);
+  const lines = linesOf(group).filter(({ measured }) => !measured.startsWith('not measured'));
   const rows = lines.map((line) => [
     ...line.what.split(': '),
     ...Object.values(namedFigures(line)),

@@ -2,7 +2,15 @@
 import type { ServerOptions } from 'socket.io';
 import type { Work } from '../works.ts';
 
-export type SystemName = 'hearsay' | 'released' | 'redis' | 'nats' | 'bare' | 'serf';
+export type SystemName =
+  | 'hearsay'
+  | 'released'
+  | 'redis'
+  | 'nats'
+  | 'bare'
+  | 'serf'
+  | 'memberlist'
+  | 'memberlist-uncompressed';
 
 export interface Message {
   /** Index of the sending process. */

@@ -31,9 +31,12 @@ interface Server {
 
 export const SYSTEMS: Readonly<Record<SystemName, System>> = {
   hearsay: { title: 'hearsay' },
-  released: { title: 'v0.4.0' },
+  released: { title: 'v0.5.0' },
   bare: { title: 'bare TCP', lacks: ['topics', 'writes', 'emits'] },
   serf: { title: 'Serf', command: 'serf' },
+  // The version is pinned in bench/fleet/memberlist/go.mod. Its default compression costs CPU time.
+  memberlist: { title: 'memberlist 0.7.0' },
+  'memberlist-uncompressed': { title: 'memberlist, uncompressed' },
   redis: {
     title: 'Redis',
     server: {
@@ -64,6 +67,8 @@ export const SYSTEMS: Readonly<Record<SystemName, System>> = {
 export function obstacleOf(name: SystemName): string | undefined {
   if (name === 'released' && !LAST_RELEASE.isIn(process.cwd()))
     return 'run `git fetch --unshallow`';
+  if (name.startsWith('memberlist') && spawnSync('go', ['version']).status !== 0)
+    return 'install Go';
   const { server, command = server?.command } = SYSTEMS[name];
   return command && versionOf(command) === undefined ? `install ${command}` : undefined;
 }
