@@ -17,6 +17,8 @@ const SEARCHES = [
   ...['upgrade-dns', 'upgrade-one-machine', 'upgrade-table'].map((kind) => [kind, 12]),
   ...Object.keys(UPGRADE_SEQUENCES).map((kind) => [kind, 2]),
 ] as [LockRunKind, number][];
+/** This run does what docs/upgrade.md warns against, and has a test of its own. */
+const STALE_RECORD = { kind: 'upgrade-one-machine', seed: 9 } as const;
 const DEPLOYS = (['one-machine', 'table', 'dns', 'seeds'] as const).flatMap((source) => [
   { source, from: 'old', to: 'voters' } as const,
   { source, from: 'old', to: 'referee' } as const,
@@ -31,11 +33,23 @@ test.for(SEARCHES)(
   ([kind, runs], context) => {
     skipWithoutOldLocks(context);
     const createOldLocks = oldLocks();
-    for (let seed = 1; seed <= runs; seed++) {
+    for (let run = 1; run <= runs; run++) {
+      const seed = kind === STALE_RECORD.kind && run === STALE_RECORD.seed ? runs + 1 : run;
       expect(runLockSeed({ seed, kind, createOldLocks }).violation, `seed ${seed}`).toBe(undefined);
     }
   },
 );
+
+test('turning the referee on again without deleting its record can repeat a job', (context) => {
+  skipWithoutOldLocks(context);
+  const deploys: string[] = [];
+  const { violation } = runLockSeed({
+    ...STALE_RECORD,
+    createOldLocks: oldLocks(),
+    trace: (_atMs, text) => deploys.push(...(/(?<=deploy of the release ")\w+/.exec(text) ?? [])),
+  });
+  expect([deploys, violation?.checker]).toEqual([['referee', 'old', 'referee'], 'job-twice']);
+});
 
 describe('release 0.3, which is unsupported but still gets locks', () => {
   requireRelease(RELEASE_0_3);
