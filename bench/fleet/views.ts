@@ -83,10 +83,14 @@ export function memberOf(name: string): number {
   return Number(name.slice(-5));
 }
 
-/** The version, then hex digits that differ between members, so it compresses only moderately. */
+/**
+ * The version, then hex digits that compress only moderately. Lengths vary by 10% around the mean,
+ * because memberlist's broadcast queue can lose one of two equally long messages.
+ */
 export function tagOf(member: number, version: 0 | 1): string {
-  const hash = createHash('shake128', { outputLength: TAG_BYTES / 2 }).update(nameOf(member));
-  return `${version}${hash.digest('hex').slice(1)}`;
+  const length = TAG_BYTES - 20 + ((17 * member) % 41);
+  const hash = createHash('shake128', { outputLength: length }).update(nameOf(member));
+  return `${version}${hash.digest('hex').slice(1, length)}`;
 }
 
 export function versionOf({ text = '0' }: { readonly text?: string | undefined }): number {

@@ -52,10 +52,11 @@ function* compare(
     };
     const ratios = sorted(pairs.map(({ now, old }) => now[what]! / old[what]!));
     const range = `${ratios[0]!.toFixed(2)} … ${ratios.at(-1)!.toFixed(2)}`;
+    const medians = `${text('now')}; ${SYSTEMS.released.title} ${text('old')}`;
     yield {
       what,
       on: times === 1 ? on : `${on}; ${times} pairs: ${range} ×`,
-      measured: `${median(ratios).toFixed(3)} × (${text('now')}; ${SYSTEMS.released.title} ${text('old')})`,
+      measured: `${median(ratios).toFixed(3)} × (${medians})`,
       target: `≤ ${RATIO_MAX} ×`,
       met: median(ratios) <= RATIO_MAX,
     };
