@@ -28,7 +28,7 @@ test('a member running 0.3 is named once and gets no values, but its deletes cou
   expect(warnings).toEqual([a, b].map(() => expect.stringContaining('member c ')));
 });
 
-test('the empty sync of a leaving member takes no lease, so older entries stay usable', async () => {
+test("a leaver's sync takes no lease, so older entries stay usable", async () => {
   const { fill, nodes, settle } = await caches();
   await fill('old');
   await settle(nodes.c.leave());
