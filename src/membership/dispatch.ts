@@ -7,7 +7,7 @@ import type { BaseMessage, JoinReply, PushPullState } from './messages.ts';
 import { ROLL_CALL_SEQ } from './probing/roll-call.ts';
 import type { Parts } from './parts.ts';
 import { isHello } from './messages.ts';
-import { sendGossip } from './members/gossip-round.ts';
+import { sendGossip } from './dissemination/gossip-round.ts';
 import { Timer } from './timers.ts';
 import { UDP_CHECK_SEQ } from './udp-fallback.ts';
 

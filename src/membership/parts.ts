@@ -4,7 +4,7 @@ import { JoinClient } from './joining/join-client.ts';
 import { JoinServer } from './joining/join-server.ts';
 import { Lifecycle } from './joining/lifecycle.ts';
 import { PeerSnapshot } from './joining/peer-snapshot.ts';
-import { PushPull } from './joining/push-pull.ts';
+import { PushPull } from './dissemination/push-pull.ts';
 import { Reconnector } from './joining/reconnector.ts';
 import type { MembershipView } from './members/membership-view.ts';
 import type { SavedMembership } from './saved-records.ts';

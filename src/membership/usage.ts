@@ -1,7 +1,7 @@
 import type { ResourceUsage } from '../core/index.ts';
 import { PENDING_JOINS_MAX } from './joining/join-server.ts';
 import { RECENT_DIALS_MAX } from './probing/ping-sender.ts';
-import { BUFFERED_UPDATES_MAX } from './joining/push-pull.ts';
+import { BUFFERED_UPDATES_MAX } from './dissemination/push-pull.ts';
 import { INDIRECT_PINGS_MAX } from './probing/ping-request-handler.ts';
 import type { Parts } from './parts.ts';
 

@@ -7,10 +7,10 @@
  * gossip cannot say that its key may have been deleted.
  */
 import { FairShare } from './fair-share.ts';
-import { TransmitQueue } from '../../membership/members/transmit-queue.ts';
+import { TransmitQueue } from '../../membership/dissemination/transmit-queue.ts';
 import { Alarm, coverageMark, type ResourceUsage } from '../../core/index.ts';
 import { STATE_MESSAGE_BYTES } from './codec.ts';
-import { transmitLimit } from '../../membership/members/broadcast-queue.ts';
+import { transmitLimit } from '../../membership/dissemination/broadcast-queue.ts';
 import { type StateEnv, Timer } from './env.ts';
 import type { MembershipView } from '../../membership/members/membership-view.ts';
 import type { MapCompleteness } from './map/map-completeness.ts';

@@ -7,7 +7,7 @@ import { BoundedMap, coverageMark, ipOf, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
 import { AHEAD_MS_MAX } from './cluster-clock.ts';
 import type { MembershipView } from '../members/membership-view.ts';
-import type { PushPull } from '../joining/push-pull.ts';
+import type { PushPull } from '../dissemination/push-pull.ts';
 
 export class FalseClockDetector {
   readonly #view: MembershipView;

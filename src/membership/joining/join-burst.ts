@@ -9,7 +9,7 @@ import type { MembershipEnv } from '../env.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 import type { PushPullState } from '../messages.ts';
 import { Timer } from '../timers.ts';
-import type { PushPull } from './push-pull.ts';
+import type { PushPull } from '../dissemination/push-pull.ts';
 
 /** Precedes the member list in a burst. Versions without bursts read it as any other page. */
 export const BURST_NOTICE: PushPullState = {

@@ -8,7 +8,7 @@ import { coverageMark, NOBODY, type Peer, type SendFailure } from '../../core/in
 import type { Streams } from '../members/member-info.ts';
 import type { PingSender } from '../probing/ping-sender.ts';
 import { BURST_NOTICE, JoinBurst } from './join-burst.ts';
-import type { PushPull } from './push-pull.ts';
+import type { PushPull } from '../dissemination/push-pull.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
 import type { JoinReply, Join } from '../messages.ts';
 import type { MembershipEnv } from '../env.ts';

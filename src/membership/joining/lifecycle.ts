@@ -4,7 +4,7 @@ import type { AbsenceDetector } from '../clock/absence-detector.ts';
 import { FalseClockDetector } from '../clock/false-clock-detector.ts';
 import { HandOver } from './hand-over.ts';
 import { BURST_WAIT_MS_MAX } from './join-burst.ts';
-import type { PushPull } from './push-pull.ts';
+import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
 import type { Prober } from '../probing/prober.ts';
 import type { MembershipEnv } from '../env.ts';

@@ -3,7 +3,7 @@
  * partition find each other when it has healed, however long it lasted.
  */
 import { ANYONE, coverageMark, type Address, type Peer } from '../../core/index.ts';
-import type { PushPull } from './push-pull.ts';
+import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
 import type { MembershipEnv } from '../env.ts';
 import { Timer } from '../timers.ts';

@@ -15,7 +15,7 @@ import { Refusals } from '../identity/refusals.ts';
 import type { SharedConfig, ProcessSharedData } from '../process-shared-data.ts';
 import { StreamSender } from '../stream-sender.ts';
 import { updateListBytes } from '../wire/member-codec.ts';
-import { BroadcastQueue } from './broadcast-queue.ts';
+import { BroadcastQueue } from '../dissemination/broadcast-queue.ts';
 import { ClusterClock } from '../clock/cluster-clock.ts';
 import { newRareCounters, type RareCounters } from '../counters.ts';
 import type { LocalMember } from './local-member.ts';

@@ -6,7 +6,7 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     id: 'restarted-seed-stays-empty',
     what: 'a seed that has restarted alone gets no entries until a random sync picks it',
     checker: 'services',
-    file: 'membership/joining/push-pull.ts',
+    file: 'membership/dissemination/push-pull.ts',
     text: 'if (isStranger)',
     instead: 'if (false)',
   },

@@ -1,5 +1,5 @@
 import type { MembershipEnv } from '../env.ts';
-import type { MemberList } from './member-list.ts';
+import type { MemberList } from '../members/member-list.ts';
 
 /** Sends queued updates to a few members. Returns false if there are none. */
 export function sendGossip(env: MembershipEnv, list: MemberList): boolean {

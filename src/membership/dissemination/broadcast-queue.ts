@@ -5,7 +5,7 @@
  * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec
  * et al. 2003). Later rounds come slowly, so that pings and acks carry the remaining copies.
  */
-import type { MemberUpdate } from './member-info.ts';
+import type { MemberUpdate } from '../members/member-info.ts';
 import { TransmitQueue } from './transmit-queue.ts';
 import { ln } from '../../core/logarithm.ts';
 import { trimAccusers, updateListBytes, updateBytes } from '../wire/member-codec.ts';
@@ -13,7 +13,7 @@ import { MESSAGE_BYTES } from '../codec.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
-import { isLate, maySlowDown, nextLagFactor } from './timer-lag.ts';
+import { isLate, maySlowDown, nextLagFactor } from '../members/timer-lag.ts';
 
 export class BroadcastQueue {
   readonly #config: SharedConfig;
