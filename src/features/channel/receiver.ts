@@ -121,6 +121,8 @@ export class Receiver {
 
   /** Learns what the sender of a batch reads. Release 0.2 counts as having no channels. */
   #noteFormat(env: ChannelEnv, remote: Remote, { type, readsLarge }: Batch): void {
+    // An instance can't lose its channels, and the queued messages need them.
+    if (remote.format === 'channels') return;
     if (type === 'channel-batch' && this.#node.view.config.channels) {
       remote.format = readsLarge ? 'channels' : 'no-channels';
       if (readsLarge || remote.isOutdated) return;
