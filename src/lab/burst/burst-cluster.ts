@@ -11,8 +11,10 @@ import type { BurstOptions, BurstSetting } from './burst-setting.ts';
 
 /** One data centre, with enough jitter to reorder packets. */
 const LATENCY: LatencyModel = { type: 'uniform', minMs: 0.2, maxMs: 2 };
-/** Staggers the members' timers, of which Serf's reconnect interval is the longest. */
-const STARTS_WITHIN_MS = 30_000;
+/** Staggers the members' probes and gossip. */
+const STARTS_WITHIN_MS = 1000;
+/** A merge also depends on the reconnect timers, of which Serf's is the longest. */
+const MERGE_STARTS_WITHIN_MS = 30_000;
 
 /** The part of a {@link DesignCluster} that is the same for all designs. */
 export type BurstCluster = Omit<
@@ -39,6 +41,7 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
     { running, size }: { readonly running: number; readonly size: number },
   ) {
     const random = new Xoshiro128(options.seed, 'starts');
+    const withinMs = options.change === 'merge' ? MERGE_STARTS_WITHIN_MS : STARTS_WITHIN_MS;
     this.#design = design;
     this.#tagBytes = options.tagBytes;
     this.#tuning = design.withTags(options.tuning ?? {}, options.tagBytes);
@@ -48,7 +51,7 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
       latency: LATENCY,
       start: 'seeded',
       seedNodes: 0,
-      startsAtMs: (node) => (node < running ? random.float() * STARTS_WITHIN_MS : Infinity),
+      startsAtMs: (node) => (node < running ? random.float() * withinMs : Infinity),
       tuning: this.#tuning,
       bury: true,
     });
@@ -59,7 +62,7 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
       live: (node) => trial.live(node),
       checksum: (node) => design.checksum(this.simulation.host(node).protocol),
     });
-    trial.runUntil(STARTS_WITHIN_MS);
+    trial.runUntil(withinMs);
     design.adapter.introduce(this.simulation.hosts.slice(0, running));
     if (options.tombstones)
       this.#preload(this.members, design.departures!(this.simulation.host(0), options.tombstones));
