@@ -31,7 +31,7 @@ export function handleMessage(
       if (message.seq === UDP_CHECK_SEQ) return parts.udpFallback.handlePing(env, from);
       if (message.seq === ROLL_CALL_SEQ) return parts.pingSender.sendBareAck(env, from, message);
       const needsRefutation = applyUpdates(parts, env, from, message.updates);
-      parts.pushPull.handlePing(env, from);
+      parts.scheduler.notePing(env, from);
       // The sender of a probe may have missed the ack of a ping.
       if (message.type === 'probe') parts.udpFallback.handleLostPing(env, from);
       return parts.pingSender.sendAck(env, from, message, needsRefutation);
@@ -58,11 +58,16 @@ export function handleMessage(
     case 'page':
       return handlePushPullState(parts, env, from, message);
     case 'digest-offer':
-      return parts.pushPull.handleDigestOffer(from);
+      return; // Every supported release reads digests.
     case 'digest':
-      return parts.pushPull.handleDigest(env, from, message);
     case 'digest-want':
-      return parts.pushPull.handleMemberRequest(env, from, message);
+    case 'bucket-checksums':
+    case 'bucket-digest':
+      return parts.pushPull.handleDigestStep(env, from, message);
+    case 'referral':
+      return parts.joinClient.handleReferral(env, from, message);
+    case 'join-digest':
+      return parts.joinServer.lists?.handleJoinDigest(env, from, message);
     case 'signed':
       return parts.view.refusals.rejectSender(env, from, 'unexpected');
     case 'identity-refusal':
@@ -100,13 +105,9 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
     case Timer.SuspicionTimeout:
       return parts.suspicionTimeouts.handleSuspicionTimeout(env, arg);
     case Timer.PushPull:
-      return parts.pushPull.handleTimer(env);
-    case Timer.CatchUp:
-      parts.view.catchUp.handleTimer(env, parts.view.roster.live, parts.view.broadcasts.lagFactor);
-      parts.pushPull.sendRequestToRandomMember(env);
-      return;
-    case Timer.JoinPushPull:
-      return parts.lifecycle.repeatPushPull(env, arg);
+      return parts.scheduler.handlePeriodicTimer(env);
+    case Timer.ExtraPushPull:
+      return parts.scheduler.handleExtraTimer(env, arg);
     case Timer.Reconnect:
       return parts.reconnector.handleTimer(env);
     case Timer.TryDiscovered:
@@ -118,10 +119,12 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
       return parts.joinClient.handleQueueTimer(env);
     case Timer.JoinReplyTimeout:
       return parts.joinServer.handleReplyTimeout(env, arg);
-    case Timer.JoinBurst:
-      return parts.joinServer.handleBurstTimer(env);
-    case Timer.JoinBurstTimeout:
-      return parts.lifecycle.endBurst(env);
+    case Timer.Referrals:
+      return parts.joinServer.lists?.handleTimer(env);
+    case Timer.Newcomers:
+      return parts.joinServer.lists?.newcomers.handleTimer(env);
+    case Timer.ReferralTimeout:
+      return parts.joinClient.referrals?.handleTimer(env);
     case Timer.ExpireTombstones:
       parts.view.expireTombstones(env);
       parts.view.features?.removeExpired(env);
@@ -158,6 +161,8 @@ export function handleSendFailure(
       parts.reconnector.handleReplacedInstance(env, peer);
     return;
   }
+  parts.pushPull.digests?.handleStreamFailure(env, peer);
+  parts.joinClient.referrals?.handleSendFailure(env, peer);
   parts.joinClient.replies?.handleSendFailure(parts.view.book.addressOf(peer));
   if (parts.prober.handleSendFailure(env, peer, token, why)) return;
   if (parts.joinServer.handleSendFailure(env, peer, token, why)) return;
@@ -197,14 +202,21 @@ function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): vo
   if (number !== parts.view.broadcasts.timerNumber) return;
   parts.view.suspicions.updateDeadlines(env);
   parts.prober.sweep(env);
-  if (sendGossip(env, parts.view)) return;
-  parts.pushPull.handleEmptyQueue(env);
+  parts.watchedMembers.informWatchers(env);
+  // In a burst, few but the seed know a new member, so nobody else would tell it of a crash.
+  const isCrashInBurst = parts.view.broadcasts.roundsAtOnce > 1 && parts.scheduler.isInBurst;
+  const newcomers = isCrashInBurst ? parts.joinServer.lists?.newcomers.peers(env.now) : undefined;
+  if (sendGossip(env, parts.view, newcomers)) return;
+  parts.scheduler.noteEmptyQueue(env);
   parts.lifecycle.handleEmptyQueue(env);
 }
 
 function handleAck(parts: Parts, env: MembershipEnv, from: Peer, seq: number): void {
   if (parts.prober.handleAck(env, from, seq)) return;
-  if (parts.view.phases.handleAck(env, from, seq)) return parts.lifecycle.checkHandOver(env);
+  if (parts.view.phases.handleAck(env, from, seq)) {
+    parts.pushPull.digests?.handleAnnouncement(env, from);
+    return parts.lifecycle.checkHandOver(env);
+  }
   if (seq === ROLL_CALL_SEQ) return parts.view.quality.handleRollCallAck(from);
   if (parts.udpFallback.handleAck(env, from, seq)) return;
   if (parts.joinServer.handleAck(env, seq)) return;
@@ -227,8 +239,7 @@ function handlePushPullState(
   const needsRefutation = parts.pushPull.handleState(env, from, page, parts.joinClient.hasJoined);
   if (needsRefutation) parts.pingSender.sendRefutation(env, from);
   if (page.last) parts.lifecycle.handleLastPage(env, from);
-  if (parts.joinClient.handlePage(from, page)) parts.lifecycle.completeJoin(env, from);
-  else if (page.last && from === parts.joinClient.server) parts.lifecycle.endBurst(env);
+  if (parts.joinClient.handlePage(env, from, page)) parts.lifecycle.completeJoin(env, from);
   parts.joinServer.sendTimeIfAhead(env, from);
 }
 

@@ -26,6 +26,14 @@ export interface PacketChecks {
   handleLostPing(env: MembershipEnv, peer: Peer): void;
 }
 
+/** Calls from the member list to the push-pull scheduler. */
+export interface Bursts {
+  /** True while push-pull is catching up with changes that weren't gossiped. */
+  readonly isInBurst: boolean;
+  /** Reports more changes than gossip can carry. */
+  noteBurst(env: MembershipEnv): void;
+}
+
 /** Calls of membership to the features of a node. */
 export interface FeatureHooks {
   /**

@@ -81,7 +81,7 @@ export interface JoinReply {
   /** Only for a node that has announced a level itself. */
   readonly announcement?: Announcement;
 }
-/** Compares member lists. Answered by `page`s over a stream if they differ. */
+/** Compares member lists. If they differ, answered by `page`s or a digest. */
 export interface PushPullRequest {
   readonly type: 'sync';
   readonly checksum: number;

@@ -5,6 +5,7 @@ import { JoinServer } from './joining/join-server.ts';
 import { Lifecycle } from './joining/lifecycle.ts';
 import { PeerSnapshot } from './joining/peer-snapshot.ts';
 import { PushPull } from './dissemination/push-pull.ts';
+import { PushPullScheduler } from './dissemination/push-pull-scheduler.ts';
 import { Reconnector } from './joining/reconnector.ts';
 import type { MembershipView } from './members/membership-view.ts';
 import type { SavedMembership } from './saved-records.ts';
@@ -30,6 +31,7 @@ export class Parts {
   readonly pingRequests: PingRequestHandler;
   readonly suspicionTimeouts: SuspicionTimeoutHandler;
   readonly pushPull: PushPull;
+  readonly scheduler: PushPullScheduler;
   readonly joinClient: JoinClient;
   readonly joinServer: JoinServer;
   readonly reconnector: Reconnector;
@@ -50,8 +52,10 @@ export class Parts {
     this.absenceDetector = new AbsenceDetector(view);
     this.suspicionTimeouts = new SuspicionTimeoutHandler(view, this.pingSender);
     this.pushPull = new PushPull(view);
+    this.scheduler = new PushPullScheduler(view, this.pushPull);
+    view.bursts = this.scheduler;
     this.joinClient = new JoinClient(view);
-    this.joinServer = new JoinServer(view, this.pingSender, this.pushPull);
+    this.joinServer = new JoinServer(view, this.pingSender);
     this.reconnector = new Reconnector(view, this.joinClient, this.pushPull);
     this.peerSnapshot = new PeerSnapshot(view, this.joinClient, saved);
     this.lifecycle = new Lifecycle(this);

@@ -49,7 +49,7 @@ export class StreamCheck {
     const checks: Check[] = [];
     let slot = selfSlot;
     for (let steps = 0, live = 0; steps < STEPS_MAX && live < SUCCESSORS; steps++) {
-      if ((slot = interner.successorOf(slot)) === selfSlot) break;
+      if ((slot = interner.ring.neighborOf(slot, 1)) === selfSlot) break;
       if (!roster.isLive(slot)) continue;
       live++;
       const { peer, streams } = roster.info(slot)!;

@@ -20,8 +20,8 @@ export const Timer = {
   SuspicionTimeout: 8,
   /** Starts a push-pull with a random member. */
   PushPull: 9,
-  /** Repeats the push-pull after joining [rounds before]. */
-  JoinPushPull: 10,
+  /** Starts a push-pull after joining or in a burst [number of the timer]. */
+  ExtraPushPull: 10,
   /** Contacts a dead member or a missing seed. */
   Reconnect: 11,
   /** Repeats the join requests [rounds before]. */
@@ -36,15 +36,15 @@ export const Timer = {
   PageSent: 16,
   /** Continues to hand over the data of a leaving node. */
   HandOver: 17,
-  /** Starts a push-pull, because gossip about new members is overloaded. */
-  CatchUp: 18,
+  /** Checks if the joins at this seed have paused. */
+  Newcomers: 18,
   /** Saves the time, because this node has run long enough for a sync. */
   SaveTime: 19,
 
-  /** Checks at a seed if a burst of joins has ended, and sends the missing members. */
-  JoinBurst: 70,
-  /** Ends the wait for the members that have joined in the same burst. */
-  JoinBurstTimeout: 71,
+  /** Gives up on the member that a seed has referred this node to. */
+  ReferralTimeout: 70,
+  /** Refers more of the nodes that are waiting at this seed. */
+  Referrals: 71,
   /** Asks the remaining seeds, because no ready member has replied. */
   JoinQueue: 72,
   /** Contacts the new seeds that haven't become members in the meantime. */

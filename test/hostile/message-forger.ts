@@ -172,7 +172,12 @@ export class MessageForger {
       case 'signed':
       case 'identity-refusal':
       case 'digest-offer':
+      case 'referral':
         return message;
+      case 'bucket-checksums':
+        return { ...message, byPacket: random.below(2) === 0 };
+      case 'bucket-digest':
+      case 'join-digest':
       case 'digest':
       case 'digest-want': {
         const type = pick(['digest', 'digest-want'] as const, random);

@@ -91,6 +91,16 @@ test.each<[HearsayMessage, string]>([
   [{ type: 'digest-offer' }, '38 00'],
   [{ type: 'digest', hashes: [1, 0xdeadbeef] }, '38 01 02 00000001 deadbeef'],
   [{ type: 'digest-want', hashes: [] }, '38 02 00'],
+  [{ type: 'bucket-checksums', byPacket: true, checksums: [7] }, '38 48 01 01 00000007'],
+  [
+    { type: 'bucket-digest', bucketCount: 3, buckets: [2], hashes: [5] },
+    '38 49 0003 01 00000002 01 00000005',
+  ],
+  [
+    { type: 'referral', address: '10.0.0.2:7946', nodeId: '00000000000000bb' },
+    '38 4a 04 0a000002 1f0a 00000000000000bb',
+  ],
+  [{ type: 'join-digest', hashes: [1] }, '38 4b 01 00000001'],
 ])('version 1, message %#: $type', (message, hex) => {
   const to = new ByteWriter();
   codec.encode(message, to, book);

@@ -91,7 +91,26 @@ const message: fc.Arbitrary<HearsayMessage> = fc.oneof(
   }),
   fc.record({ type: fc.constant('sync'), checksum: seq }),
   fc.record({ type: fc.constant('digest-offer') }),
-  fc.record({ type: fc.constantFrom('digest', 'digest-want'), hashes: fc.array(seq) }),
+  fc.record({
+    type: fc.constantFrom('digest', 'digest-want', 'join-digest'),
+    hashes: fc.array(seq),
+  }),
+  fc.record({
+    type: fc.constant('bucket-checksums'),
+    byPacket: fc.boolean(),
+    checksums: fc.array(seq, { minLength: 1 }),
+  }),
+  fc.record({
+    type: fc.constant('bucket-digest'),
+    bucketCount: fc.integer({ min: 100, max: 0xffff }),
+    buckets: fc.array(fc.nat(99)),
+    hashes: fc.array(seq),
+  }),
+  fc.record({
+    type: fc.constant('referral'),
+    address: fc.constantFrom('10.0.0.2:7946', '[2001:db8::1]:80'),
+    nodeId: fc.constant('00000000000000bb'),
+  }),
   fc.record({
     type: fc.constant('page'),
     updates: list,

@@ -110,7 +110,16 @@ function bytesOfTypes(messages: HostCounters['messagesIn'], types: readonly stri
 }
 
 const SYNC_MESSAGES: Readonly<Record<string, readonly string[]>> = {
-  members: ['sync', 'page', 'digest-offer', 'digest', 'digest-want'],
+  members: [
+    'sync',
+    'page',
+    'digest-offer',
+    'digest',
+    'digest-want',
+    'bucket-checksums',
+    'bucket-digest',
+    'join-digest',
+  ],
   state: ['data-compare', 'data-agree', 'data-symbols', 'data-ask', 'data-page'],
   events: ['topic-digest', 'topic-want', 'topic-page'],
 };

@@ -118,7 +118,8 @@ test('a thousand deaths at once leave in packets that fit', () => {
   for (const name of names) world.gossip('n0', world.update(name));
   world.run(120_000);
   expect(namesSent(world).size).toBeLessThan(500);
-  for (const name of names) world.gossip('n0', world.update(name, 'left'));
+  world.clearEffects();
+  for (const name of names) world.gossip('n0', world.update(name, 'dead'));
   world.run(120_000);
   expect(namesSent(world).size).toBe(1000);
 });

@@ -2,29 +2,33 @@
  * Queue of membership updates to broadcast. Updates are piggybacked on every packet and sent in
  * gossip rounds. The gossip timer stops while the queue is empty.
  *
+ * Urgent updates go first. When routine ones pile up in a large cluster, they are dropped and left
+ * to push-pull, which sends each about once instead of a dozen times.
+ *
  * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec
  * et al. 2003). Later rounds come slowly, so that pings and acks carry the remaining copies.
  */
 import type { MemberUpdate } from '../members/member-info.ts';
 import { TransmitQueue } from './transmit-queue.ts';
+import { coverageMark } from '../../core/index.ts';
 import { ln } from '../../core/logarithm.ts';
 import { trimAccusers, updateListBytes, updateBytes } from '../wire/member-codec.ts';
 import { MESSAGE_BYTES } from '../codec.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { SharedConfig } from '../process-shared-data.ts';
 import { Timer } from '../timers.ts';
-import { isLate, maySlowDown, nextLagFactor } from '../members/timer-lag.ts';
+import { maySlowDown, nextLagFactor } from '../members/timer-lag.ts';
 
 export class BroadcastQueue {
   readonly #config: SharedConfig;
-  readonly #queue = new TransmitQueue<MemberUpdate>();
+  readonly #urgent = new TransmitQueue<MemberUpdate>();
+  readonly #routine = new TransmitQueue<MemberUpdate>();
+  #overflowMs = -Infinity;
+  /** Rounds for which routine updates wait, in case the queue overflows again. */
+  #heldRounds = 0;
   isGossiping = false;
-  /** True while this node waits for the end of a burst of joins. */
-  isHeld = false;
   /** Factor for intervals and timeouts: above 1 while timers are late. */
   lagFactor = 1;
-  /** Also counted in a small cluster, where `lagFactor` stays 1. */
-  lateTimers = 0;
   /** Number of updates queued since the queue was empty. */
   #queuedSinceIdle = 0;
   #nextRoundMs = 0;
@@ -45,7 +49,12 @@ export class BroadcastQueue {
   }
 
   get size(): number {
-    return this.#queue.size;
+    return this.#urgent.size + this.#routine.size;
+  }
+
+  /** Number of packets that the queued updates would fill. */
+  get packets(): number {
+    return (this.#urgent.bytes + this.#routine.bytes) / this.#config.packetBytesMax;
   }
 
   /** True if so many updates came at once that they competed for packets. */
@@ -53,19 +62,30 @@ export class BroadcastQueue {
     return this.#queuedSinceIdle >= CROWDED_MIN;
   }
 
-  /** True if updates wait so long that push-pull is faster, and costs less. */
-  get isOverloaded(): boolean {
-    return this.#queue.bytes * this.lagFactor > PACKETS_QUEUED_MAX * this.#config.packetBytesMax;
+  hasUrgent(slot: number): boolean {
+    return this.#urgent.has(slot);
   }
 
-  /** Queues an update instead of the previous one about this member; starts the gossip timer. */
+  /** Queues an urgent update in place of the previous one about this member. */
   push(env: MembershipEnv, slot: number, update: MemberUpdate, skipped = 0): void {
-    const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
-    this.#queue.push(slot, trimmed, updateBytes(trimmed), skipped);
-    this.queuedTotal++;
-    this.#queuedSinceIdle = this.isGossiping && !this.#isSlow ? this.#queuedSinceIdle + 1 : 1;
-    this.#roundsSinceUpdate = 0;
-    if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
+    this.#routine.delete(slot);
+    this.#enqueue(env, this.#urgent, slot, update, skipped);
+  }
+
+  /** Queues a routine update. Returns false if the queue overflows, and drops all of those. */
+  offer(env: MembershipEnv, slot: number, update: MemberUpdate, live: number): boolean {
+    if (this.hasUrgent(slot)) {
+      this.push(env, slot, update); // It has to catch up with the update that it replaces.
+      return true;
+    }
+    if (env.now === this.#overflowMs) return false; // The rest of the same message.
+    this.#enqueue(env, this.#routine, slot, update, 0);
+    if (this.packets <= PACKETS_QUEUED_MAX || !maySlowDown(this.#config, live)) return true;
+    coverageMark('queue-overflow');
+    this.#routine.clear();
+    this.#overflowMs = env.now;
+    this.#heldRounds = HELD_ROUNDS;
+    return false;
   }
 
   /** Queues an update with just enough copies for most of the `reachable` members to get it. */
@@ -94,28 +114,18 @@ export class BroadcastQueue {
     this.#setTimer(env, 0);
   }
 
-  /** Stops gossip until `release` or the next `push`. */
-  hold(): void {
-    this.#cancelTimer();
-    this.isGossiping = false;
-    this.isHeld = true;
-  }
-
-  release(env: MembershipEnv): void {
-    if (this.isHeld) this.#startGossip(env);
-  }
-
   noteLag(lateMs: number, live: number): void {
-    if (isLate(lateMs, this.#config)) this.lateTimers++;
     this.lagFactor = nextLagFactor(this.lagFactor, lateMs, live, this.#config);
   }
 
   delete(slot: number): void {
-    this.#queue.delete(slot);
+    this.#urgent.delete(slot);
+    this.#routine.delete(slot);
   }
 
   clear(): void {
-    this.#queue.clear();
+    this.#urgent.clear();
+    this.#routine.clear();
   }
 
   /** Starts a gossip round. Returns false, and stops the timer, if the queue is empty. */
@@ -123,16 +133,17 @@ export class BroadcastQueue {
     const isUrgent = isLeaving || this.roundsAtOnce > 1;
     this.#roundsSinceUpdate += this.roundsAtOnce;
     this.roundsAtOnce = 1;
-    this.isGossiping = this.#queue.size > 0;
+    if (this.#heldRounds > 0) {
+      this.#heldRounds--;
+      this.#roundsSinceUpdate = 0;
+    }
+    this.isGossiping = this.size > 0 || this.#heldRounds > 0;
     if (!this.isGossiping) return false;
     this.gossipRounds++;
     const { gossipFanout, gossipIntervalMs } = this.#config;
     const copies = this.#roundsSinceUpdate * gossipFanout;
     const mayBeSlow = !isUrgent && !this.isCrowded && maySlowDown(this.#config, live);
-    this.#isSlow =
-      mayBeSlow &&
-      copies >= ln(live) + SPARE_COPIES &&
-      this.#queue.bytes < this.#config.packetBytesMax;
+    this.#isSlow = mayBeSlow && copies >= ln(live) + SPARE_COPIES && this.packets < 1;
     this.noteLag(env.now - this.#dueMs, live);
     const pauseMs = gossipIntervalMs * (isLeaving ? 1 : this.lagFactor);
     this.#nextRoundMs = env.now + pauseMs;
@@ -143,7 +154,8 @@ export class BroadcastQueue {
   /** Returns `bytes`, or more if the next update needs it. */
   roomFor(bytes: number): number {
     const listBytes = updateListBytes([]);
-    return listBytes + this.#queue.roomFor(bytes - listBytes);
+    const next = this.#urgent.size > 0 ? this.#urgent : this.#routine;
+    return listBytes + next.roomFor(bytes - listBytes);
   }
 
   /**
@@ -158,16 +170,35 @@ export class BroadcastQueue {
     urgent: readonly MemberUpdate[],
   ): readonly MemberUpdate[] {
     const room = bytesMax - updateListBytes(urgent);
-    const taken = this.#queue.take(room, times, transmitLimit(this.#config.transmitLambda, live));
+    const limit = transmitLimit(this.#config.transmitLambda, live);
+    let taken = this.#urgent.take(room, times, limit);
+    if (this.#routine.size > 0 && this.#heldRounds === 0) {
+      const routine = this.#routine.take(room - updateListBytes(taken), times, limit);
+      taken = taken.length === 0 ? routine : [...taken, ...routine];
+    }
     this.sentTotal += taken.length * times;
     if (urgent.length === 0) return taken;
     return [...urgent, ...taken.filter((update) => !urgent.includes(update))];
   }
 
+  #enqueue(
+    env: MembershipEnv,
+    queue: TransmitQueue<MemberUpdate>,
+    slot: number,
+    update: MemberUpdate,
+    skipped: number,
+  ): void {
+    const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
+    queue.push(slot, trimmed, updateBytes(trimmed), skipped);
+    this.queuedTotal++;
+    this.#queuedSinceIdle = this.isGossiping && !this.#isSlow ? this.#queuedSinceIdle + 1 : 1;
+    this.#roundsSinceUpdate = 0;
+    if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
+  }
+
   #startGossip(env: MembershipEnv): void {
     if (this.#isSlow) this.#cancelTimer();
     this.#isSlow = false;
-    this.isHeld = false;
     this.isGossiping = true;
     // The first round comes soon, but at least one interval after the previous round. A short delay
     // gathers updates that arrive together.
@@ -193,8 +224,10 @@ export function transmitLimit(lambda: number, live: number): number {
   return lambda * digits;
 }
 
-/** A gossip round sends one packet to a few members. By default, ten rounds take 2 s. */
-const PACKETS_QUEUED_MAX = 10;
+/** With more, an update would get a turn in fewer than half of the rounds. */
+const PACKETS_QUEUED_MAX = 2;
+/** Covers two push-pulls, which fill the queue again if the burst goes on. */
+const HELD_ROUNDS = 4;
 /** A tenth of the interval: 20 ms by default. */
 const GATHER_SHARE = 0.1;
 /** Fewer updates fit into each packet, so they do not compete. */

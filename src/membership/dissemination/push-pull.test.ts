@@ -4,7 +4,7 @@ import type { MemberUpdate } from '../members/member-info.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { hearsayCodec } from '../../cluster/protocol/codec.ts';
 import { updateBytes } from '../wire/member-codec.ts';
-import { PAGE_BYTES_MAX } from './push-pull.ts';
+import { PAGE_BYTES_MAX, sendList } from './list-pages.ts';
 import { ListPages } from '../wire/pages.ts';
 
 /** No probes and no reconnects. */
@@ -123,7 +123,7 @@ test('a large member list is split into pages that fit a stream message', () => 
   const many = Array.from({ length: 400 }, (_, i) => `m${i}`);
   for (const name of many) world.gossip('b', world.update(name, 'alive', { tags }));
   world.clearEffects();
-  world.receive('b', { type: 'sync', checksum: 1 });
+  world.command(({ view }, env) => sendList(env, view, world.route('b'), { wantsReply: true }));
   expect(world.sentOf('page', 'b')).toHaveLength(1); // The next one waits until it has left.
   world.run(100);
   const pages = world.sentOf('page', 'b').map(({ message }) => message);
@@ -205,11 +205,11 @@ function digestOf(world: IsolatedNode): readonly number[] {
   return hashes;
 }
 
-test('of a long member list, a responder sends hashes, but only to a node that reads them', () => {
+test('of a long member list, a responder sends hashes, even if the offer is late or lost', () => {
   const world = amongMany();
   expect(new Set(digestOf(world)).size).toBe(131);
-  world.receive('m0', { type: 'sync', checksum: 1 }); // From an earlier release.
-  expect([world.sentOf('digest').length, world.sentOf('page', 'm0').length]).toEqual([0, 1]);
+  world.receive('m0', { type: 'sync', checksum: 1 });
+  expect([world.sentOf('digest').length, world.sentOf('page', 'm0').length]).toEqual([1, 0]);
 });
 
 test('a request from a node with a long member list offers to read hashes', () => {
@@ -258,8 +258,11 @@ test('if too many members join for gossip, push-pulls find them', () => {
   const tags = { long: 't'.repeat(400) };
   const joined = Array.from({ length: 60 }, (_, i) => world.update(`m${i}`, 'alive', { tags }));
   world.gossip('b', ...joined);
-  world.run(10_000);
-  expect(world.sentOf('sync')).toHaveLength(4); // Three, and one after the burst of updates.
+  for (const { info } of joined) world.responsive.add(info.name);
+  world.run(1600);
+  expect(world.sentOf('sync')).toHaveLength(4);
+  world.run(60_000);
+  expect(world.sentOf('sync')).toHaveLength(8); // Four more at growing intervals, then no others.
   expect(
     new Set(world.sentOf('gossip').flatMap(({ message }) => message.updates)).size,
   ).toBeLessThan(joined.length);

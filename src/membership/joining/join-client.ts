@@ -11,7 +11,8 @@ import type { JoinReply, PushPullState } from '../messages.ts';
 import type { MembershipEnv } from '../env.ts';
 import { sample } from '../saved-records.ts';
 import { Timer } from '../timers.ts';
-import { isBurstNotice } from './join-burst.ts';
+import type { Referral } from '../wire/digest-codec.ts';
+import { ReferralFollower } from './referral-follower.ts';
 import { SeedPings } from './seed-pings.ts';
 import { OPEN_REQUESTS_MAX, SeedQueue } from './seed-queue.ts';
 import { type JoinProgress, SeedReplies } from './seed-replies.ts';
@@ -45,19 +46,14 @@ export class JoinClient {
   /** True if the next round asks seeds that were not asked yet. */
   #hasMoreSeeds = false;
   hasJoined = false;
-  /** True until the accepting seed has sent the members that joined in the same burst. */
-  awaitsBurst = false;
+  /** Undefined until a busy seed refers this node to another member. */
+  referrals: ReferralFollower | undefined;
   /** True if this instance was a member before. */
   #isRejoin = false;
 
   constructor(view: MembershipView) {
     this.#view = view;
     this.#awaitsSeeds = view.config.awaitsSeeds;
-  }
-
-  /** The member that accepted this node. */
-  get server(): Peer | undefined {
-    return this.#acceptedBy;
   }
 
   /** Undefined unless this node is in its first sync. */
@@ -178,7 +174,6 @@ export class JoinClient {
     this.#pings?.startRound();
     this.#ackedBy = undefined;
     this.#acceptedBy = undefined;
-    this.awaitsBurst = false;
     if (triesBefore === 0) return this.#askSeeds(env, candidates.slice(0, REQUESTS_MAX));
     this.#queue?.release();
     const count = Math.min(candidates.length, REQUESTS_MAX);
@@ -319,22 +314,19 @@ export class JoinClient {
     this.#view.announce(env);
   }
 
+  handleReferral(env: MembershipEnv, from: Peer, referral: Referral): void {
+    (this.referrals ??= new ReferralFollower(this.#view)).handleReferral(env, from, referral);
+  }
+
   /** Handles a page of a member list. Returns true if that completes the join. */
-  handlePage(from: Peer, page: PushPullState): boolean {
+  handlePage(env: MembershipEnv, from: Peer, page: PushPullState): boolean {
+    if (this.referrals?.handlePage(env, from, page) === true) this.#isReceiving = !this.hasJoined;
     if (this.hasJoined || this.#acceptedBy !== from) return false;
     this.#isReceiving = true;
-    if (isBurstNotice(page)) this.awaitsBurst = true;
     if (!page.last) return false;
     // No longer needed if the received view is complete: the reconnector tries its dead members.
     if (this.#view.rejectedByAddressBook === 0) this.previousAddresses = NO_ADDRESSES;
     return true;
-  }
-
-  /** Seeds other than the accepting one with a request that has not failed. */
-  otherSeeds(): Peer[] {
-    const asked = new Set(this.#joinsSent?.values());
-    if (this.#acceptedBy !== undefined) asked.delete(this.#view.book.addressOf(this.#acceptedBy));
-    return [...asked].map((seed) => this.#anyPeerAt(seed));
   }
 
   markJoined(): void {

@@ -7,8 +7,7 @@
 import { coverageMark, NOBODY, type Peer, type SendFailure } from '../../core/index.ts';
 import type { Streams } from '../members/member-info.ts';
 import type { PingSender } from '../probing/ping-sender.ts';
-import { BURST_NOTICE, JoinBurst } from './join-burst.ts';
-import type { PushPull } from '../dissemination/push-pull.ts';
+import { ListServer } from './list-server.ts';
 import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
 import type { JoinReply, Join } from '../messages.ts';
 import type { MembershipEnv } from '../env.ts';
@@ -18,17 +17,15 @@ import type { MembershipView } from '../members/membership-view.ts';
 export class JoinServer {
   readonly #view: MembershipView;
   readonly #pingSender: PingSender;
-  readonly #pushPull: PushPull;
-  /** Created on the first request, because most nodes never get one. */
+  /** These two are created on the first request, because most nodes never get one. */
   #pending: Map<number, PendingJoin> | undefined;
-  #burst: JoinBurst | undefined;
+  lists: ListServer | undefined;
   /** Requests ignored because too many were open. */
   rejectedCount = 0;
 
-  constructor(view: MembershipView, pingSender: PingSender, pushPull: PushPull) {
+  constructor(view: MembershipView, pingSender: PingSender) {
     this.#view = view;
     this.#pingSender = pingSender;
-    this.#pushPull = pushPull;
   }
 
   get pendingCount(): number {
@@ -147,11 +144,6 @@ export class JoinServer {
     this.#replyWhenReady(env, pendingJoin);
   }
 
-  handleBurstTimer(env: MembershipEnv): void {
-    this.#burst?.handleTimer(env, this.pendingCount);
-    if (this.#burst?.isOver(env.now) === true) this.#burst = undefined; // Frees its memory.
-  }
-
   #allPending(): Iterable<PendingJoin> {
     return this.#pending?.values() ?? [];
   }
@@ -163,26 +155,10 @@ export class JoinServer {
     const outcome = isNameTaken ? 'name-taken' : 'welcome';
     this.#sendJoinReply(env, joiningNode, outcome, pendingJoin.generation, streams);
     if (isNameTaken) env.emit({ type: 'name-conflict', name, yields: false });
-    else this.#sendEverything(env, joiningNode);
+    else (this.lists ??= new ListServer(this.#view)).serve(env, joiningNode);
     // The joining node takes over the time of this node.
     if (this.#view.selfSlot >= 0) this.#view.self.isClockConfirmed = true;
     env.forget(joiningNode);
-  }
-
-  #sendEverything(env: MembershipEnv, joiningNode: Peer): void {
-    if (this.#view.config.adaptivePace && this.#addToBurst(env, joiningNode)) {
-      env.sendReliably(joiningNode, BURST_NOTICE, this.#view.nextSeq(), 'bulk');
-    }
-    this.#pushPull.sendAllUpdates(env, joiningNode, false, (later) => {
-      this.#view.features?.syncWith(later, joiningNode, true);
-    });
-  }
-
-  #addToBurst(env: MembershipEnv, joiningNode: Peer): boolean {
-    if (this.#burst === undefined || this.#burst.isOver(env.now)) {
-      this.#burst = new JoinBurst(this.#view, this.#pushPull, env.now);
-    }
-    return this.#burst.add(env, joiningNode, this.pendingCount);
   }
 
   #sendJoinReply(

@@ -3,7 +3,8 @@ import { coverageMark, NOBODY, type Address, type Peer } from '../../core/index.
 import type { AbsenceDetector } from '../clock/absence-detector.ts';
 import { FalseClockDetector } from '../clock/false-clock-detector.ts';
 import { HandOver } from './hand-over.ts';
-import { BURST_WAIT_MS_MAX } from './join-burst.ts';
+import { sendOwnEntry } from '../dissemination/list-pages.ts';
+import type { PushPullScheduler } from '../dissemination/push-pull-scheduler.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
 import type { Prober } from '../probing/prober.ts';
@@ -19,6 +20,7 @@ interface LifecycleParts {
   readonly absenceDetector: AbsenceDetector;
   readonly prober: Prober;
   readonly pushPull: PushPull;
+  readonly scheduler: PushPullScheduler;
   readonly joinClient: JoinClient;
   readonly reconnector: Reconnector;
   readonly peerSnapshot: PeerSnapshot;
@@ -79,10 +81,7 @@ export class Lifecycle {
 
   /** Announces this node as a member. `server`: the seed that accepted it, unless it is alone. */
   completeJoin(env: MembershipEnv, server?: Peer): void {
-    const { joinClient, peerSnapshot, pushPull, view } = this.#parts;
-    const isInBurst = server !== undefined && joinClient.awaitsBurst;
-    // They have accepted this node, too, and end their bursts when it has announced itself.
-    const otherSeeds = isInBurst ? joinClient.otherSeeds() : [];
+    const { joinClient, peerSnapshot, scheduler, view } = this.#parts;
     joinClient.markJoined();
     if (server === undefined) joinClient.replies?.stopExpecting();
     view.self.joined = { now: env.now, wallMs: env.wallMs };
@@ -92,45 +91,21 @@ export class Lifecycle {
     const lagFactor = firstLagFactor(env.now - this.#joinSinceMs, view.roster.live, view.config);
     view.broadcasts.lagFactor = lagFactor;
     view.announce(env);
-    if (isInBurst) view.broadcasts.hold();
     env.emit({ type: 'joined', members: view.liveWithoutGuests });
     view.features?.handleJoined(env);
     if (server === undefined && joinClient.hasCandidates(0)) env.emit({ type: 'isolated' });
     this.#startTimers(env);
     if (server === undefined) return;
-    for (const seed of [server, ...otherSeeds]) pushPull.sendOwnUpdate(env, seed);
-    if (isInBurst) env.after(BURST_WAIT_MS_MAX, Timer.JoinBurstTimeout);
-    else this.#schedulePushPull(env);
+    sendOwnEntry(env, view, server);
+    scheduler.noteJoin(env);
   }
 
   /** Announces this node to a seed that replies late, because the gossip about it may be over. */
   handleLastPage(env: MembershipEnv, from: Peer): void {
-    const { joinClient, pushPull, view } = this.#parts;
-    const isLate = joinClient.replies?.handleLastPage(from) === true && joinClient.hasJoined;
-    if (isLate && view.phases.of(from)?.hasData !== false) pushPull.sendOwnUpdate(env, from);
-    joinClient.handleLastPage(env, from);
-  }
-
-  /** Starts gossip and push-pull after a burst of joins, see `join-burst.ts`. */
-  endBurst(env: MembershipEnv): void {
     const { joinClient, view } = this.#parts;
-    if (!joinClient.awaitsBurst || !joinClient.hasJoined) return;
-    joinClient.awaitsBurst = false;
-    view.broadcasts.release(env);
-    this.#schedulePushPull(env);
-  }
-
-  /**
-   * Repeats the push-pull with random members 1, 2 and 4 s after joining. Equal views do not end
-   * that, because two nodes that join at the same time may lack the same members.
-   */
-  repeatPushPull(env: MembershipEnv, roundsBefore: number): void {
-    const { pushPull, view } = this.#parts;
-    const peer = pushPull.sendRequestToRandomMember(env);
-    if (peer !== NOBODY) view.features?.syncWith(env, peer, false);
-    const rounds = roundsBefore + 1;
-    if (rounds >= JOIN_PUSH_PULLS) return;
-    env.after(JOIN_PUSH_PULL_MS * (1 << roundsBefore), Timer.JoinPushPull, rounds);
+    const isLate = joinClient.replies?.handleLastPage(from) === true && joinClient.hasJoined;
+    if (isLate && view.phases.of(from)?.hasData !== false) sendOwnEntry(env, view, from);
+    joinClient.handleLastPage(env, from);
   }
 
   /**
@@ -196,7 +171,7 @@ export class Lifecycle {
     if (handOver?.isOver(env) !== true) return;
     this.#finishedHandOver = handOver;
     this.#handOver = undefined;
-    const { pushPull, view } = this.#parts;
+    const { view } = this.#parts;
     view.self.leave();
     if (handOver.isAlone) {
       this.stop(env);
@@ -204,12 +179,13 @@ export class Lifecycle {
     }
     view.announceChange(env);
     // By stream, because no time is left to find out if UDP is blocked.
-    if (handOver.successor !== undefined) pushPull.sendOwnUpdate(env, handOver.successor.peer);
+    if (handOver.successor !== undefined) sendOwnEntry(env, view, handOver.successor.peer);
     env.after(LEAVE_MS_MAX, Timer.LeaveTimeout);
   }
 
-  /** Stops a leaving node after the last gossip round. */
+  /** Stops a leaving node after the last gossip round. In a burst, the news needs longer. */
   handleEmptyQueue(env: MembershipEnv): void {
+    if (this.#parts.scheduler.isInBurst) return;
     if (this.isLeaving && this.#handOver === undefined) this.stop(env);
   }
 
@@ -233,26 +209,17 @@ export class Lifecycle {
     env.stop('left');
   }
 
-  #schedulePushPull(env: MembershipEnv): void {
-    const isSlow = this.#parts.view.broadcasts.lagFactor > 1;
-    env.after(isSlow ? SLOW_JOIN_PUSH_PULL_MS : JOIN_PUSH_PULL_MS, Timer.JoinPushPull, 0);
-  }
-
   #startTimers(env: MembershipEnv): void {
     if (this.#hasStartedTimers) return;
     this.#hasStartedTimers = true;
-    const { prober, reconnector, view } = this.#parts;
+    const { prober, reconnector, scheduler } = this.#parts;
     prober.start(env);
     reconnector.schedule(env);
-    env.after(view.config.exchangeIntervalMs * env.random.float(), Timer.PushPull);
+    scheduler.start(env);
     env.after(EXPIRY_INTERVAL_MS, Timer.ExpireTombstones);
   }
 }
 
 export const EXPIRY_INTERVAL_MS = 60_000;
-const JOIN_PUSH_PULL_MS = 1000;
-/** After a slow join, other nodes probably still wait for theirs. */
-const SLOW_JOIN_PUSH_PULL_MS = 3000;
-const JOIN_PUSH_PULLS = 3;
 /** Time to broadcast that this node leaves. */
 const LEAVE_MS_MAX = 2000;

@@ -1,7 +1,8 @@
-import { assert, hashText, slotOf, type Peer } from '../../core/index.ts';
+import { assert, slotOf, type Peer } from '../../core/index.ts';
 import { equalAccusations } from './accusation.ts';
 import { equalMemberInfo, makeMemberInfo } from './member-info.ts';
 import type { MemberInfo, MemberUpdate } from './member-info.ts';
+import { NameRing } from './name-ring.ts';
 
 /**
  * Interns member names and their data for all views of one process or simulation.
@@ -30,8 +31,7 @@ export class MemberInterner {
   #slotByPeer = new Int32Array(64);
   /** Further slots of an instance that is listed under several names. */
   readonly #conflictingSlots = new Map<Peer, Set<number>>();
-  /** Slot of the next name in the ring, by slot. Computed on first use after a new name. */
-  #successors: Int32Array | undefined;
+  readonly ring = new NameRing(this.#names);
 
   /** One more than the highest slot so far. */
   get capacity(): number {
@@ -130,20 +130,6 @@ export class MemberInterner {
     return this.#conflictingSlots.get(peer) ?? NO_SLOTS;
   }
 
-  /**
-   * The next slot in a ring of all names, which may be free by now. The order is that of their
-   * hashes, so it is the same in all processes, and machines of one rack are apart.
-   */
-  successorOf(slot: number): number {
-    if (this.#successors === undefined) {
-      const ring = Array.from(this.#slotByName, ([name, at]) => ({ at, hash: hashText(name) }));
-      ring.sort((a, b) => a.hash - b.hash);
-      this.#successors = new Int32Array(this.capacity);
-      for (const [i, { at }] of ring.entries()) this.#successors[ring.at(i - 1)!.at] = at;
-    }
-    return this.#successors[slot]!;
-  }
-
   #indexPeer(peer: Peer, slot: number): void {
     const index = slotOf(peer);
     if (index >= this.#slotByPeer.length) {
@@ -193,7 +179,7 @@ export class MemberInterner {
   #assignSlot(name: string): number {
     const slot = this.#takeFreeSlot();
     this.#slotByName.set(name, slot);
-    this.#successors = undefined;
+    this.ring.add(slot);
     this.#names[slot] = name;
     this.#firstVersions[slot] = undefined;
     this.#holderCounts[slot] = [];

@@ -8,7 +8,7 @@ import { isGuest } from './guest.ts';
 import type { MemberInterner } from './member-interner.ts';
 import { MESSAGE_BYTES } from '../codec.ts';
 import type { HearsayConfig } from '../config.ts';
-import type { FeatureHooks, MembershipEnv, PacketChecks } from '../env.ts';
+import type { Bursts, FeatureHooks, MembershipEnv, PacketChecks } from '../env.ts';
 import type { Member } from '../events.ts';
 import type { PacketMessage } from '../messages.ts';
 import { Refusals } from '../identity/refusals.ts';
@@ -23,7 +23,6 @@ import { memberSnapshot } from './member-events.ts';
 import { Suspicions } from './suspicions.ts';
 import { Tombstones } from './tombstones.ts';
 import { Zones } from '../zones/zones.ts';
-import { CatchUp } from './catch-up.ts';
 import { ANNOUNCEMENT_SEQ } from '../wire/announcement.ts';
 import { Phases } from './phases.ts';
 
@@ -55,7 +54,6 @@ export class MemberList {
   readonly suspicions: Suspicions;
   readonly tombstones: Tombstones;
   readonly clusterClock: ClusterClock;
-  readonly catchUp = new CatchUp();
   readonly book: Book;
   readonly interner: MemberInterner;
   readonly streamSender = new StreamSender(() => this.nextSeq());
@@ -64,8 +62,9 @@ export class MemberList {
   readonly phases: Phases = new Phases(this);
   /** Result of the last search for a leaving member, and the versions that it holds for. */
   #leaverSearch: { readonly version: number; readonly found: boolean } | undefined;
-  /** Set by the protocol. */
+  /** These two are set by the protocol. */
   packetChecks: PacketChecks | undefined;
+  bursts: Bursts | undefined;
   /**
    * Routes of instances that a newer one has replaced, by slot. An old instance that still sends a
    * ping gets the newer one in the reply.
@@ -332,6 +331,7 @@ export class MemberList {
     for (const peer of this.replacedInstances?.values() ?? []) this.noteSuspectedRoute(peer);
     for (const slots of [this.suspicions.keys(), this.tombstones.keys()]) {
       for (const slot of slots) {
+        if (this.#suspectedRoutes === ~0) return; // Every bit is set.
         const peer = this.roster.info(slot)?.peer;
         if (peer !== undefined) this.noteSuspectedRoute(peer);
       }

@@ -157,6 +157,16 @@ export class MemberTable {
     }
   }
 
+  /** Visits every entry with a hash of its version and status, as used in digests. */
+  forEachHash(visit: (hash: number, slot: number) => unknown): void {
+    for (let slot = 0; slot < this.#entries.length; slot++) {
+      const entry = this.#read(slot);
+      if (entry === 0) continue;
+      const { hash } = this.#interner.info(slot, (entry >>> STATUS_BITS) - 1)!;
+      visit((hash + (entry & STATUS_MASK) - ALIVE) >>> 0, slot);
+    }
+  }
+
   /**
    * Picks a random live member other than `self`, or −1.
    *
@@ -244,6 +254,7 @@ const STATUSES: readonly (Status | undefined)[] = [
   'left',
   'evicted',
 ];
+/** Never renumbered, because digests depend on them. */
 const STATUS_CODES: Readonly<Record<Status, number>> = {
   alive: ALIVE,
   suspect: SUSPECT,

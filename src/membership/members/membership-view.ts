@@ -11,7 +11,9 @@ import type { MemberInfo, MemberUpdate, Tags } from './member-info.ts';
 import { compareUpdates } from './merge-order.ts';
 import { mergeAccusations, type Accusation } from './accusation.ts';
 import type { MembershipEnv } from '../env.ts';
-import type { ProbePath } from '../events.ts';
+import { Merge } from '../dissemination/merge.ts';
+import { isUrgent } from '../dissemination/priority.ts';
+import type { Member, ProbePath } from '../events.ts';
 import { countEvent } from '../counters.ts';
 import { isMergeReport, verifyDeath, reconcileWithKnown } from './incoming-update.ts';
 import type { UpdateSource } from './incoming-update.ts';
@@ -27,6 +29,7 @@ export class MembershipView extends MemberList {
   beatMs = 0;
   readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });
   #quality: LocalQuality | undefined;
+  #lazyMerge: Merge | undefined;
   /** Number of the other live members that are guests. */
   #guests = 0;
   /** Dead members at whose address a stranger answers: since when, and the end of the wait. */
@@ -149,6 +152,8 @@ export class MembershipView extends MemberList {
     const slot = this.interner.slotOfInfo(received.info);
     const known = slot < 0 ? undefined : this.roster.info(slot);
     const isReportedDeath = received.status === 'dead' && source.from !== env.self;
+    if (isReportedDeath && this.#merge.ignoresDeath(env.now, slot, received, source.from))
+      return false;
     const update = isReportedDeath ? verifyDeath(env, slot, received, source, this) : received;
     const isFinal = update === received;
     const { info, status } = update;
@@ -156,7 +161,9 @@ export class MembershipView extends MemberList {
       // A member that is not listed hears of no death to refute, so its own word counts.
       if (source.from !== info.peer && this.tombstones.outdates(update, env.now)) return false;
       // Skips unknown members that ended long ago: their tombstones would expire at once.
-      return update.ageMs > this.config.tombstoneMs || this.#setMember(env, -1, update, source);
+      return (
+        this.tombstones.isTooOld(update.ageMs, env.now) || this.#setMember(env, -1, update, source)
+      );
     }
     const before = this.roster.status(slot);
     if (known === info && before === status && status !== 'suspect') {
@@ -164,7 +171,8 @@ export class MembershipView extends MemberList {
       return isFinal; // The most frequent case.
     }
     const order = compareUpdates(info, status, known, before);
-    if (order < 0 && status === 'dead' && source.broadcast) this.#repeatDeparture(env, slot);
+    const needsCorrection = status === 'dead' || (status === 'suspect' && this.bursts?.isInBurst);
+    if (order < 0 && needsCorrection && source.broadcast) this.#repeatDeparture(env, slot);
     if (order < 0) return isFinal;
     let isStored = true;
     if (order > 0) {
@@ -273,10 +281,8 @@ export class MembershipView extends MemberList {
     if (!isLive(status)) this.tombstones.set(slot, env.now - update.ageMs);
     if (status !== 'alive') this.noteSuspectedRoute(info.peer);
     else if (before !== undefined && before.status !== 'alive') this.rebuildSuspectedRoutes();
-    const isNew = before === undefined && status === 'alive';
-    if (!source.broadcast || (isNew && this.broadcasts.isHeld)) this.broadcasts.delete(slot);
-    else if (isNew && this.broadcasts.isOverloaded) this.catchUp.start(env, this.roster.live);
-    else this.broadcasts.push(env, slot, update);
+    if (source.broadcast) this.#spread(env, slot, update, before);
+    else this.broadcasts.delete(slot);
     const after = this.snapshot(info, status);
     const wasLive = before !== undefined && isLive(before.status);
     const wasGuest = wasLive && isGuest(known!);
@@ -298,6 +304,19 @@ export class MembershipView extends MemberList {
     if (isLive(status) && isRenewal(known, info)) env.emit({ type: 'roles-changed' });
     if (wasLive && !wasGuest && this.liveWithoutGuests === 1) env.emit({ type: 'isolated' });
     return true;
+  }
+
+  /** Passes a change on: by gossip if it's urgent or there is room, otherwise by push-pull. */
+  #spread(env: MembershipEnv, slot: number, update: MemberUpdate, before?: Member): void {
+    if (isUrgent(before?.status, update)) this.broadcasts.push(env, slot, update);
+    else if (!this.broadcasts.offer(env, slot, update, this.roster.live))
+      this.bursts?.noteBurst(env);
+    const wasDead = before?.status === 'dead' && before.nodeId === update.info.nodeId;
+    if (wasDead && isLive(update.status)) this.#merge.noteReturn(env, slot);
+  }
+
+  get #merge(): Merge {
+    return (this.#lazyMerge ??= new Merge(this));
   }
 
   /** If the address book is full, a live member takes the place of the oldest tombstone. */

@@ -4,8 +4,8 @@ import { ANNOUNCEMENT_SEQ, encodeAnnouncement, type Announcement } from '../wire
 import { Phases } from './phases.ts';
 
 const [OLD, NEW] = [1, 2] as [Peer, Peer];
-const SYNCING: Announcement = { level: 1, phase: 'syncing', hasData: false };
-const READY: Announcement = { level: 1, phase: 'ready', hasData: true };
+const SYNCING: Announcement = { level: 2, phase: 'syncing', hasData: false };
+const READY: Announcement = { level: 2, phase: 'ready', hasData: true };
 const LEAVING: Announcement = { ...READY, phase: 'leaving' };
 const seqOf = (announcement: Announcement) =>
   ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(announcement);

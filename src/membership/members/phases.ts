@@ -6,6 +6,7 @@
  */
 import { BoundedMap, type Book, type NodeId, type Peer } from '../../core/index.ts';
 import type { FeatureHooks, MembershipEnv } from '../env.ts';
+import type { Ack } from '../messages.ts';
 import { ANNOUNCEMENT_SEQ, decodeAnnouncement, encodeAnnouncement } from '../wire/announcement.ts';
 import { PHASES, PROTOCOL_LEVEL, type Announcement } from '../wire/announcement.ts';
 
@@ -46,12 +47,12 @@ export class Phases {
 
   /** Sends this node's announcement to a member. */
   tell(env: MembershipEnv, to: Peer): void {
-    this.#send(env, to, false);
+    env.send(to, this.message());
   }
 
   /** Like `tell`, and the member replies with its own. */
   ask(env: MembershipEnv, to: Peer): void {
-    this.#send(env, to, true);
+    env.send(to, this.message(true));
   }
 
   /** Returns false for an ordinary ack. */
@@ -81,9 +82,10 @@ export class Phases {
     this.#known?.delete(nodeId);
   }
 
-  #send(env: MembershipEnv, to: Peer, wantsReply: boolean): void {
+  /** The ack that carries this node's announcement. */
+  message(wantsReply = false): Ack {
     const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(this.own) + Number(wantsReply);
-    env.send(to, { type: 'ack', seq, updates: [] });
+    return { type: 'ack', seq, updates: [] };
   }
 }
 

@@ -10,7 +10,7 @@ export function maySlowDown(config: SharedConfig, live: number): boolean {
   return config.adaptivePace && sizeFactor(live) > 1;
 }
 
-export function isLate(lateMs: number, config: SharedConfig): boolean {
+function isLate(lateMs: number, config: SharedConfig): boolean {
   return lateMs > config.gossipIntervalMs * LATE_SHARE;
 }
 

@@ -8,6 +8,8 @@ export class Tombstones extends Map<number, number> {
   readonly #config: SharedConfig;
   /** Tombstones that left the member list early, by name. Their `peer` has lapsed. */
   #displaced: BoundedMap<string, DisplacedTombstone> | undefined;
+  /** End of the youngest tombstone that was dropped because of the limit. */
+  #droppedUntilMs = -Infinity;
 
   constructor(config: SharedConfig) {
     super();
@@ -20,6 +22,13 @@ export class Tombstones extends Map<number, number> {
     return endedAtMs === undefined
       ? 0
       : Math.min(AGE_MS_MAX, Math.max(0, Math.floor(now - endedAtMs)));
+  }
+
+  /** True if a new tombstone of this age would be dropped again at the next expiry. */
+  isTooOld(ageMs: number, now: number): boolean {
+    const { tombstoneMs, tombstonesMax } = this.#config;
+    if (ageMs > tombstoneMs) return true;
+    return ageMs > 0 && this.size >= tombstonesMax && now - ageMs <= this.#droppedUntilMs;
   }
 
   /** Takes over an earlier end, so that the tombstone expires at all nodes at the same time. */
@@ -54,11 +63,17 @@ export class Tombstones extends Map<number, number> {
     this.#displaced = undefined;
   }
 
-  /** Slots of tombstones that are too old, and the first ones above the limit. */
+  /**
+   * Slots of the tombstones that are too old, and the oldest ones above the limit. Every node drops
+   * the same ones, so push-pull doesn't keep passing them around.
+   */
   *expired(now: number): Generator<number> {
     let surplus = this.size - this.#config.tombstonesMax;
-    for (const [slot, endedAtMs] of this) {
-      if (now - endedAtMs > this.#config.tombstoneMs || surplus-- > 0) yield slot;
+    const entries = surplus > 0 ? [...this].sort((a, b) => a[1] - b[1]) : this;
+    for (const [slot, endedAtMs] of entries) {
+      const isSurplus = surplus-- > 0;
+      if (isSurplus) this.#droppedUntilMs = endedAtMs;
+      if (isSurplus || now - endedAtMs > this.#config.tombstoneMs) yield slot;
     }
   }
 }

@@ -76,7 +76,7 @@ export class OpenProbes {
     const { interner, roster, selfSlot, zones } = this.#view;
     if (selfSlot < 0) return undefined;
     let slot = selfSlot;
-    while ((slot = interner.successorOf(slot)) !== selfSlot) {
+    while ((slot = interner.ring.neighborOf(slot, 1)) !== selfSlot) {
       const isAlive = roster.isLive(slot) && roster.status(slot) === 'alive';
       if (isAlive && (zones?.isLocal(slot) ?? true)) {
         return (this.sweep = this.#openAt(env, slot, true));

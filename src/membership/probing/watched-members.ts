@@ -6,6 +6,8 @@
  */
 import { isStreamed, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../env.ts';
+import type { MemberUpdate } from '../members/member-info.ts';
+import { maySlowDown } from '../members/timer-lag.ts';
 import type { MembershipView } from '../members/membership-view.ts';
 
 export class WatchedMembers {
@@ -18,6 +20,8 @@ export class WatchedMembers {
   #unsettledPeriods = 0;
   /** Members whose watch has ended. Undefined if there is none. */
   #retries: Map<Peer, { readonly atMs: number; readonly delayMs: number }> | undefined;
+  /** The last update about this node that its watchers were sent. */
+  #told: MemberUpdate | undefined;
 
   constructor(view: MembershipView) {
     this.#view = view;
@@ -31,7 +35,7 @@ export class WatchedMembers {
     this.#live = live;
     if (isGrowing && ++this.#unsettledPeriods < UNSETTLED_PERIODS_MAX) return;
     this.#unsettledPeriods = 0;
-    const wanted = this.#choose();
+    const wanted = this.#takesPart(this.#view.selfSlot) ? this.#neighbors(1) : NO_PEERS;
     const due = wanted.filter((peer) => env.now >= (this.#retries?.get(peer)?.atMs ?? env.now));
     for (const peer of this.#peers) if (!wanted.includes(peer)) env.unwatch?.(peer);
     for (const peer of due) if (!this.#peers.includes(peer)) env.watch?.(peer);
@@ -54,14 +58,27 @@ export class WatchedMembers {
     return true;
   }
 
-  #choose(): Peer[] {
+  /**
+   * Tells this node's watchers of its latest change, which a burst could delay for seconds. They
+   * would otherwise report a clean exit as a crash, or a crash under an outdated incarnation.
+   */
+  informWatchers(env: MembershipEnv): void {
+    const { config, roster, self } = this.#view;
+    if (self.currentUpdate === this.#told || !maySlowDown(config, roster.live)) return;
+    this.#told = self.currentUpdate;
+    const message = { type: 'gossip', updates: [self.currentUpdate] } as const;
+    for (const peer of this.#neighbors(-1)) env.send(peer, message);
+  }
+
+  /** Returns the members that this node watches (1), or that watch it (−1). */
+  #neighbors(direction: 1 | -1): Peer[] {
     const { config, interner, roster, selfSlot, zones } = this.#view;
     const peers: Peer[] = [];
-    if (!config.refusal || !config.streamProbe || !this.#takesPart(selfSlot)) return peers;
+    if (!config.refusal || !config.streamProbe || selfSlot < 0) return peers;
     const count = roster.live <= WATCH_ALL_MAX ? roster.live - 1 : WATCHES;
     let slot = selfSlot;
     for (let steps = 0; steps < STEPS_MAX && peers.length < count; steps++) {
-      if ((slot = interner.successorOf(slot)) === selfSlot) break;
+      if ((slot = interner.ring.neighborOf(slot, direction)) === selfSlot) break;
       if (this.#takesPart(slot) && (zones?.isLocal(slot) ?? true)) {
         peers.push(roster.info(slot)!.peer);
       }

@@ -12,8 +12,10 @@
 export const PHASES = ['syncing', 'ready', 'leaving'] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** 0: release 0.4, which announces nothing. 1: announcements. A level includes all lower ones. */
-export const PROTOCOL_LEVEL = 1;
+/** Level 1 (0.5) has announcements. This one adds referrals and bucket checksums. */
+export const BURSTS_LEVEL = 2;
+/** A level includes all lower ones. */
+export const PROTOCOL_LEVEL = 2;
 
 export interface Announcement {
   readonly level: number;

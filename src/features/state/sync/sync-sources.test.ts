@@ -266,7 +266,7 @@ describe('merging', () => {
     const { isAnswered, request, world } = merging();
     world.clearEffects();
     request('s2');
-    const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(SYNCING);
+    const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement({ ...SYNCING, level: 2 });
     expect(world.sentOf('ack', 's2')).toMatchObject([{ message: { seq } }]);
     expect(isAnswered('s2')).toBe(true);
   });

@@ -1,7 +1,7 @@
 /**
  * Decides where a node in its first sync gets the data from, by what the members have announced.
  *
- * A member that has announced nothing runs 0.4, or hasn't talked to this node yet. It may have the
+ * A member that has announced nothing hasn't talked to this node yet. It may have the
  * data, so this node asks it (`isSource`). It may also be new, so it isn't answered (`hasData`).
  */
 import type { NodeId, Peer } from '../../../core/index.ts';
@@ -59,7 +59,7 @@ export class SyncSources {
 
   /**
    * True if a complete sync with this node ends the copy. A new node says that it has no data
-   * before it answers, so one that answers without an announcement is ready, or runs 0.4.
+   * before it answers, so one that answers without an announcement is ready.
    */
   isSource(now: number, peer: Peer): boolean {
     if (this.#view.phases.of(peer)?.hasData === false) return false;
@@ -68,7 +68,7 @@ export class SyncSources {
     return info === undefined || !isGuest(info) || !this.#awaitsMissing(now);
   }
 
-  /** True if it has announced that, or is a seed that announces nothing because it runs 0.4. */
+  /** True if it has announced that, or is a seed that has announced nothing. */
   hasData(peer: Peer): boolean {
     return this.#view.phases.of(peer)?.hasData ?? this.#join.acceptedBy.includes(peer);
   }

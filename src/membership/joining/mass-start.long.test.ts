@@ -38,18 +38,16 @@ function burst({
 }
 
 test.each([
-  { older: 1, seeds: 1 },
-  { older: 3, seeds: 3 },
-  { older: 150, seeds: 1 },
-])('$older members and 100 new ones agree without gossip, with $seeds seeds', (options) => {
-  const { simulation, sizes, gossips } = burst(options);
-  simulation.run(300);
-  expect(gossips.count).toBe(0);
-  simulation.run(400); // The first push-pull comes after a second.
+  { older: 1, seeds: 1, withinMs: 700 },
+  { older: 3, seeds: 3, withinMs: 2000 },
+  { older: 150, seeds: 1, withinMs: 2000 },
+])('$older members and 100 new ones agree quickly, with $seeds seeds', (options) => {
+  const { simulation, sizes } = burst(options);
+  simulation.run(options.withinMs);
   expect(sizes()).toEqual(new Set([options.older + 100]));
 });
 
-test('a few new members of a large cluster announce themselves after the burst', () => {
+test('a few new members of a large cluster announce themselves by gossip', () => {
   const { simulation, sizes, gossips } = burst({ older: 300, joining: 40 });
   simulation.run(3000);
   expect(sizes()).toEqual(new Set([340]));
@@ -62,15 +60,13 @@ test('nodes that join one after another do not wait', () => {
   expect(viewers).toHaveLength(101);
 });
 
-test('slower joins count as a burst if the seed is short of CPU', () => {
-  const calm = burst({ overMs: 6000 });
-  const { simulation, sizes, gossips } = burst({ overMs: 6000, stallMs: 80 });
-  expect(gossips.count).toBeLessThan(0.7 * calm.gossips.count);
+test('the nodes agree if the seed is short of CPU', () => {
+  const { simulation, sizes } = burst({ overMs: 6000, stallMs: 80 });
   simulation.run(1000);
   expect(sizes()).toEqual(new Set([101]));
 });
 
-test('a burst has an end while nodes go on joining', () => {
+test('nodes learn of each other while more keep joining', () => {
   const { simulation } = burst({ joining: 440, overMs: 11_000 });
   expect(simulation.host('m50').protocol.member('m380')).toBeDefined();
 });
@@ -83,7 +79,7 @@ test('the nodes agree if the seed crashes before the end', () => {
   expect(sizes()).toEqual(new Set([100]));
 });
 
-test('a node that crashes before it has announced itself delays the others by 2 s', () => {
+test('a node that crashes before it has announced itself does not hold up the others', () => {
   const { simulation, sizes } = burst({ overMs: 0 });
   simulation.runUntil(() => simulation.host('n0').protocol.load.admissions > 90, 1000);
   simulation.apply({ type: 'crash', node: 'm50' });
@@ -91,15 +87,14 @@ test('a node that crashes before it has announced itself delays the others by 2 
   expect(sizes()).toEqual(new Set([100]));
 });
 
-test('a burst goes on while the seed waits for the check of a joining node', () => {
-  const { simulation, gossips } = burst({ overMs: 0 });
+test('a node whose check takes long still becomes known', () => {
+  const { simulation } = burst({ overMs: 0 });
   simulation.run(250);
   simulation.add('late', hearsayAdapter.config('late', [addressOf(0)], {}));
   simulation.runUntil(() => simulation.host('n0').protocol.load.admissions > 0, 1000);
   simulation.apply({ type: 'pause', node: 'late' });
   simulation.run(450);
   simulation.apply({ type: 'resume', node: 'late' });
-  expect(gossips.count).toBeLessThan(100); // After the end, each node sends three at once.
   simulation.run(500);
   expect(simulation.host('m50').protocol.member('late')).toBeDefined();
 });

@@ -1,0 +1,183 @@
+/**
+ * Decides when this node starts a push-pull, and with whom.
+ *
+ * There is a slow periodic round, and a plan of extra rounds whenever gossip can't be relied on:
+ *
+ * | cause                                       | extra rounds                                  |
+ * | ------------------------------------------- | --------------------------------------------- |
+ * | a burst: more changes than gossip can carry | frequent while it lasts, then backing off     |
+ * | this node has joined                        | after 1, 2 and 4 s                            |
+ * | a sign that gossip has missed this node     | one, immediately                              |
+ *
+ * Equal checksums never end a plan early, because two nodes may lack the same updates.
+ */
+import { coverageMark, hashText, NOBODY, ROUNDING_MS, type Peer } from '../../core/index.ts';
+import type { MembershipEnv } from '../env.ts';
+import type { MemberList } from '../members/member-list.ts';
+import { sizeFactor } from '../members/sync-interval.ts';
+import { Timer } from '../timers.ts';
+import type { PushPull } from './push-pull.ts';
+
+interface Plan {
+  readonly cause: 'burst' | 'join';
+  /** Index of the pause that is running. */
+  step: number;
+  /** Rounds so far. A continuing burst resets `step`, but not this. */
+  rounds: number;
+  /** Slots of the members to which a long burst keeps returning. */
+  readonly partners: number[];
+}
+
+export class PushPullScheduler {
+  readonly #list: MemberList;
+  readonly #pushPull: PushPull;
+  #intervals = 0;
+  #plan: Plan | undefined;
+  /** Time of the next extra round. */
+  #dueMs = Infinity;
+  #timerNumber = 0;
+  /** A new node also compares the features' data in some of its first rounds. */
+  #dataSyncsLeft = 0;
+  #nextDataSyncMs = 0;
+  /** The first ping from an unknown member since the member list last changed. */
+  #unknownPing: { readonly atMs: number; readonly version: number } | undefined;
+
+  constructor(list: MemberList, pushPull: PushPull) {
+    this.#list = list;
+    this.#pushPull = pushPull;
+  }
+
+  get isInBurst(): boolean {
+    return this.#plan?.cause === 'burst';
+  }
+
+  start(env: MembershipEnv): void {
+    env.after(this.#list.config.exchangeIntervalMs * env.random.float(), Timer.PushPull);
+  }
+
+  noteBurst(env: MembershipEnv): void {
+    if (this.#plan?.cause !== 'burst') this.#plan = newPlan('burst');
+    this.#plan.step = 0;
+    const pauseMs = this.#pauseMs(this.#plan)!;
+    // The random phase spreads out the rounds of nodes that notice the burst together.
+    if (this.#dueMs > env.now + pauseMs) this.#setTimer(env, pauseMs * env.random.float());
+  }
+
+  noteJoin(env: MembershipEnv): void {
+    this.#plan = newPlan('join');
+    this.#dataSyncsLeft = JOIN_PAUSES_MS.length;
+    const isSlow = this.#list.broadcasts.lagFactor > 1;
+    this.#setTimer(env, isSlow ? SLOW_JOIN_PAUSE_MS : this.#pauseMs(this.#plan)!);
+    this.#nextDataSyncMs = this.#dueMs;
+  }
+
+  /** Updates that have competed for room in packets may not have reached this node. */
+  noteEmptyQueue(env: MembershipEnv): void {
+    if (this.#list.broadcasts.isCrowded && !this.isInBurst)
+      this.#pushPull.sendRequestToRandomMember(env);
+  }
+
+  /** Gossip has missed this node if unknown members keep pinging it, and no news arrives. */
+  notePing(env: MembershipEnv, from: Peer): void {
+    const { roster, selfSlot } = this.#list;
+    if (selfSlot < 0 || roster.slotOfPeer(from) >= 0) return;
+    if (this.#unknownPing?.version !== roster.version) {
+      this.#unknownPing = { atMs: env.now, version: roster.version };
+    } else if (env.now - this.#unknownPing.atMs >= UNKNOWN_MS) {
+      this.#unknownPing = undefined;
+      this.#pushPull.sendRequest(env, from, true);
+    }
+  }
+
+  /** A large cluster skips some periodic rounds while there are no suspicions or repairs. */
+  handlePeriodicTimer(env: MembershipEnv): void {
+    const { config, roster, self, suspicions } = this.#list;
+    const calmMs = env.now - Math.max(this.#pushPull.repairedAtMs, suspicions.latestMs);
+    const isCalm = config.adaptivePace && calmMs > CALM_INTERVALS * config.exchangeIntervalMs;
+    // The hash spreads the requests of nodes that became calm together.
+    const turn = hashText(self.name) + this.#intervals++;
+    if (!isCalm || turn % sizeFactor(roster.live) === 0)
+      this.#pushPull.sendRequestToRandomMember(env);
+    env.after(config.exchangeIntervalMs, Timer.PushPull);
+  }
+
+  handleExtraTimer(env: MembershipEnv, number: number): void {
+    const plan = this.#plan;
+    if (plan === undefined || number !== this.#timerNumber) return;
+    const partner = this.#pickPartner(env, plan);
+    if (partner !== NOBODY) {
+      this.#pushPull.sendRequest(env, partner);
+      this.#syncData(env, partner);
+    }
+    plan.step++;
+    plan.rounds++;
+    const pauseMs = this.#pauseMs(plan);
+    if (pauseMs !== undefined) return this.#setTimer(env, pauseMs);
+    this.#plan = undefined;
+    this.#dueMs = Infinity;
+  }
+
+  /** Each new partner costs a connection, so a long burst mostly reuses a few. */
+  #pickPartner({ random }: MembershipEnv, { partners, rounds, step }: Plan): Peer {
+    const { roster } = this.#list;
+    const turn = rounds % PARTNERS;
+    const before = partners[turn] ?? -1;
+    const isLong = rounds >= LONG_BURST_ROUNDS && step < FREQUENT_ROUNDS;
+    const isAlive = roster.isLive(before) && roster.status(before) === 'alive';
+    if (isLong && isAlive && random.float() >= NEW_PARTNER_SHARE) coverageMark('partner-reused');
+    else partners[turn] = this.#list.pickReachable(random);
+    return roster.info(partners[turn]!)?.peer ?? NOBODY;
+  }
+
+  #syncData(env: MembershipEnv, partner: Peer): void {
+    if (this.#dataSyncsLeft === 0 || env.now < this.#nextDataSyncMs - ROUNDING_MS) return;
+    this.#dataSyncsLeft--;
+    this.#nextDataSyncMs = this.#dueMs + JOIN_PAUSES_MS[0]!;
+    this.#list.features?.syncWith(env, partner, false);
+  }
+
+  /** Returns undefined after the plan's last round. */
+  #pauseMs({ cause, step }: Plan): number | undefined {
+    if (cause === 'join') return JOIN_PAUSES_MS[step];
+    if (step >= FREQUENT_ROUNDS + BACKOFF_ROUNDS) return undefined;
+    const { broadcasts, config } = this.#list;
+    const backoff = 1 << Math.max(0, step + 1 - FREQUENT_ROUNDS);
+    return (
+      config.gossipIntervalMs *
+      BURST_INTERVALS *
+      Math.max(backoff, broadcasts.lagFactor * LAG_SHARE)
+    );
+  }
+
+  #setTimer(env: MembershipEnv, delayMs: number): void {
+    this.#dueMs = env.now + delayMs;
+    this.#timerNumber = (this.#timerNumber + 1) & 0xffff;
+    env.after(delayMs, Timer.ExtraPushPull, this.#timerNumber);
+  }
+}
+
+function newPlan(cause: Plan['cause']): Plan {
+  return { cause, step: 0, rounds: 0, partners: [] };
+}
+
+const JOIN_PAUSES_MS: readonly number[] = [1000, 1000, 2000];
+/** After a slow join, other nodes are probably still waiting for theirs. */
+const SLOW_JOIN_PAUSE_MS = 3000;
+/** Gossip intervals between two rounds of a burst: 400 ms by default. */
+const BURST_INTERVALS = 2;
+/** Short of CPU, rounds slow down less than gossip: a burst needs only a handful at any pace. */
+const LAG_SHARE = 0.4;
+/** Rounds at that pace after the last sign of a burst. They spread its last updates. */
+const FREQUENT_ROUNDS = 4;
+/** The pause then doubles. These rounds reach stragglers, and outlast the filter in `merge.ts`. */
+const BACKOFF_ROUNDS = 4;
+/** Most bursts are over by then. In a mass start, early partners would also be the same few. */
+const LONG_BURST_ROUNDS = 8;
+/** A random graph with this many links per node is connected, and has short paths. */
+const PARTNERS = 4;
+/** Chance that a partner is replaced, so that new members get their share. */
+const NEW_PARTNER_SHARE = 1 / 8;
+/** Longer than the longest suspicion with the preset `lan`, so that its result is compared. */
+const CALM_INTERVALS = 4;
+/** Longer than the gossip about a new member takes. */
+const UNKNOWN_MS = 5000;
