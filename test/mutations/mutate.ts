@@ -16,6 +16,8 @@ export interface Mutation {
   readonly instead: string;
   /** A command of scenarios that the bug needs. It speeds up the search for a first recording. */
   readonly command?: string;
+  /** The fault set of `sim search` that finds the bug, if it needs a special one. */
+  readonly faults?: 'bursts';
   /** The checker that must report a regression, an application bug, or a liveness bug in locks. */
   readonly checker?: string;
   /** True if it undoes a fix. Its scenario is in `test/lab/found/`, and the search may miss it. */

@@ -3,6 +3,7 @@
  * `npm run mutations` checks the recordings, and finds stale ones again.
  */
 import { APPLICATION_MUTATIONS } from './application.ts';
+import { BURST_MUTATIONS } from './bursts.ts';
 import { CACHE_MUTATIONS } from './cache.ts';
 import { CANDIDATE_MUTATIONS } from './locks/candidates.ts';
 import { ELECTION_MUTATIONS } from './locks/election.ts';
@@ -454,6 +455,7 @@ export const MUTATIONS: readonly Mutation[] = [
     text: 'push(entries.updateMember(node.name))',
     instead: '{}',
   },
+  ...BURST_MUTATIONS,
   ...CACHE_MUTATIONS,
   ...APPLICATION_MUTATIONS,
   ...ELECTION_MUTATIONS,

@@ -59,7 +59,7 @@ function scenarioSearch(root: string, mutation: Mutation): Search<Scenario> {
   const planted = load(root, modules, mutation) as ScenarioLab;
   const outcomeOf = async (lab: ScenarioLab, run: Scenario) =>
     isApplication ? lab.runApplication(run) : lab.runScenario(run, lab.SCENARIO_DESIGNS);
-  const set = mutation.command === 'cache' ? 'cache' : 'all';
+  const set = mutation.faults ?? (mutation.command === 'cache' ? 'cache' : 'all');
   const build = `planted ${id}`;
   const draw = (seed: number): Scenario =>
     isApplication

@@ -1,0 +1,40 @@
+/** Bugs in the rules for bursts. Rules that no checker sees have tests in `dissemination/`. */
+import type { Mutation } from './mutate.ts';
+
+export const BURST_MUTATIONS: readonly Mutation[] = [
+  {
+    id: 'burst-drops-failures',
+    what: 'failures are dropped like routine updates',
+    file: 'membership/members/membership-view.ts',
+    text: 'isUrgent(before?.status, update)',
+    instead: 'false',
+  },
+  {
+    id: 'burst-without-push-pull',
+    what: 'dropped updates start no push-pull',
+    file: 'membership/members/membership-view.ts',
+    text: 'this.bursts?.noteBurst(env);',
+    instead: '{}',
+  },
+  {
+    id: 'burst-ends-early',
+    what: 'a burst gets a single round of push-pull',
+    file: 'membership/dissemination/push-pull-scheduler.ts',
+    text: 'step >= FREQUENT_ROUNDS + BACKOFF_ROUNDS',
+    instead: 'step >= 1',
+  },
+  {
+    id: 'burst-watchers-not-told',
+    what: 'watchers judge a member by an outdated entry',
+    file: 'membership/dispatch.ts',
+    text: 'parts.watchedMembers.informWatchers(env);',
+    instead: '',
+  },
+  {
+    id: 'merge-ignores-real-deaths',
+    what: 'deaths are ignored whoever reports them',
+    file: 'membership/dissemination/merge.ts',
+    text: 'return wasCutOff;',
+    instead: 'return true;',
+  },
+].map((mutation) => ({ ...mutation, faults: 'bursts' }));
