@@ -3,6 +3,7 @@ import type { MemberUpdate } from './members/member-info.ts';
 import type { Peer, SendFailure } from '../core/index.ts';
 import type { MembershipEnv } from './env.ts';
 import { EXPIRY_INTERVAL_MS } from './joining/lifecycle.ts';
+import { isIntroduction } from './joining/newcomers.ts';
 import type { BaseMessage, JoinReply, PushPullState } from './messages.ts';
 import { ROLL_CALL_SEQ } from './probing/roll-call.ts';
 import type { Parts } from './parts.ts';
@@ -236,7 +237,10 @@ function handlePushPullState(
   page: PushPullState,
 ): void {
   if (parts.joinClient.ignoresUpdates) return;
-  const needsRefutation = parts.pushPull.handleState(env, from, page, parts.joinClient.hasJoined);
+  const isCommonKnowledge = isIntroduction(env.now, parts.view, from, page);
+  if (isCommonKnowledge) parts.view.broadcasts.dropRoutine();
+  const isNews = parts.joinClient.hasJoined && !isCommonKnowledge;
+  const needsRefutation = parts.pushPull.handleState(env, from, page, isNews);
   if (needsRefutation) parts.pingSender.sendRefutation(env, from);
   if (page.last) parts.lifecycle.handleLastPage(env, from);
   if (parts.joinClient.handlePage(env, from, page)) parts.lifecycle.completeJoin(env, from);

@@ -82,7 +82,7 @@ export class BroadcastQueue {
     this.#enqueue(env, this.#routine, slot, update, 0);
     if (this.packets <= PACKETS_QUEUED_MAX || !maySlowDown(this.#config, live)) return true;
     coverageMark('queue-overflow');
-    this.#routine.clear();
+    this.dropRoutine();
     this.#overflowMs = env.now;
     this.#heldRounds = HELD_ROUNDS;
     return false;
@@ -121,6 +121,10 @@ export class BroadcastQueue {
   delete(slot: number): void {
     this.#urgent.delete(slot);
     this.#routine.delete(slot);
+  }
+
+  dropRoutine(): void {
+    this.#routine.clear();
   }
 
   clear(): void {

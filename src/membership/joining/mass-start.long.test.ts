@@ -47,6 +47,15 @@ test.each([
   expect(sizes()).toEqual(new Set([options.older + 100]));
 });
 
+test('new members stop gossiping about each other once their seed has introduced them', () => {
+  const { simulation, running } = burst();
+  const sent = () => running().reduce((sum, { counts }) => sum + counts.updates.sent, 0);
+  simulation.run(700);
+  const before = sent();
+  simulation.run(10_000);
+  expect((sent() - before) / 100).toBeLessThan(24); // Gossip sends each update twelve times.
+});
+
 test('a few new members of a large cluster announce themselves by gossip', () => {
   const { simulation, sizes, gossips } = burst({ older: 300, joining: 40 });
   simulation.run(3000);

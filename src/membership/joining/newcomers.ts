@@ -11,6 +11,7 @@ import { sendEntries } from '../dissemination/list-pages.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { MemberList } from '../members/member-list.ts';
 import { maySlowDown } from '../members/timer-lag.ts';
+import type { PushPullState } from '../messages.ts';
 import { Timer } from '../timers.ts';
 
 /** Has no `Peer`, because its route is not kept. */
@@ -72,8 +73,7 @@ export class Newcomers {
   }
 
   #recent(now: number): Newcomer[] {
-    const { broadcasts, config } = this.#list;
-    const fromMs = now - RECENT_INTERVALS * config.gossipIntervalMs * broadcasts.lagFactor;
+    const fromMs = now - recentMs(this.#list);
     return [...this.#all.values()].filter(({ servedAtMs }) => servedAtMs > fromMs);
   }
 
@@ -95,6 +95,23 @@ export class Newcomers {
     // When CPU time is short, there are gaps even between simultaneous joins.
     env.after(config.gossipIntervalMs * Math.min(3, broadcasts.lagFactor), Timer.Newcomers);
   }
+}
+
+/** True if a page introduces a new node to the others. They get it too, so they need no gossip. */
+export function isIntroduction(
+  now: number,
+  list: MemberList,
+  from: Peer,
+  { updates }: PushPullState,
+): boolean {
+  const { config, roster, self } = list;
+  if (from !== self.greeter || !maySlowDown(config, roster.live + updates.length)) return false;
+  const isNew = now - self.joined!.now < recentMs(list);
+  return isNew && updates.every(({ status }) => status === 'alive');
+}
+
+function recentMs({ broadcasts, config }: MemberList): number {
+  return RECENT_INTERVALS * config.gossipIntervalMs * broadcasts.lagFactor;
 }
 
 /** Gossip intervals in which a burst spreads the news of a member: 3 s by default. */
