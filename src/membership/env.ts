@@ -32,6 +32,8 @@ export interface Bursts {
   readonly isInBurst: boolean;
   /** Reports more changes than gossip can carry. */
   noteBurst(env: MembershipEnv): void;
+  /** Reports that this node has refuted this status. */
+  noteRefutation(env: MembershipEnv, status: 'suspect' | 'dead'): void;
 }
 
 /** Calls of membership to the features of a node. */

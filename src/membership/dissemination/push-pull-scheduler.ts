@@ -6,7 +6,9 @@
  * | cause                                       | extra rounds                                  |
  * | ------------------------------------------- | --------------------------------------------- |
  * | a burst: more changes than gossip can carry | frequent while it lasts, then backing off     |
+ * | this node was listed as dead                | the same                                      |
  * | this node has joined                        | after 1, 2 and 4 s                            |
+ * | this node was suspected                     | one, after a probe period                     |
  * | a sign that gossip has missed this node     | one, immediately                              |
  *
  * Equal checksums never end a plan early, because two nodes may lack the same updates.
@@ -15,11 +17,12 @@ import { coverageMark, hashText, NOBODY, ROUNDING_MS, type Peer } from '../../co
 import type { MembershipEnv } from '../env.ts';
 import type { MemberList } from '../members/member-list.ts';
 import { sizeFactor } from '../members/sync-interval.ts';
+import { maySlowDown } from '../members/timer-lag.ts';
 import { Timer } from '../timers.ts';
 import type { PushPull } from './push-pull.ts';
 
 interface Plan {
-  readonly cause: 'burst' | 'join';
+  readonly cause: 'burst' | 'join' | 'suspicion';
   /** Index of the pause that is running. */
   step: number;
   /** Rounds so far. A continuing burst resets `step`, but not this. */
@@ -69,6 +72,15 @@ export class PushPullScheduler {
     const isSlow = this.#list.broadcasts.lagFactor > 1;
     this.#setTimer(env, isSlow ? SLOW_JOIN_PAUSE_MS : this.#pauseMs(this.#plan)!);
     this.#nextDataSyncMs = this.#dueMs;
+  }
+
+  /** Members gossip little to a suspect, and nothing to a dead member. */
+  noteRefutation(env: MembershipEnv, status: 'suspect' | 'dead'): void {
+    if (!maySlowDown(this.#list.config, this.#list.roster.size)) return;
+    if (status === 'dead') return this.noteBurst(env);
+    if (this.#plan !== undefined) return;
+    this.#plan = newPlan('suspicion');
+    this.#setTimer(env, this.#pauseMs(this.#plan)!);
   }
 
   /** Updates that have competed for room in packets may not have reached this node. */
@@ -138,9 +150,10 @@ export class PushPullScheduler {
 
   /** Returns undefined after the plan's last round. */
   #pauseMs({ cause, step }: Plan): number | undefined {
+    const { broadcasts, config } = this.#list;
+    if (cause === 'suspicion') return [config.probeIntervalMs * broadcasts.lagFactor][step];
     if (cause === 'join') return JOIN_PAUSES_MS[step];
     if (step >= FREQUENT_ROUNDS + BACKOFF_ROUNDS) return undefined;
-    const { broadcasts, config } = this.#list;
     const backoff = 1 << Math.max(0, step + 1 - FREQUENT_ROUNDS);
     return (
       config.gossipIntervalMs *

@@ -9,7 +9,6 @@ import { memberSnapshot } from './member-events.ts';
 import type { MembershipEnv } from '../env.ts';
 import type { LocalQuality } from './local-quality.ts';
 import type { MemberList } from './member-list.ts';
-import { maySlowDown } from './timer-lag.ts';
 
 /** Returns true if the sender needs a refutation in return. */
 export function handleUpdateAboutSelf(
@@ -45,9 +44,7 @@ export function handleUpdateAboutSelf(
     const isPortClosed = accusers.some(({ met }) => met === 'refused');
     self.refute(info.incarnation, isPortClosed ? 'no' : self.info.streams);
     list.quality.handleRefutation(env, update);
-    // Nobody gossips to a dead member, so it may have missed any number of changes.
-    if (status === 'dead' && maySlowDown(list.config, list.roster.size))
-      list.bursts?.noteBurst(env);
+    list.bursts?.noteRefutation(env, status);
   } else {
     if (equalMemberInfo(info, self.info)) return false;
     coverageMark('forgery');

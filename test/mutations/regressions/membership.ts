@@ -3,6 +3,14 @@ import type { Mutation } from '../mutate.ts';
 
 export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
   {
+    id: 'suspect-misses-outage',
+    what: 'a member that was paused and suspected during an outage does not catch up',
+    checker: 'convergence',
+    file: 'membership/members/refutation.ts',
+    text: 'list.bursts?.noteRefutation(env, status);',
+    instead: '',
+  },
+  {
     id: 'restarted-seed-stays-empty',
     what: 'a seed that has restarted alone gets no entries until a random sync picks it',
     checker: 'services',
