@@ -32,6 +32,7 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
   readonly #members: Set<number>;
   #memberList: readonly number[] | undefined;
   readonly #failed = new Set<Peer>();
+  #crashed: number | undefined;
   readonly #agree: (nodes: readonly number[]) => boolean;
 
   /** Of `size` nodes, the first `running` start with complete lists. */
@@ -59,8 +60,14 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
     this.simulation = trial.simulation;
     this.#members = new Set(nodesBetween(0, running));
     this.#agree = listAgreement({
-      live: (node) => trial.live(node),
-      checksum: (node) => design.checksum(this.simulation.host(node).protocol),
+      live: (node) => trial.live(node) - Number(this.#listsCrashed(node)),
+      checksum: (node) => {
+        const { protocol } = this.simulation.host(node);
+        const ignored = this.#listsCrashed(node)
+          ? design.hashOf(protocol, trial.nameOf(this.#crashed!))
+          : 0;
+        return (design.checksum(protocol) - ignored) | 0;
+      },
     });
     trial.runUntil(withinMs);
     design.adapter.introduce(this.simulation.hosts.slice(0, running));
@@ -76,7 +83,7 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
     return this.#members.has(node);
   }
 
-  /** True if all members list exactly each other, in their newest versions. */
+  /** True if all members list exactly each other's newest versions, ignoring the crashed one. */
   agrees(): boolean {
     return this.#agree(this.members);
   }
@@ -123,6 +130,7 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
     const { name, self } = this.simulation.host(node);
     this.#remove(node);
     this.#failed.add(self);
+    if (type === 'crash') this.#crashed = node;
     this.trial.apply({ type, node: name });
   }
 
@@ -144,6 +152,10 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
         protocol.loadMembers(env, []);
       });
     }
+  }
+
+  #listsCrashed(viewer: number): boolean {
+    return this.#crashed !== undefined && this.listsAsLive(viewer, this.#crashed);
   }
 
   #remove(node: number): void {

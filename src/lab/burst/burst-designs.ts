@@ -17,6 +17,8 @@ export interface BurstDesign<C, M, E, S, P extends MemberProtocol<M, E>> {
   statusOf(protocol: P, name: string): Status | undefined;
   /** Covers the live members with their instances and incarnations. */
   checksum(protocol: P): number;
+  /** What a member that is listed as live adds to the checksum. */
+  hashOf(protocol: P, name: string): number;
   /** Gossip that declares these members dead. */
   deaths(members: readonly P[]): M;
   /** Gossip about members that resembled `model`, and left one second apart. */
@@ -32,6 +34,10 @@ export const hearsayBursts = burstDesign(hearsayAdapter, {
   changeTags: (protocol, env, bytes) => protocol.setTags(env, paddedTags('2', bytes)),
   statusOf: (protocol, name) => protocol.member(name)?.status,
   checksum: (protocol) => protocol.checksum(),
+  hashOf(protocol, name) {
+    const { counter: incarnation, nodeId, start: generation } = protocol.member(name)!;
+    return makeMemberInfo({ ...protocol.info, name, nodeId, generation, incarnation }).hash;
+  },
   deaths: (members) => ({
     type: 'gossip',
     updates: members.map(({ info }) => ({ info, status: 'dead', accusers: NO_ACCUSERS, ageMs: 0 })),
@@ -66,10 +72,11 @@ export const serfBursts = burstDesign(serfAdapter, {
   statusOf: (protocol, name) => protocol.record(name)?.state,
   checksum(protocol) {
     let sum = 0;
-    for (const { name, peer, incarnation, state } of protocol.records)
-      if (isLive(state)) sum = (sum + hashText(name, mix32(mix32(peer) + incarnation))) | 0;
+    for (const record of protocol.records)
+      if (isLive(record.state)) sum = (sum + serfHash(record)) | 0;
     return sum;
   },
+  hashOf: (protocol, name) => serfHash(protocol.record(name)!),
   deaths: (members) => ({
     type: 'gossip',
     updates: members.map(({ ownMember: { name, incarnation } }) => ({
@@ -86,6 +93,10 @@ function burstDesign<C, M, E, S, P extends MemberProtocol<M, E>>(
   parts: NoInfer<Omit<BurstDesign<C, M, E, S, P>, 'adapter'>>,
 ): BurstDesign<C, M, E, S, P> {
   return { adapter, ...parts };
+}
+
+function serfHash(record: Pick<MemberInfo, 'name' | 'peer' | 'incarnation'>): number {
+  return hashText(record.name, mix32(mix32(record.peer) + record.incarnation));
 }
 
 /** One tag that takes `bytes`, including its key and two lengths. */

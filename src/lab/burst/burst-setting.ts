@@ -18,7 +18,7 @@ export interface BurstSetting {
   /** Number of departed members that the cluster remembers beforehand. */
   readonly tombstones?: number;
   readonly loss: number;
-  /** Number of members that crash during the change: 0 or 1. */
+  /** Number of members that also crash: 0 or 1. */
   readonly crash: number;
   /** Earliest time of the crash, from the start of the change. */
   readonly crashAfter?: number;

@@ -6,7 +6,7 @@ import { Simulation } from '../../sim/simulation.ts';
 import { statusChangeOf, type DesignEvent } from '../membership/status-change.ts';
 import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { DesignCluster } from './burst-cluster.ts';
-import { hearsayBursts } from './burst-designs.ts';
+import { hearsayBursts, serfBursts } from './burst-designs.ts';
 import { BURST_DEFAULTS, CHANGE_NAMES, type BurstOptions } from './burst-setting.ts';
 import { burst } from './burst.ts';
 import { ObservedCrash } from './observed-crash.ts';
@@ -24,12 +24,12 @@ function observedBurst(options: BurstOptions, observe: (simulation: HearsaySimul
   return burst(options);
 }
 
-/** Compares every entry of every list with the member's own. */
-function listsAreRight({ hosts }: HearsaySimulation): boolean {
+/** Compares every entry of every list with the member's own, except those of `ignored`. */
+function listsAreRight({ hosts }: HearsaySimulation, ignored: readonly string[]): boolean {
   const members = hosts.filter(({ isUp }) => isUp);
   const lists = members.map(({ protocol }) =>
     [...protocol.members()]
-      .filter(({ status }) => isLive(status))
+      .filter(({ name, status }) => isLive(status) && !ignored.includes(name))
       .map(({ counter, name, peer }) => `${name} ${peer} ${counter}`),
   );
   const own = members.map(({ name }, i) => lists[i]!.find((entry) => entry.startsWith(`${name} `)));
@@ -45,11 +45,12 @@ test.each(CASES)('$design, $change: the measures match raw lists and events', (s
   const sent: number[] = [];
   const lastFailureMs = new Map<string, number>();
   const apply = vi.spyOn(Simulation.prototype, 'apply');
+  const victims = () => apply.mock.calls.flatMap(([one]) => (one.type === 'crash' ? one.node : []));
   const result = observedBurst({ ...setting, nodes: 10, seed: 1 }, (simulation) => {
     const startMs = simulation.elapsedMs;
     const checkAt = (ms: number): void =>
       simulation.at(startMs + ms, () => {
-        if (listsAreRight(simulation)) rightAtMs.push(ms);
+        if (listsAreRight(simulation, victims())) rightAtMs.push(ms);
         checkAt(ms + 10);
       });
     checkAt(10);
@@ -63,16 +64,31 @@ test.each(CASES)('$design, $change: the measures match raw lists and events', (s
     });
   });
   const { agreedMs, busiestBytes, bytesPerNode, changeMs, crashedAtMs, crashKnownMs } = result;
-  const victims = apply.mock.calls.flatMap(([one]) => (one.type === 'crash' ? one.node : []));
-  expect([result.finished, victims.length]).toEqual([true, 1]);
+  expect([result.finished, victims().length]).toEqual([true, 1]);
   expect(changeMs + agreedMs!).toBeCloseTo(rightAtMs.find((ms) => ms > changeMs)!);
-  expect(crashedAtMs! + crashKnownMs!).toBeCloseTo(lastFailureMs.get(victims[0]!)!);
+  expect(crashedAtMs! + crashKnownMs!).toBeCloseTo(lastFailureMs.get(victims()[0]!)!);
   // Handshakes come on top, and a message isn't sent if its connection never opens.
   const senders = Object.values(sent);
   const mean = senders.reduce((a, b) => a + b) / senders.length;
   for (const ratio of [bytesPerNode / mean, busiestBytes / Math.max(...senders)]) {
     expect(ratio).toBeGreaterThan(setting.change === 'outage' ? 0.8 : 0.95);
     expect(ratio).toBeLessThan(1.2);
+  }
+});
+
+test('lists agree while only some members know of the crash', () => {
+  const options = { ...BURST_DEFAULTS, change: 'tags', seed: 1 } as const;
+  const size = { running: 10, size: 10 };
+  for (const cluster of [
+    new DesignCluster(hearsayBursts, options, size),
+    new DesignCluster(serfBursts, options, size),
+  ]) {
+    cluster.changeTags(9);
+    cluster.simulation.run(5000);
+    const crash = new ObservedCrash(cluster, 9);
+    while (cluster.members.every((node) => cluster.listsAsLive(node, 9)))
+      cluster.simulation.run(0.2);
+    expect([cluster.agrees(), crash.knownSinceMs()]).toEqual([true, null]);
   }
 });
 

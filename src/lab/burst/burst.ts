@@ -13,7 +13,7 @@ import { ObservedCrash } from './observed-crash.ts';
 interface BurstTimes {
   /** True if the lists agreed and the crash, if any, became known. */
   readonly finished: boolean;
-  /** Time from the end of the change until all lists have the right members and versions. */
+  /** Time from the end of the change until all lists are right, ignoring the crashed member. */
   readonly agreedMs: number | null;
   /** Time from the crash until no member lists the crashed one as live any more. */
   readonly crashKnownMs: number | null;
@@ -94,19 +94,21 @@ function observe(cluster: BurstCluster, { steps }: Change, setting: BurstSetting
   const limitMs = Math.max(changeMs, setting.crash && crashAfter) + setting.limit;
   let crash: ObservedCrash | undefined;
   let agreedMs: number | null = null;
+  let wereListsExact = false;
   let finishedMs: number | null = null;
   let ms = 0;
   while (ms < (finishedMs === null ? limitMs : finishedMs + AFTERMATH_MS)) {
     trial.runUntil(startMs + (ms += CHECK_INTERVAL_MS));
     if (agreedMs === null && ms > changeMs && cluster.agrees())
       agreedMs = milliseconds(ms - changeMs);
+    wereListsExact ||= agreedMs !== null && crash?.knownSinceMs() !== null && cluster.agrees();
     if (setting.crash > 0 && crash === undefined && ms >= crashAfter) {
       // The latest participant is the hardest case, because its update is still spreading.
       const victim = participants.findLast((node) => cluster.isWatched(node));
       if (victim !== undefined) crash = new ObservedCrash(cluster, victim);
     }
     const isKnown = setting.crash === 0 || (crash?.knownSinceMs() ?? null) !== null;
-    finishedMs = agreedMs !== null && isKnown ? (finishedMs ?? ms) : null;
+    finishedMs = wereListsExact && isKnown ? (finishedMs ?? ms) : null;
   }
   const knownMs = crash?.knownSinceMs() ?? null;
   return {
