@@ -28,7 +28,7 @@ export function listOption(name: string, parameter: Parameter): Option {
     return readList(parameter, text);
   };
   const option = new Option(`${flag} <${placeholder},…>`, help).argParser(parser(read));
-  return defaults ? option.default(defaults, defaults.join()) : option;
+  return defaults ? option.default(defaults, parameter.defaultsText ?? defaults.join()) : option;
 }
 
 export function nodesOption(help: string, min = 1, max = NODES_MAX): Option {

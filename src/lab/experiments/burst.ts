@@ -37,12 +37,14 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
     change: choice('what happens', CHANGE_NAMES, ['start', 'tags', 'restart', 'outage', 'merge']),
     count: whole('number of members that change (default: see below)', [1, NODES_MAX]),
     rate: RATE,
-    tagBytes: whole("size of each member's tags", TAG_BYTES, [BURST_DEFAULTS.tagBytes]),
+    tagBytes: whole(`size of each member's tags, ${TAG_BYTES.join(' to ')}`, TAG_BYTES, [
+      BURST_DEFAULTS.tagBytes,
+    ]),
     tombstones: whole('departed members that hearsay remembers', [0, PRESETS.lan.tombstonesMax]),
     loss: LOSS,
-    crash: whole('members that crash during the change, 0 or 1', [0, 1], [BURST_DEFAULTS.crash]),
+    crash: whole('members that also crash, 0 or 1', [0, 1], [BURST_DEFAULTS.crash]),
     crashAfter: time('earliest time of the crash (default: halfway, at least 1s)'),
-    limit: time('simulated time to wait after the change', [BURST_DEFAULTS.limit]),
+    limit: time('simulated time to wait after the change and the crash', [BURST_DEFAULTS.limit]),
   },
   runs: 1,
   measures: {

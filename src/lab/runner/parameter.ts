@@ -9,6 +9,8 @@ export interface Parameter<T = unknown> {
   /** Tells the user what is valid, after a bad value. */
   readonly advice: string;
   readonly defaults?: readonly T[] | undefined;
+  /** The defaults in `--help`, if they need a unit. */
+  readonly defaultsText?: string | undefined;
   /** Default step of a range such as `1..10`. Without it, the parameter takes no ranges. */
   readonly step?: number;
   /** True for a choice of designs that excludes the user's own protocols. */
@@ -33,7 +35,8 @@ export function whole(
 export function time(help: string, defaults?: readonly number[]): Parameter<number> {
   const read = (text: string): number | undefined => below(Infinity, parseDuration(text));
   const advice = 'Expected a duration such as 20ms or 0.5s.';
-  return { help, placeholder: 'time', advice, defaults, step: 1000, read };
+  const defaultsText = defaults?.map((ms) => `${ms / 1000}s`).join();
+  return { help, placeholder: 'time', advice, defaults, defaultsText, step: 1000, read };
 }
 
 export function choice<T extends string>(

@@ -9,6 +9,8 @@ export interface RowValue {
   readonly value: number | null;
   /** Text beside a bar. Default: the value. */
   readonly text?: string;
+  /** Rows of the same kind share a colour. */
+  readonly kind?: string;
 }
 
 export interface RowPoint extends RowValue {
@@ -68,18 +70,23 @@ export function pointRows(points: readonly RowPoint[], title: string): View {
 
 /** A bar in each row, with its value. */
 export function barRows(rows: readonly RowValue[], title: string): View {
-  const values = rows.map(({ row, text, value }) => ({
+  const values = rows.map(({ kind, row, text, value }) => ({
     row,
+    kind,
     value: value ?? 0,
     text: text ?? rounded(value)?.toLocaleString('en') ?? '–',
   }));
   const x = { field: 'value', type: 'quantitative', title, axis: { tickMinStep: 1 } };
+  const color = { field: 'kind', type: 'nominal', sort: null, legend: null };
   return {
     ...SIZE,
     data: { values },
     encoding: { x, y: ROW },
     layer: [
-      { mark: { type: 'bar', color: '#0072b2', height: { band: BAR_SHARE } } },
+      {
+        mark: { type: 'bar', color: '#0072b2', height: { band: BAR_SHARE } },
+        ...(rows.some(({ kind }) => kind) && { encoding: { color } }),
+      },
       {
         mark: { type: 'text', align: 'left', dx: 6, color: 'currentColor' },
         encoding: { text: { field: 'text' } },

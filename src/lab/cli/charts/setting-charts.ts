@@ -18,6 +18,8 @@ const MIXED_LINES_MAX = 4;
 const COLOURS_MAX = 8;
 /** With more values on the x axis, they get no markers or ticks of their own. */
 const MARKERS_MAX = 12;
+/** Pixels for one line of text. */
+const MISSING_ROW_HEIGHT = 16;
 const LOG_LOW = 'datum.low > datum.least / 2 ? datum.low : datum.least || datum.mean';
 /** None is dotted, because that stands for theory. */
 const DASHES = [
@@ -101,9 +103,10 @@ export function lineChart(
       encoding: { x, y: y('theory'), color },
     },
     isPartial && {
-      mark: { type: 'text', dy: -10, color: 'currentColor', invalid: 'show' },
-      encoding: { x, y: y('mean'), text: { field: 'part' } },
+      mark: { type: 'text', dy: -10 },
+      encoding: { x, y: y('mean'), color, text: { field: 'part' } },
     },
+    ...missingLayers(values, { x, color }, hasMarkers ? { shape } : {}),
   ].filter(Boolean);
   const { caption, title } = texts.sweep.lineChart;
   return {
@@ -112,6 +115,27 @@ export function lineChart(
     hasTheory,
     spec: inPanels(values, { height: 260, layer }),
   };
+}
+
+/** Marks points without a value above the plot, in a separate row for each line. */
+function missingLayers(points: readonly Point[], encoding: object, marker: object): object[] {
+  const lines = new Set(points.flatMap(({ line, mean }) => (mean === null ? line : [])));
+  return [...lines].flatMap((line, i) => {
+    const transform = [{ filter: `datum.mean === null && datum.line === ${JSON.stringify(line)}` }];
+    const inRow = { ...encoding, y: { value: -MISSING_ROW_HEIGHT * (i + 1) } };
+    return [
+      {
+        transform,
+        mark: { type: 'point', filled: true, size: 50, opacity: 1 },
+        encoding: { ...inRow, ...marker },
+      },
+      {
+        transform,
+        mark: { type: 'text', align: 'left', dx: 7 },
+        encoding: { ...inRow, text: { field: 'part' } },
+      },
+    ];
+  });
 }
 
 /** The settings that tell lines apart. The others make panels. */

@@ -23,6 +23,24 @@ test('an unfinished run appears as a lower bound', async () => {
   expect((await run(`${flags} --chart -`)).out).toContain('&gt;1.00');
 });
 
+test('a lower bound is the limit, although the run also waits for the crash', async () => {
+  expect((await run('--change outage --limit 1s')).out).toMatch(/^outage +>1\.00 /m);
+});
+
+test('the bars of the designs are adjacent, and differ in colour', async () => {
+  const { out } = await run('--design hearsay,serf --change tags,start --chart -');
+  expect(out.match(/(?<=>)\w+, (tags|start)(?=<)/g)!.slice(0, 2)).toEqual([
+    'hearsay, tags',
+    'Serf, tags',
+  ]);
+  expect(out).toContain('fill="#e69f00"');
+});
+
+test('a line without values is marked above the plot, in its own colour', async () => {
+  const { out } = await run('--change tags,outage --tag-bytes 10,20 --limit 1s --chart -');
+  expect(out.match(/translate\([\d.]+,-[^>]*fill="#e69f00"[^>]*>0\/1</g)).toHaveLength(2);
+});
+
 test.each(['en', 'zh'])('the table fits into 80 columns in %s', async (lang) => {
   const { out } = await run(`--design hearsay,serf --change tags,restart --lang ${lang}`);
   expect(out.match(/ 1\/1$/gm)).toHaveLength(4);

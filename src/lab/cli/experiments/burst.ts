@@ -1,4 +1,5 @@
 import type { Language } from '../../../cli/text/language.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import type { BurstSetting } from '../../burst/burst-setting.ts';
 import type { BurstResult } from '../../burst/burst.ts';
@@ -10,6 +11,7 @@ import type { ViewOf } from '../runner/view.ts';
 import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
+const RAN = { key: 'observedMs', unit: 1000, digits: 0, en: 'ran, s', zh: '观测/秒' } as const;
 const COLUMNS = [
   { key: 'agreedMs', unit: 1000, digits: 2, en: 'agree, s', zh: '一致/秒' },
   { key: 'crashKnownMs', unit: 1000, digits: 2, en: 'crash, s', zh: '崩溃/秒' },
@@ -17,7 +19,7 @@ const COLUMNS = [
   { key: 'busiestBytes', unit: 1000, digits: 0, en: 'max kB', zh: '最多 kB' },
   { key: 'connectionsPerNode', unit: 1, digits: 1, en: 'conns', zh: '连接' },
   { key: 'falseFailures', unit: 1, digits: 0, en: 'false', zh: '误判' },
-  { key: 'observedMs', unit: 1000, digits: 0, en: 'ran, s', zh: '观测/秒' },
+  RAN,
 ] as const;
 type Column = (typeof COLUMNS)[number];
 
@@ -26,15 +28,25 @@ const TEXTS = {
     median: 'Median',
     worst: 'Worst',
     legend:
-      '"crash" is the time until all know of it. Traffic is what the average and the busiest ' +
+      'Traffic is what the average and the busiest ' +
       'member sent while the simulation ran. "conns" are TCP connections opened per member. ' +
       '"false" counts member-failed events about members that were running or had left cleanly.',
-    crash: 'Lists must also drop the crashed member. --crash 0 measures the change alone.',
-    axes: ['seconds until all lists agree', 'seconds until all know of the crash', 'kB per member'],
+    crash:
+      'One member also crashes, during or after the change. "crash" is the time from then until ' +
+      'all know of it. "agree" ignores that member.',
+    counts: (nodes: number, counts: string[]) =>
+      `Members that change, out of ${nodes}: ${counts.join(', ')}.`,
+    period: (seconds: string) => ` in ${seconds} s`,
+    bound: '">" marks a lower bound.',
+    axes: [
+      'seconds until all lists agree',
+      'seconds until all know of the crash',
+      'kB per member over the whole run (lengths differ)',
+    ],
     axis: (title: string) => `${title}: median (worst)`,
     unfinished: (count: number, all: number) =>
-      `${count} of ${all} runs did not finish, so their counts are incomplete and ">" marks a ` +
-      'lower bound. Raise --limit to wait longer.',
+      `${count} of ${all} runs did not finish, so their counts are incomplete. ` +
+      'Raise --limit to wait longer.',
   },
   zh: {
     median: '中位数',
@@ -42,11 +54,16 @@ const TEXTS = {
     legend:
       '流量是观测期间每个成员的平均发送量和最忙成员的发送量。“连接”是每个成员发起的 TCP 连接数。' +
       '“误判”是针对仍在运行或已正常离开的成员的 member-failed 事件数。',
-    crash: '列表须剔除崩溃的成员才算一致；--crash 0 可关闭崩溃。',
-    axes: ['所有列表一致所需秒数', '所有成员得知崩溃所需秒数', '每个成员发送的 kB'],
+    crash:
+      '另有一个成员在变化期间或之后崩溃。“崩溃”是从那时起到所有成员得知的时间，“一致”不考虑该成员。',
+    counts: (nodes: number, counts: string[]) =>
+      `${nodes} 个成员中发生变化的数量：${counts.join('，')}。`,
+    period: (seconds: string) => `，历时 ${seconds} 秒`,
+    bound: '“>”表示下限。',
+    axes: ['所有列表一致所需秒数', '所有成员得知崩溃所需秒数', '每个成员全程发送的 kB（时长不一）'],
     axis: (title: string) => `${title}：中位数（最差）`,
     unfinished: (count: number, all: number) =>
-      `${all} 次运行中有 ${count} 次未完成，其计数不完整，“>”表示下限。可调大 --limit。`,
+      `${all} 次运行中有 ${count} 次未完成，其计数不完整。可调大 --limit。`,
   },
 };
 
@@ -64,6 +81,7 @@ Changes, and how many members take part unless you set --count:
 
 Latency is 0.2 to 2 ms. A run ends 4 s after the lists agree and all know of
 the crash. Bytes include each message's envelope, but no IP, UDP or TCP headers.
+--tag-bytes stops at 500: larger tags travel as state, not in member updates.
 
 Examples:
   hearsay sim burst --design hearsay,serf --loss 1% --runs 5
@@ -82,9 +100,17 @@ Examples:
     if (groups.length === results.runs.length) return tableAt(1);
     return `${TEXTS[lang].median}\n\n${tableAt(0.5)}\n${TEXTS[lang].worst}\n\n${tableAt(1)}`;
   },
-  notes: ({ runs }, lang) => [
-    TEXTS[lang].legend,
+  inNotes: ['count'],
+  notes: ({ runs, varied }, lang) => [
     runs.some(({ settings }) => settings.crash > 0) && TEXTS[lang].crash,
+    TEXTS[lang].legend,
+    ...(varied.includes('count')
+      ? []
+      : countNotes(
+          runs.map(({ settings }) => settings),
+          lang,
+        )),
+    runs.some(({ result }) => !result.finished) && TEXTS[lang].bound,
   ],
   summary: () => '',
   caveats({ runs }, lang) {
@@ -92,13 +118,20 @@ Examples:
     return [length > 0 && TEXTS[lang].unfinished(length, runs.length)];
   },
   chart(results, lang) {
-    const groups = groupsOf(results, lang);
+    const others = results.varied.filter((name) => name !== 'design');
+    const pairs = groupBy(groupsOf(results, lang), ({ runs }) =>
+      JSON.stringify(pick(runs[0]!, others)),
+    );
+    const groups = [...pairs.values()].flat();
     const isRepeated = groups.length < results.runs.length;
     const vconcat = TEXTS[lang].axes.flatMap((title, i) => {
       const bars = groups.map(({ runs, settings }) => {
         const { text, value } = statistic(runs, COLUMNS[i]!, 0.5);
         const worst = isRepeated ? ` (${statistic(runs, COLUMNS[i]!, 1).text})` : '';
-        return { row: Object.values(settings).join(', '), value, text: text ? text + worst : '–' };
+        const isTraffic = COLUMNS[i]!.key === 'bytesPerNode';
+        const period = isTraffic ? TEXTS[lang].period(statistic(runs, RAN, 0.5).text!) : '';
+        const row = Object.values(settings).join(', ');
+        return { row, kind: runs[0]!.design, value, text: text ? text + worst + period : '–' };
       });
       if (bars.every(({ value }) => value === null)) return [];
       return barRows(bars, isRepeated ? TEXTS[lang].axis(title) : title);
@@ -107,7 +140,7 @@ Examples:
   },
   en: {
     question: 'How soon do the lists agree when many members change?',
-    about: 'Agreement counts from the end of the change, and detection from a crash during it.',
+    about: 'The time to agree is measured from the end of the change.',
     labels: {
       count: 'members changing',
       rate: 'rate per second',
@@ -126,7 +159,7 @@ Examples:
   },
   zh: {
     question: '大量成员同时变化后，成员列表多久能一致？',
-    about: '列表一致的时间从变化结束时算起，得知崩溃的时间从中途的那次崩溃算起。',
+    about: '列表一致的时间从变化结束时算起。',
     labels: {
       change: '变化',
       start: '启动',
@@ -158,6 +191,18 @@ function label(key: string, lang: Language): string {
   return view[lang].labels[key] ?? SIM_TEXTS[lang].parameters[key] ?? key;
 }
 
+/** Says how many members take part in each change, unless it's always the same number. */
+function countNotes(settings: readonly BurstSetting[], lang: Language): string[] {
+  if (settings.every(({ count }) => count === settings[0]!.count)) return [];
+  return Array.from(
+    groupBy(settings, ({ nodes }) => nodes),
+    ([nodes, same]) => {
+      const counts = same.map(({ change, count }) => `${label(change, lang)} ${count}`);
+      return TEXTS[lang].counts(nodes, [...new Set(counts)]);
+    },
+  );
+}
+
 /** The runs of each setting, with the labelled values that tell it from the others. */
 function groupsOf(
   { runs, varied }: Results<BurstSetting, BurstResult>,
@@ -175,7 +220,7 @@ function groupsOf(
   });
 }
 
-/** A quantile in which an unfinished run counts with the time that it waited, as a lower bound. */
+/** A quantile in which a missing time counts as a lower bound: the wait, up to the limit. */
 function statistic(
   runs: readonly BurstResult[],
   { digits, key, unit }: Column,
@@ -187,7 +232,7 @@ function statistic(
   if (begun.length === 0) return { value: null, text: null };
   const quantileWith = (missing: (run: BurstResult) => number): number =>
     quantile(sorted(begun.map((run) => run[key] ?? missing(run))), share) / unit;
-  const value = quantileWith((run) => run.observedMs - sinceMs(run)!);
+  const value = quantileWith((run) => Math.min(run.limit, run.observedMs - sinceMs(run)!));
   const isExact = value === quantileWith(() => Infinity);
   return { value, text: `${isExact ? '' : '>'}${value.toFixed(digits)}` };
 }

@@ -106,8 +106,11 @@ function firstRuns({ runs }: Results): Results['runs'] {
 
 /** The settings that all rows share, or that follow from others. */
 function fixedText(shown: Shown, varied: readonly string[]): string {
+  const inNotes = shown.view.inNotes?.filter(
+    (name) => new Set(shown.runs.map(({ settings }) => pick(settings, [name])[name])).size > 1,
+  );
   const names = Object.keys(shown.view.experiment.parameters).filter(
-    (name) => !varied.includes(name),
+    (name) => !varied.includes(name) && !inNotes?.includes(name),
   );
   const all = firstRuns(shown).flatMap(({ settings }) =>
     Object.entries(labelled(shown, settings, names)),

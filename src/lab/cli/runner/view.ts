@@ -13,6 +13,8 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   compared?(results: Results<S, R>): readonly string[] | undefined;
   /** Parameters that have a column even if they do not vary. */
   readonly columns?: readonly string[];
+  /** Parameters that the heading leaves to the notes if their value depends on the row. */
+  readonly inNotes?: readonly string[];
   /** When `--json` prints a single row without an array around it. */
   readonly unwrap?: 'always' | 'without-runs';
   /** Percent reached after each step of a run. Steps are rounds, unless `seconds` is set. */

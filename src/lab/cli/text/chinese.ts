@@ -284,7 +284,7 @@ export const chinese: SimTexts = {
       title: (measure, parameter) => `${measure}，随 ${parameter} 变化`,
       caption: (hasBand, hasTheory, isPartial) =>
         `线：平均值。${hasBand ? '色带：95% 置信区间。' : ''}${hasTheory ? '点线：理论值。' : ''}` +
-        (isPartial ? '2/5 表示 5 次运行中只有 2 次得到结果。' : ''),
+        (isPartial ? '2/5 表示 5 次运行中只有 2 次得到结果；全无结果的点标在图的上方。' : ''),
     },
     heatMap: {
       title: (measure) => `${measure}，颜色深浅表示大小`,

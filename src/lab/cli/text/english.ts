@@ -301,7 +301,9 @@ export const english = {
       caption: (hasBand: boolean, hasTheory: boolean, isPartial: boolean) =>
         `Lines: mean.${hasBand ? ' Bands: 95 % confidence interval.' : ''}` +
         (hasTheory ? ' Dotted: theory.' : '') +
-        (isPartial ? ' 2/5 means that only 2 of 5 runs have a value.' : ''),
+        (isPartial
+          ? ' 2/5 means that only 2 of 5 runs have a value. Markers above the plot have none.'
+          : ''),
     },
     heatMap: {
       title: (measure: string) => `${measure}, shaded`,
