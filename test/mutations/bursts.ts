@@ -5,15 +5,15 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
   {
     id: 'burst-drops-failures',
     what: 'failures are dropped like routine updates',
-    file: 'membership/members/membership-view.ts',
-    text: 'isUrgent(before?.status, update)',
+    file: 'membership/dissemination/spread.ts',
+    text: 'isUrgent(before, update)',
     instead: 'false',
   },
   {
     id: 'burst-without-push-pull',
     what: 'dropped updates start no push-pull',
-    file: 'membership/members/membership-view.ts',
-    text: 'this.bursts?.noteBurst(env);',
+    file: 'membership/dissemination/spread.ts',
+    text: 'list.bursts?.noteBurst(env);',
     instead: '{}',
   },
   {

@@ -12,8 +12,8 @@ import { compareUpdates } from './merge-order.ts';
 import { mergeAccusations, type Accusation } from './accusation.ts';
 import type { MembershipEnv } from '../env.ts';
 import { Merge } from '../dissemination/merge.ts';
-import { isUrgent } from '../dissemination/priority.ts';
-import type { Member, ProbePath } from '../events.ts';
+import { repeatDeparture, spread } from '../dissemination/spread.ts';
+import type { ProbePath } from '../events.ts';
 import { countEvent } from '../counters.ts';
 import { isMergeReport, verifyDeath, reconcileWithKnown } from './incoming-update.ts';
 import type { UpdateSource } from './incoming-update.ts';
@@ -171,8 +171,7 @@ export class MembershipView extends MemberList {
       return isFinal; // The most frequent case.
     }
     const order = compareUpdates(info, status, known, before);
-    const needsCorrection = status === 'dead' || (status === 'suspect' && this.bursts?.isInBurst);
-    if (order < 0 && needsCorrection && source.broadcast) this.#repeatDeparture(env, slot);
+    if (order < 0 && source.broadcast) repeatDeparture(env, this, slot, status);
     if (order < 0) return isFinal;
     let isStored = true;
     if (order > 0) {
@@ -281,8 +280,10 @@ export class MembershipView extends MemberList {
     if (!isLive(status)) this.tombstones.set(slot, env.now - update.ageMs);
     if (status !== 'alive') this.noteSuspectedRoute(info.peer);
     else if (before !== undefined && before.status !== 'alive') this.rebuildSuspectedRoutes();
-    if (source.broadcast) this.#spread(env, slot, update, before);
+    if (source.broadcast) spread(env, this, slot, update, before?.status);
     else this.broadcasts.delete(slot);
+    const hasReturned = wasAccused && before.status === 'dead' && isLive(status);
+    if (hasReturned && source.broadcast) this.#merge.noteReturn(env, slot);
     const after = this.snapshot(info, status);
     const wasLive = before !== undefined && isLive(before.status);
     const wasGuest = wasLive && isGuest(known!);
@@ -304,15 +305,6 @@ export class MembershipView extends MemberList {
     if (isLive(status) && isRenewal(known, info)) env.emit({ type: 'roles-changed' });
     if (wasLive && !wasGuest && this.liveWithoutGuests === 1) env.emit({ type: 'isolated' });
     return true;
-  }
-
-  /** Passes a change on: by gossip if it's urgent or there is room, otherwise by push-pull. */
-  #spread(env: MembershipEnv, slot: number, update: MemberUpdate, before?: Member): void {
-    if (isUrgent(before?.status, update)) this.broadcasts.push(env, slot, update);
-    else if (!this.broadcasts.offer(env, slot, update, this.roster.live))
-      this.bursts?.noteBurst(env);
-    const wasDead = before?.status === 'dead' && before.nodeId === update.info.nodeId;
-    if (wasDead && isLive(update.status)) this.#merge.noteReturn(env, slot);
   }
 
   get #merge(): Merge {
@@ -343,14 +335,6 @@ export class MembershipView extends MemberList {
     }
     this.features?.handleMemberChange(env, member, undefined);
     this.#recentUpdates.fill(undefined); // The same update would add the member again.
-  }
-
-  /** Corrects nodes that missed a departure, because push-pull compares only live members. */
-  #repeatDeparture(env: MembershipEnv, slot: number): void {
-    const update = this.updateFor(slot, env.now);
-    if (update?.status === 'left' || update?.status === 'evicted') {
-      this.broadcasts.push(env, slot, update);
-    }
   }
 
   /** Saves a random sample of addresses, because in a large cluster a few are enough. */

@@ -199,7 +199,7 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     what: 'no member corrects a node that takes a departure for a death',
     checker: 'departure',
     file: 'membership/members/membership-view.ts',
-    text: 'this.#repeatDeparture(env, slot);',
+    text: 'repeatDeparture(env, this, slot, status);',
     instead: '{}',
   },
   {

@@ -1,8 +1,8 @@
 /**
  * Decides where a node in its first sync gets the data from, by what the members have announced.
  *
- * A member that has announced nothing hasn't talked to this node yet. It may have the
- * data, so this node asks it (`isSource`). It may also be new, so it isn't answered (`hasData`).
+ * A member that has announced nothing hasn't talked to this node yet. It may have the data, so
+ * this node asks it (`isSource`). It may also be new, so it isn't answered (`hasData`).
  */
 import type { NodeId, Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
