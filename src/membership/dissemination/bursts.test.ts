@@ -77,6 +77,14 @@ test('in a burst, requests beyond ten a second get a few members to ask instead'
   expect([world.sentOf('digest').length, world.sentOf('gossip').length]).toEqual([10, 5]);
 });
 
+test('in a burst, a member listed as dead gets only its death and the entry of this node', () => {
+  const world = retag(among(50));
+  world.gossip('m1', world.update('m40', 'dead'));
+  world.receive('m40', { type: 'sync', checksum: 1 });
+  const updates = [{ info: { name: 'm40' }, status: 'dead' }, { info: { name: 'self' } }];
+  expect(world.sent).toMatchObject([{ token: 0, message: { type: 'page', updates } }]);
+});
+
 test('deaths from across a healed partition are briefly ignored, except for crashes', () => {
   const world = among(50);
   const report = (from: string, name: string) => {
