@@ -60,7 +60,7 @@ export function adviceForSeeds(
   if (hints.length > 0) return [...new Set(hints)].join(', and ');
   return codes.includes('STREAM_CLOSED')
     ? `check that a seed is running (not just its proxy), and ${COMPARE_TLS}`
-    : 'check that a seed is running and that its port is open for UDP and TCP';
+    : 'check that a seed is running, is not overloaded, and has its port open for UDP and TCP';
 }
 
 /** Returns the advice if no seed has an address that this node can use. */

@@ -123,7 +123,7 @@ test('a large member list is split into pages that fit a stream message', () => 
   const many = Array.from({ length: 400 }, (_, i) => `m${i}`);
   for (const name of many) world.gossip('b', world.update(name, 'alive', { tags }));
   world.clearEffects();
-  world.command(({ view }, env) => sendList(env, view, world.route('b'), { wantsReply: true }));
+  world.command((node, env) => sendList(env, node['view'], world.route('b'), { wantsReply: true }));
   expect(world.sentOf('page', 'b')).toHaveLength(1); // The next one waits until it has left.
   world.run(100);
   const pages = world.sentOf('page', 'b').map(({ message }) => message);
