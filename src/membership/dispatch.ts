@@ -22,6 +22,7 @@ export function handleMessage(
   if (parts.absenceDetector.checkGap(env) > 0) return;
   parts.view.messagesReceived++;
   parts.view.lastSender = from;
+  informWatchers(parts, env);
   if (isHello(message) && (message.type === 'ack' || parts.view.config.channels)) {
     applyAndRefute(parts, env, from, message.updates);
     return parts.useFeatures().handleHello(env, from, message.type);
@@ -82,6 +83,7 @@ export function handleMessage(
 export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg: number): void {
   const absentMs = parts.absenceDetector.checkGap(env);
   if (absentMs > 0) parts.lifecycle.rejoinAfterAbsence(env, absentMs);
+  informWatchers(parts, env);
   switch (timer) {
     case Timer.ProbePeriod:
       return handlePeriod(parts, env);
@@ -170,6 +172,11 @@ export function handleSendFailure(
   parts.joinClient.handleSendFailure(env, token, why);
 }
 
+/** Runs before each handler, because any message may carry this node's latest change. */
+function informWatchers(parts: Parts, env: MembershipEnv): void {
+  if (parts.view.broadcasts.isGossiping) parts.watchedMembers.informWatchers(env);
+}
+
 function applyUpdates(
   parts: Parts,
   env: MembershipEnv,
@@ -203,7 +210,6 @@ function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): vo
   if (number !== parts.view.broadcasts.timerNumber) return;
   parts.view.suspicions.updateDeadlines(env);
   parts.prober.sweep(env);
-  parts.watchedMembers.informWatchers(env);
   // In a burst, few but the seed know a new member, so nobody else would tell it of a crash.
   const isCrashInBurst = parts.view.broadcasts.roundsAtOnce > 1 && parts.scheduler.isInBurst;
   const newcomers = isCrashInBurst ? parts.joinServer.lists?.newcomers.peers(env.now) : undefined;

@@ -28,7 +28,7 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
     what: 'watchers judge a member by an outdated entry',
     file: 'membership/dispatch.ts',
     text: 'parts.watchedMembers.informWatchers(env);',
-    instead: '',
+    instead: '{}',
   },
   {
     id: 'merge-ignores-real-deaths',

@@ -80,7 +80,10 @@ export class BroadcastQueue {
     }
     if (env.now === this.#overflowMs) return false; // The rest of the same message.
     this.#enqueue(env, this.#routine, slot, update, 0);
-    if (this.packets <= PACKETS_QUEUED_MAX || !maySlowDown(this.#config, live)) return true;
+    if (this.packets <= 1 || !maySlowDown(this.#config, live)) return true;
+    // Other queues may overflow even if this one doesn't, so it counts as crowded.
+    this.#queuedSinceIdle = CROWDED_MIN;
+    if (this.packets <= PACKETS_QUEUED_MAX) return true;
     coverageMark('queue-overflow');
     this.dropRoutine();
     this.#overflowMs = env.now;

@@ -53,6 +53,20 @@ test('a burst drops routine updates, but none that push-pull would repair too la
   expect(sent).toEqual(['m30', 'm31', 'm32', 'm33', 'm34', 'self']);
 });
 
+test('watchers hear of a change before any other member does', () => {
+  const world = among(50);
+  world.command((node, env) => node.setTags(env, { role: 'new' }));
+  world.receive('m0', { type: 'ping', seq: 1, updates: [] });
+  expect(world.sent.map(({ message }) => message.type).join()).toBe('gossip,gossip,gossip,ack');
+});
+
+test('a queue that almost overflowed is followed by one push-pull', () => {
+  const world = among(50);
+  world.gossip('m0', ...namesTo(5).map((name) => world.update(name, 'alive', RETAGGED)));
+  world.run(20_000);
+  expect(world.sentOf('sync')).toHaveLength(1);
+});
+
 test('a straggler is gossiped once the burst has ended', () => {
   const world = retag(among(50));
   world.run(100);

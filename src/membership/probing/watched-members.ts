@@ -63,8 +63,9 @@ export class WatchedMembers {
    * would otherwise report a clean exit as a crash, or a crash under an outdated incarnation.
    */
   informWatchers(env: MembershipEnv): void {
-    const { config, roster, self } = this.#view;
-    if (self.currentUpdate === this.#told || !maySlowDown(config, roster.live)) return;
+    const { broadcasts, config, roster, self, selfSlot } = this.#view;
+    if (self.currentUpdate === this.#told || !broadcasts.hasUrgent(selfSlot)) return;
+    if (!maySlowDown(config, roster.live)) return;
     this.#told = self.currentUpdate;
     const message = { type: 'gossip', updates: [self.currentUpdate] } as const;
     for (const peer of this.#neighbors(-1)) env.send(peer, message);
