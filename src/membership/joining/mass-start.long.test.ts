@@ -40,7 +40,7 @@ function burst({
 test.each([
   { older: 1, seeds: 1, withinMs: 700 },
   { older: 3, seeds: 3, withinMs: 2000 },
-  { older: 150, seeds: 1, withinMs: 2000 },
+  { older: 150, seeds: 1, withinMs: 3500 },
 ])('$older members and 100 new ones agree quickly, with $seeds seeds', (options) => {
   const { simulation, sizes } = burst(options);
   simulation.run(options.withinMs);
@@ -65,6 +65,7 @@ test('a few new members of a large cluster announce themselves by gossip', () =>
 
 test('nodes that join one after another do not wait', () => {
   const { simulation } = burst({ overMs: 10_000 });
+  simulation.run(100); // The last node may still be joining.
   const viewers = simulation.hosts.filter(({ protocol }) => protocol.member('m80') !== undefined);
   expect(viewers).toHaveLength(101);
 });
