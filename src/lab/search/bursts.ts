@@ -74,7 +74,7 @@ export function bursts(
       { type: 'convergence', boundMs: AGREEMENT_MS + chatterMs, counters: true },
       { type: 'completeness', boundMs: goneMs },
       { type: 'accuracy', graceMs: AGREEMENT_MS },
-      { type: 'one-life', boundMs: AGREEMENT_MS },
+      { type: 'one-life', boundMs: goneMs },
       { type: 'no-false-failure' },
       ...(hasFailures ? [] : [{ type: 'watched-crash', boundMs: crashMs } as const]),
     ],
