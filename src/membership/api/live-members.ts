@@ -1,7 +1,8 @@
 /** The live members as a cached list, and the moments at which its changes have settled. */
 import { badArgument, checkFunction } from '../../core/arguments.ts';
-import { preferSound, type Member } from './member.ts';
+import type { Member } from './member.ts';
 import { MEMBER_EVENTS, type NodeHandle } from './node-handle.ts';
+import { SettleTimer } from './settle-timer.ts';
 import { onAbort, onlySignalOf, type SubscribeOptions } from './subscription.ts';
 
 /**
@@ -20,14 +21,16 @@ export interface MembersChange {
 export class LiveMembers {
   readonly #node: NodeHandle;
   readonly #observers = new Set<() => unknown>();
+  readonly #timer: SettleTimer;
   #list: readonly Member[] | undefined;
-  /** Time without a change, and since the first change, in ticks of the timer. */
-  #quietTicks = 0;
-  #ticks = 0;
-  #cancelTimer: (() => void) | undefined;
 
   constructor(node: NodeHandle) {
     this.#node = node;
+    this.#timer = new SettleTimer({
+      after: (ms, run) => node.platform.after(ms, run),
+      liveMembers: () => this.list,
+      onSettled: () => this.#notify(),
+    });
     node.events.on([...MEMBER_EVENTS, 'joined', 'slept', 'roles-changed'], ({ type }) =>
       this.handleEvent(type),
     );
@@ -69,27 +72,11 @@ export class LiveMembers {
   /** Call with `member-updated` after a change of the own tags, which emits no event. */
   handleEvent(type: string): void {
     this.#list = undefined;
-    if (type === 'member-suspected' || type === 'member-refuted') return;
-    // Tags that change all the time must not delay the event.
-    if (type !== 'member-updated' && type !== 'roles-changed') this.#quietTicks = 0;
-    if (this.#observers.size > 0) this.#startTimer();
-  }
-
-  #startTimer(): void {
-    this.#cancelTimer ??= this.#node.platform.after(TICK_MS, () => {
-      this.#cancelTimer = undefined;
-      const isQuiet = ++this.#quietTicks >= QUIET_TICKS;
-      const hasSettled =
-        isQuiet && preferSound(this.list).every(({ status }) => status === 'alive');
-      if (hasSettled || ++this.#ticks >= TICKS_MAX) this.#notify();
-      else this.#startTimer();
-    });
+    if (this.#observers.size > 0 || this.#timer.isWaiting) this.#timer.handleEvent(type);
   }
 
   #notify(): void {
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    this.#ticks = this.#quietTicks = 0;
+    this.#timer.cancel();
     this.#list = undefined;
     for (const observer of this.#observers) this.#node.listeners.call('change or moved', observer);
   }
@@ -132,8 +119,3 @@ function without(members: readonly Member[], others: readonly Member[]): Member[
 }
 
 const NO_MEMBERS: readonly Member[] = [];
-const TICK_MS = 100;
-/** Half a second: updates about members that fail together arrive within some gossip rounds. */
-const QUIET_TICKS = 5;
-/** Five seconds, because a large cluster may never be quiet. */
-const TICKS_MAX = 50;
