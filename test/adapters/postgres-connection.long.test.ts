@@ -1,10 +1,11 @@
 /** The referee with a connection string, in programs and commands. */
-import { cpSync, symlinkSync } from 'node:fs';
+import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { inspect } from 'node:util';
 import { beforeAll, beforeEach, describe, test, type TestContext } from 'vitest';
 import { postgresReferee } from '../../src/entries/postgres.ts';
 import { refereeTests } from '../../src/entries/testing.ts';
+import { TlsAuthority } from '../live/security/tls-authority.ts';
 import { AppProcess } from '../support/app-process.ts';
 import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { skipWithout } from '../support/required-tool.ts';
@@ -14,6 +15,7 @@ import { hasPostgres, PostgresServer } from './postgres-server.ts';
 
 const SHOP = { cluster: 'shop', signal: new AbortController().signal };
 const [bare, project] = [temporaryFolder(), temporaryFolder()];
+const certificates = temporaryFolder();
 let server: PostgresServer;
 const urlOf = ({ port }: PostgresServer): string =>
   `postgres://guarded:sesame%2F1@127.0.0.1:${port}/postgres`;
@@ -56,6 +58,35 @@ describe.concurrent('a connection of hearsay', () => {
       await t.expect(call).rejects.toThrow(withCode('REFEREE_FAILED', words));
       t.expect(inspect(call, { depth: null, showHidden: true })).not.toContain('sesame');
     }
+  });
+
+  test('connects after following the advice about TLS', async (t) => {
+    skipWithout(t, 'openssl');
+    const hosted = await PostgresServer.create();
+    t.onTestFinished(async () => hosted.remove());
+    await hosted.run('psql', '-c', 'CREATE ROLE certified SUPERUSER LOGIN');
+    const tls = new TlsAuthority(certificates).issue(); // It doesn't list 127.0.0.1.
+    const files = { sslrootcert: tls.ca, sslcert: tls.cert, sslkey: tls.key };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(certificates, name), text);
+    const follow = async (parameters: string, advice: string, user = 'postgres') => {
+      const read = async (query: string) => {
+        const url = new URL(`postgres://${user}@127.0.0.1:${hosted.port}/postgres`);
+        for (const [name, value] of new URLSearchParams(query))
+          url.searchParams.set(name, value === 'FILE' ? join(certificates, name) : value);
+        return postgresReferee({ connectionString: url.href }).read(SHOP);
+      };
+      await t.expect(read(parameters)).rejects.toThrow(withCode('REFEREE_FAILED', advice));
+      await read(`${parameters}&${advice}`);
+    };
+
+    await follow('sslmode=prefer', 'sslmode=disable');
+    await hosted.enableTls(tls);
+    const onlyCa = 'sslmode=verify-ca&sslrootcert=FILE&uselibpqcompat=true';
+    for (const mode of ['require', 'verify-ca', 'verify-full'])
+      await follow(`sslmode=${mode}&sslrootcert=FILE`, onlyCa);
+    await follow('sslmode=require', 'sslmode=require&uselibpqcompat=true');
+    await follow('sslmode=verify-ca&uselibpqcompat=true', 'sslrootcert=FILE');
+    await follow(onlyCa, 'sslcert=FILE&sslkey=FILE', 'certified');
   });
 
   test("ignores Prisma's schema parameter, and says so if that matters", async (t) => {

@@ -8,6 +8,7 @@ import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Pool, type PoolConfig } from 'pg';
 import type { TestContext } from 'vitest';
+import type { TlsTexts } from '../../src/entries/net.ts';
 import type { PostgresQuery } from '../../src/entries/postgres.ts';
 import type { Namespace } from '../kernel/namespace.ts';
 import {
@@ -88,6 +89,19 @@ export class PostgresServer {
     const program = this.#startProgram(join(BIN!, 'postgres'), args);
     this.#program = program;
     await untilPrinted(program, 'is ready to accept');
+  }
+
+  /** Restarts with TLS. The role `certified` then needs a client certificate. */
+  async enableTls({ ca, cert, key }: TlsTexts): Promise<void> {
+    await this.stop();
+    const logins = ['hostssl all certified all trust clientcert=verify-ca', ...LOGINS].join('\n');
+    const files = { 'ca.crt': ca, 'server.crt': cert, 'server.key': key, 'pg_hba.conf': logins };
+    for (const [name, text] of Object.entries(files)) {
+      const path = join(this.#folder, name);
+      writeFileSync(path, text, { mode: 0o600 });
+      if (this.#user) chownSync(path, this.#user.uid, this.#user.gid);
+    }
+    await this.start('ssl=on', 'ssl_ca_file=ca.crt');
   }
 
   /** Starts a primary that has stopped as a standby of its successor. */

@@ -81,13 +81,18 @@ function openPool(connectionString: string): Pg.Pool {
     void new Client(config); // Reads the parameters of the URL, and the files that they name.
   } catch (error) {
     const what = `pg cannot use the connection string (${errorText(error)})`;
-    const advice =
-      parameterOf(connectionString, 'sslrootcert') === 'system'
-        ? 'remove `sslrootcert=system` and set `sslmode=verify-full` to use the built-in CAs'
-        : 'check its parameters, and the files in `sslrootcert`, `sslcert` and `sslkey`';
-    throw new Problem(what, advice, { isMisuse: true });
+    throw new Problem(what, parameterAdvice(connectionString), { isMisuse: true });
   }
   return new Pool(config).on('error', () => {}); // The next query reports a lasting failure.
+}
+
+function parameterAdvice(url: string): string {
+  const ca = parameterOf(url, 'sslrootcert');
+  if (ca === 'system')
+    return 'remove `sslrootcert=system` and set `sslmode=verify-full` to use the built-in CAs';
+  if (ca === undefined && parameterOf(url, 'sslmode') === 'verify-ca')
+    return "add `sslrootcert=FILE` with your provider's CA certificate, and check any other files";
+  return 'check its parameters, and the files in `sslrootcert`, `sslcert` and `sslkey`';
 }
 
 /**

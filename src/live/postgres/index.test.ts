@@ -101,6 +101,7 @@ test.each([
   ['SELF_SIGNED_CERT_IN_CHAIN', 'self-signed certificate in chain', 'sslrootcert=FILE'],
   ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'unable to get local issuer', 'sslrootcert=FILE'],
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'Hostname/IP does not match', 'use a host name'],
+  ['CERT_HAS_EXPIRED', 'certificate has expired', 'renew'],
   [undefined, 'The server does not support SSL connections', '`sslmode`'],
 ])('says what to change in the URL after %s: %s', async (code, message, words) => {
   const { signal } = new AbortController();

@@ -74,6 +74,11 @@ const CAUSES: readonly Cause[] = [
     'add `sslmode=verify-full` to the URL, or check the user and pg_hba.conf',
   ],
   [
+    /^28000 .*valid client certificate/,
+    'Postgres requires a client certificate',
+    'add `sslcert=FILE&sslkey=FILE` to the URL',
+  ],
+  [
     /^28000|^08P01 .*no such user/,
     'Postgres rejected the login',
     "check the connection's user, its TLS setting (`sslmode` in the URL) and pg_hba.conf",
@@ -133,12 +138,26 @@ const CAUSES: readonly Cause[] = [
     /^(\w*SELF_SIGNED_CERT|UNABLE_TO_GET_ISSUER_CERT|UNABLE_TO_VERIFY_LEAF_SIGNATURE)/,
     'the TLS connection to Postgres failed',
     "download your provider's CA certificate, " +
-      'and set `sslmode=verify-full&sslrootcert=FILE` in the URL',
+      'and set `sslmode=verify-full&sslrootcert=FILE` in the URL; if there is none, ' +
+      '`sslmode=require&uselibpqcompat=true` encrypts without verifying the server',
   ],
   [
     /^ERR_TLS_CERT_ALTNAME_INVALID/,
     'the TLS connection to Postgres failed',
-    "in the URL, use a host name that the server's certificate lists",
+    "in the URL, use a host name that the server's certificate lists; if there is none, set " +
+      '`sslmode=verify-ca&sslrootcert=FILE&uselibpqcompat=true` to verify only the CA ' +
+      '(pg 8.15 or later)',
+  ],
+  [
+    /^CERT_(HAS_EXPIRED|NOT_YET_VALID)/,
+    'the TLS connection to Postgres failed',
+    "check this machine's clock, and renew the server's certificate or the one in `sslrootcert`",
+  ],
+  [
+    /server does not support SSL/,
+    'the TLS connection to Postgres failed',
+    'pg never falls back to plain text, even if `sslmode` is `prefer`, so enable TLS on the ' +
+      'server or set `sslmode=disable` in the URL',
   ],
   [
     /certificate|\bSSL\b|\bTLS\b/,
