@@ -1,6 +1,7 @@
 import type { ClusterOptions } from './options/join-cluster-options.ts';
 import { SendApi } from '../features/send/api.ts';
 import { Everywhere } from '../features/state/api/everywhere.ts';
+import { memberStates } from '../features/state/api/member-states.ts';
 import { Departure } from './departure.ts';
 import type { Instances } from './instances.ts';
 import { LiveMembers } from '../membership/api/live-members.ts';
@@ -87,11 +88,6 @@ export class FeatureApis {
     this.everywhere = new Everywhere(this.state, this.live);
     const offers = new Offers(node, this.ownState, () => platform.now());
     this.arrival = new Arrival(node, this.lockNode, offers, options);
-    this.services = new Services(node, this.live, offers, {
-      get: (key) => this.everywhere.get(key),
-      entries: (prefix) => this.everywhere.entries(prefix),
-      has: (member, key) => this.state.feature?.get(member, key) !== undefined,
-      onChange: (listener) => node.events.on('state-changed', listener),
-    });
+    this.services = new Services(node, offers, memberStates(this.state));
   }
 }

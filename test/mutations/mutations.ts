@@ -411,8 +411,8 @@ export const MUTATIONS: readonly Mutation[] = [
     id: 'service-of-dead-member',
     what: 'the instances of a service stay cached when members change',
     command: 'offer',
-    file: 'features/services/api/services.ts',
-    text: 'if (this.#cachedFor !== this.#live.list) this.#cache.clear();',
+    file: 'features/services/api/catalog.ts',
+    text: 'if (!this.#needsScan) this.#markMember(member.name);',
     instead: '',
   },
   {

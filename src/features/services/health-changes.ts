@@ -1,5 +1,4 @@
 /** Finds the instances whose health has changed. */
-import { healthyIn } from './by-service.ts';
 import { UNCHECKED, type ServiceInstance } from './instance.ts';
 
 export const SERVICE_EVENTS = ['service-failed', 'service-healthy'] as const;
@@ -17,10 +16,15 @@ export interface ServiceEvent {
   readonly healthy: number;
 }
 
-/** Compares two lists of one service. An instance that is withdrawn or has left has not failed. */
+/** The instances of one service on the members whose offers have changed. */
+export interface ServiceChange extends Pick<ServiceEvent, 'healthy'> {
+  readonly before: readonly ServiceInstance[];
+  readonly after: readonly ServiceInstance[];
+}
+
+/** An instance that is withdrawn or has left has not failed. */
 export function healthChanges(
-  before: readonly ServiceInstance[],
-  after: readonly ServiceInstance[],
+  { before, after, healthy }: ServiceChange,
   isDead: (member: string) => boolean,
 ): ServiceEvent[] {
   const known = new Map(before.filter(isChecked).map((each) => [idOf(each), each.isHealthy]));
@@ -30,7 +34,6 @@ export function healthChanges(
   const lost = before
     .filter(({ isHealthy, member }) => isHealthy && isDead(member))
     .map((each) => Object.freeze({ ...each, isHealthy: false, why: 'its member has failed' }));
-  const healthy = healthyIn(after);
   return [...changed, ...lost].map((instance) => ({
     type: instance.isHealthy ? 'service-healthy' : 'service-failed',
     instance,

@@ -10,6 +10,7 @@ import { Offers } from '../../features/services/api/offers.ts';
 import { Services } from '../../features/services/api/services.ts';
 import { fromHeld } from '../../features/state/api/changes.ts';
 import { Everywhere, type MemberValue } from '../../features/state/api/everywhere.ts';
+import { memberStates } from '../../features/state/api/member-states.ts';
 import { OwnState } from '../../features/state/api/state.ts';
 import { WriteWaits } from '../../features/state/api/write-waits.ts';
 import { stateFeature } from '../../features/state/index.ts';
@@ -44,12 +45,7 @@ export class Program {
       (check, end) => void this.after(0, () => endCheck(check(), end)),
     );
     this.everywhere = new Everywhere(state, live);
-    this.services = new Services(node, live, offers, {
-      get: (key) => this.everywhere.get(key),
-      entries: (prefix) => this.everywhere.entries(prefix),
-      has: (member, key) => state.feature?.get(member, key) !== undefined,
-      onChange: (listener) => this.events.on('state-changed', listener),
-    });
+    this.services = new Services(node, offers, memberStates(state), (run) => run());
     const start = (): void => {
       if (host.protocol.member(node.name)?.nodeId === this.instance) offers.start();
       else this.after(JOIN_MS, start);

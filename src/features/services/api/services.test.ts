@@ -316,3 +316,12 @@ test('an offer on all addresses has that of its member, and is no loss at a leav
   nodes.a.state.set('note', 1);
   expect(await world.until(nodes.a.leave())).toMatchObject({ undelivered: { state: ['note'] } });
 });
+
+test('an own instance follows a change of address', async () => {
+  const { nodes, world } = await worldCluster(['a', 'b']);
+  nodes.a.services.offer('web', { port: 1 });
+  expect(ports(nodes.a)).toEqual([1]);
+  world.apply({ type: 'move', node: 'a', address: '10.9.9.9:7946' });
+  await world.run(5000);
+  expect(nodes.a.services.list('web')).toMatchObject([{ host: '10.9.9.9' }]);
+});
