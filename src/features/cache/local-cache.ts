@@ -62,8 +62,8 @@ export class LocalCache {
   }
 
   setOwners(owners: readonly Contact[]): void {
-    const before = this.ring.members;
-    if (owners.length === before.length && owners.every((one) => before.includes(one))) return;
+    const before = new Set(this.ring.members);
+    if (owners.length === before.size && owners.every((one) => before.has(one))) return;
     this.ring = new Rendezvous(this.name, owners);
     this.movedUntilMs = this.store.lastExpiryMs + this.limits.staleMs;
   }

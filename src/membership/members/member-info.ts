@@ -125,9 +125,7 @@ export function equalTags(a: Tags, b: Tags): boolean {
 
 /** True if `tags` contains all of `where`. */
 export function hasTags(tags: Tags, where: Tags): boolean {
-  return Object.entries(where).every(
-    ([key, value]) => Object.hasOwn(tags, key) && tags[key] === value,
-  );
+  return Object.keys(where).every((key) => tags[key] === where[key] && Object.hasOwn(tags, key));
 }
 
 /** The tag `zone`. Members without it share the zone with the empty name. */

@@ -10,8 +10,8 @@
 import { hashText, ln, mix32 } from '../../core/index.ts';
 
 export class Rendezvous<M extends { readonly name: string }> {
-  /** Sorted by name, which breaks ties. */
-  readonly members: readonly M[];
+  readonly #members: readonly M[];
+  #sorted: readonly M[] | undefined;
   readonly #seed: number;
   readonly #hashes: Uint32Array;
   /** Undefined if all are equal, which saves the logarithms. */
@@ -19,11 +19,16 @@ export class Rendezvous<M extends { readonly name: string }> {
 
   /** @param name selects one of many independent distributions */
   constructor(name: string, members: readonly M[], weightOf?: (member: M) => number) {
-    this.members = members.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    this.#members = [...members];
     this.#seed = hashText(name);
-    this.#hashes = Uint32Array.from(this.members, (member) => hashText(member.name));
-    const weights = weightOf && this.members.map(weightOf);
+    this.#hashes = new Uint32Array(members.map((member) => hashText(member.name)));
+    const weights = weightOf && members.map(weightOf);
     this.#weights = weights?.some((weight) => weight !== weights[0]) ? weights : undefined;
+  }
+
+  /** Sorted by name, on demand: a ring is rebuilt after each change, and lookups need no order. */
+  get members(): readonly M[] {
+    return (this.#sorted ??= this.#members.toSorted(byName));
   }
 
   first(key: string): M | undefined {
@@ -32,19 +37,20 @@ export class Rendezvous<M extends { readonly name: string }> {
     let bestScore = -1;
     for (let i = 0; i < this.#hashes.length; i++) {
       const score = this.#score(i, keyHash);
-      if (score <= bestScore) continue;
+      if (score < bestScore) continue;
+      if (score === bestScore && byName(this.#members[i]!, this.#members[best]!) > 0) continue;
       best = i;
       bestScore = score;
     }
-    return this.members[best];
+    return this.#members[best];
   }
 
   /** All members, highest score first. */
   ranked(key: string): M[] {
     const keyHash = hashText(key, this.#seed);
-    return this.members
+    return this.#members
       .map((member, i) => ({ member, score: this.#score(i, keyHash) }))
-      .sort((a, b) => b.score - a.score)
+      .sort((a, b) => b.score - a.score || byName(a.member, b.member))
       .map(({ member }) => member);
   }
 
@@ -52,4 +58,9 @@ export class Rendezvous<M extends { readonly name: string }> {
     const hash = mix32(this.#hashes[index]! ^ keyHash);
     return this.#weights === undefined ? hash : this.#weights[index]! / -ln((hash + 0.5) / 2 ** 32);
   }
+}
+
+/** Also breaks ties between scores. */
+function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return a.name < b.name ? -1 : 1;
 }
