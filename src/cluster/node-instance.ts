@@ -2,7 +2,7 @@ import { notRunningError, withStackOf } from '../core/index.ts';
 import type { Address, HostCounters, ResourceUsage } from '../core/index.ts';
 import type { ProtocolCounters } from '../membership/counters.ts';
 import type { HearsayEvent, HearsayEnv } from './protocol/features.ts';
-import type { Undelivered, Member as Snapshot } from '../membership/events.ts';
+import type { Undelivered } from '../membership/events.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { ResourceCounts } from '../membership/usage.ts';
@@ -11,6 +11,7 @@ import { isLive, publicMember, type Member } from '../membership/api/member.ts';
 import type { HearsayHost, Platform } from './platform.ts';
 import type { EventRouter, NodeEvent } from '../membership/api/node-handle.ts';
 import { GuestFilter } from './events/guest-filter.ts';
+import { MemberCache } from './member-cache.ts';
 import { isGuest } from '../membership/members/guest.ts';
 
 /**
@@ -32,6 +33,7 @@ export class NodeInstance {
   #finalSnapshot: InstanceSnapshot | undefined;
   #router: EventRouter<HearsayEvent | NodeEvent> | undefined;
   readonly #guests = new GuestFilter();
+  #members: MemberCache | undefined;
   #isGuest: boolean | undefined;
   #isLeaving = false;
   #resolveClosed: (closed: Closed) => void = () => {};
@@ -131,7 +133,8 @@ export class NodeInstance {
   member(name: string): Member | undefined {
     if (this.#finalSnapshot !== undefined) return this.#finalSnapshot.members.get(name);
     const member = this.protocol.member(name);
-    return member === undefined || isGuest(member) ? undefined : this.#publicMember(member);
+    if (member === undefined || isGuest(member)) return undefined;
+    return publicMember(member, this.protocol.lastProbeOf(name));
   }
 
   get self(): Member {
@@ -170,14 +173,8 @@ export class NodeInstance {
     return addresses;
   }
 
-  *#currentMembers(onlyLive = false): Generator<Member> {
-    for (const member of this.protocol.allMembers(onlyLive)) {
-      if (!isGuest(member)) yield this.#publicMember(member);
-    }
-  }
-
-  #publicMember(member: Snapshot): Member {
-    return publicMember(member, this.protocol.lastProbeOf(member.name));
+  #currentMembers(onlyLive = false): Iterable<Member> {
+    return (this.#members ??= new MemberCache(this.protocol)).list(onlyLive);
   }
 
   #handleEnd(closed: Closed): void {

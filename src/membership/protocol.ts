@@ -258,6 +258,20 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.member(this.view.roster.slot(name));
   }
 
+  memberAt(slot: number): Member | undefined {
+    return this.view.member(slot);
+  }
+
+  /** All slots are below this number. */
+  get slotsEnd(): number {
+    return this.view.roster.capacity;
+  }
+
+  /** Sets the one observer that is told when a slot's member or last probe changes. */
+  observeSlots(observer: (slot: number) => void): void {
+    this.view.roster.onChange = observer;
+  }
+
   *allMembers(onlyLive = false): Generator<Member> {
     const { roster } = this.view;
     for (const slot of roster.slots()) {

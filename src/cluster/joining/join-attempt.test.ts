@@ -49,6 +49,8 @@ async function attempt(
   const protocol = {
     self: { address: own, tags: {} },
     allMembers: () => state.members,
+    slotsEnd: 0,
+    observeSlots() {},
     checksum: () => 0,
     holdings: () => [],
     health: 0,

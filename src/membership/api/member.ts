@@ -9,8 +9,10 @@ export interface Member extends Omit<Snapshot, 'peer'> {
   readonly probe?: ProbeRecord;
 }
 
+type Draft = { -readonly [Field in keyof Member]: Member[Field] };
+
 /** Removes `peer`, which is only valid inside this process. */
-export function publicMember(snapshot: Snapshot, probe?: ProbeRecord): Member {
+export function publicMember(snapshot: Omit<Snapshot, 'peer'>, probe?: ProbeRecord): Member {
   const {
     name,
     address,
@@ -22,13 +24,12 @@ export function publicMember(snapshot: Snapshot, probe?: ProbeRecord): Member {
     start,
     counter,
   } = snapshot;
-  const { trouble } = snapshot;
-  const usual = { name, address, nodeId, status, quality, tags, streams, start, counter };
-  const member = trouble === undefined ? usual : { ...usual, trouble };
-  if (probe === undefined) return member;
-  return probe.rttMs === undefined
-    ? { ...member, probe }
-    : { ...member, rttMs: probe.rttMs, probe };
+  const member: Draft = { name, address, nodeId, status, quality, tags, streams, start, counter };
+  // Assignments, because spreads are many times slower and this runs for every listed member.
+  if (snapshot.trouble !== undefined) member.trouble = snapshot.trouble;
+  if (probe?.rttMs !== undefined) member.rttMs = probe.rttMs;
+  if (probe !== undefined) member.probe = probe;
+  return member;
 }
 
 /** True if the member is alive, or suspect but not yet declared dead. */

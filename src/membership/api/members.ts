@@ -2,7 +2,7 @@ import { hasTags, type Tags } from '../members/member-info.ts';
 import type { Quality } from '../members/quality.ts';
 import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
-import { isLive, type Member } from './member.ts';
+import type { Member } from './member.ts';
 import type { SubscribeOptions } from './subscription.ts';
 
 /**
@@ -41,8 +41,8 @@ export class Members implements Iterable<Member> {
   }
 
   /** Iterates over the live members, this node included. */
-  *[Symbol.iterator](): Iterator<Member> {
-    for (const member of this.#all(true)) if (isLive(member)) yield member;
+  [Symbol.iterator](): Iterator<Member> {
+    return this.#all(true)[Symbol.iterator]();
   }
 
   /** Number of live members, this node included. */

@@ -20,6 +20,8 @@ export class MemberTable {
   #live = 0;
   #checksum = 0;
   #version = 0;
+  /** Invalidates a cached member. Code that stores member data elsewhere calls it too. */
+  onChange: ((slot: number) => void) | undefined;
 
   constructor(interner: MemberInterner) {
     this.#interner = interner;
@@ -217,6 +219,7 @@ export class MemberTable {
   #write(slot: number, entry: number): void {
     if (this.#changes === undefined) this.#entries[slot] = entry;
     else this.#changes.set(slot, entry);
+    this.onChange?.(slot);
   }
 
   #slotIfKnown(slot: number): number {

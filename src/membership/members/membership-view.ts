@@ -235,6 +235,7 @@ export class MembershipView extends MemberList {
     const before = this.member(slot);
     if (tags === undefined) this.largeTags?.delete(nodeId);
     else (this.largeTags ??= new Map()).set(nodeId, tags);
+    if (slot >= 0) this.roster.onChange?.(slot);
     const member = this.member(slot);
     if (slot === this.selfSlot || before === undefined || member?.nodeId !== nodeId) return;
     if (!isLive(member.status) || equalTags(before.tags, member.tags)) return;

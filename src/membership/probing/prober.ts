@@ -334,6 +334,7 @@ export class Prober {
     via?: string,
   ): void {
     this.#records?.add(probe.slot, probe.info.peer, { at: env.wallMs, path, via, tookMs });
+    this.#view.roster.onChange?.(probe.slot);
   }
 
   /** Suspects the member if the period ended without an ack. */
