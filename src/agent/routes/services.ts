@@ -1,5 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { parseTags } from '../../core/setting-text.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
 import * as answers from '../api/answers.ts';
 import { flag } from '../api/fields.ts';
@@ -23,7 +25,7 @@ export const serviceRoutes = [
       const filter = { where: parseTags([query.tag]) };
       if (!query.watch) return cluster.services.list(path.name, filter);
       const lists = cluster.services.watch(path.name, filter);
-      return sendEvents(context, { return: async () => lists.return!() }, notices(lists));
+      return sendEvents(context, { return: async () => lists.return!() }, notices(cluster, lists));
     },
   }),
   route('GET', '/v1/prometheus/targets', {
@@ -42,10 +44,16 @@ export const serviceRoutes = [
   }),
 ];
 
+/** Each notice repeats the whole list, so a pause after it merges the changes of a burst. */
 async function* notices(
+  cluster: Cluster,
   lists: AsyncIterable<ServiceInstance[]>,
 ): AsyncGenerator<{ type: 'instances'; instances: ServiceInstance[] }> {
-  for await (const instances of lists) yield { type: 'instances', instances };
+  for await (const instances of lists) {
+    yield { type: 'instances', instances };
+    await sleep(instances.length * PAUSE_MS_PER_INSTANCE, undefined, { ref: false });
+    if (cluster.phase === 'stopped') return; // Its empty list would look like an outage.
+  }
 }
 
 /** Prometheus refuses the whole list if the name of one label has other characters. */
@@ -60,3 +68,6 @@ function labelsOf({ service, member, isHealthy, tags }: ServiceInstance): Record
     Array.from(labels, ([name, value]) => [`__meta_hearsay_${name}`, value]),
   );
 }
+
+/** 100 ms for 1,000 instances. It limits a stream to about 2 MB/s. */
+const PAUSE_MS_PER_INSTANCE = 0.1;

@@ -21,6 +21,7 @@ export class Screen {
   readonly #render: (rows: number, columns: number) => readonly StyledLine[];
   #shown: string[] = [];
   #open = false;
+  #nextFrame: NodeJS.Timeout | undefined;
 
   constructor(
     terminal: Terminal,
@@ -43,8 +44,18 @@ export class Screen {
   close(): void {
     if (!this.#open) return;
     this.#open = false;
+    clearTimeout(this.#nextFrame);
+    this.#nextFrame = undefined;
     this.#terminal.off('resize', this.#resized);
     this.#terminal.write(`${CURSOR_ON}${ALTERNATE_OFF}`);
+  }
+
+  /** Draws once for a whole burst of calls. */
+  drawSoon(): void {
+    this.#nextFrame ??= setTimeout(() => {
+      this.#nextFrame = undefined;
+      this.draw();
+    }, FRAME_MS).unref();
   }
 
   draw(): void {
@@ -68,6 +79,8 @@ export class Screen {
   };
 }
 
+/** Still looks immediate. */
+const FRAME_MS = 100;
 const ALTERNATE_ON = '\u001B[?1049h';
 const ALTERNATE_OFF = '\u001B[?1049l';
 const CURSOR_ON = '\u001B[?25h';

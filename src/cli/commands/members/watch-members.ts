@@ -46,7 +46,7 @@ async function drawMembers(client: HearsayClient, members: WatchedMembers): Prom
     for await (const event of client.liveEvents()) {
       if (event.type === 'disconnected') problem = event.message;
       else members.apply(event, Date.now());
-      screen.draw();
+      screen.drawSoon();
     }
   } finally {
     screen.close(); // The agent may refuse, for example after a change of its tokens.

@@ -8,7 +8,7 @@ import type { IsWanted } from './member-filter.ts';
 /** Member list of an agent, kept current by its events. */
 export class WatchedMembers {
   readonly #filter: IsWanted;
-  #members: ReadonlyMap<string, ListedMember> = new Map();
+  #members = new Map<string, ListedMember>();
   /** Names of all members that were live at some time. */
   readonly #live = new Set<string>();
   #agentName = '';
@@ -50,7 +50,7 @@ export class WatchedMembers {
     // Events have neither the round trip nor the time.
     const times = timesAfter(known, event.member, now);
     const member = { ...event.member, rttMs: known?.rttMs ?? null, ...times };
-    this.#members = new Map(this.#members).set(name, member);
+    this.#members.set(name, member);
     return this.#changes(new Map(known && [[name, known]]), new Map([[name, member]]));
   }
 
