@@ -1,5 +1,6 @@
 import type { ClusterEventOf, ClusterEventType } from './events.ts';
 import type { NodeId, Status } from '../../core/index.ts';
+import type { Tags } from '../../membership/members/member-info.ts';
 
 /** Recorded event of a member. */
 export type HistoryEntry = {
@@ -67,6 +68,20 @@ export interface RecordedStatus {
   /** Time on that member, in ms since 1970. */
   readonly at: number;
   readonly status: Status;
+}
+
+/** One failure of a member, with the tags that it had at the time. */
+export interface Failure {
+  readonly at: number;
+  readonly tags: Tags;
+  readonly isTimeout: boolean;
+}
+
+/** False if the member's machine reported that the process is gone. */
+export function isTimeout({
+  accusers = [],
+}: Partial<EventFields<'member-failed', 'accusers'>>): boolean {
+  return accusers.every(({ met }) => met === 'silence');
 }
 
 /** End of an identity, by its certificate or by `until` in the trust file. */

@@ -166,3 +166,29 @@ test('adopted entries replace the earlier ones, and later ones follow', () => {
     'x left',
   ]);
 });
+
+test.each([1000, 20_000])('a full history of %i members keeps the newest crash', (size) => {
+  const { history, emit } = createHistory();
+  const restart = (name: string) => {
+    emit({ type: 'member-left', member: member(name) });
+    emit({ type: 'member-rejoined', member: member(name), before: member(name, 'x0', 'left') });
+  };
+  for (let i = 0; i < 20_000; i++) restart(`n${i % size}`);
+  emit({ type: 'member-failed', member: member('n999'), accusers: [] });
+  for (let i = 0; i < 500; i++) restart(`n${i}`);
+  expect(history.size).toBe(16_384);
+  expect(history.entriesOf('n999').at(-1)?.type).toBe('failed');
+});
+
+test('failures include restarts of suspects, and outlast other events', () => {
+  const { history, emit } = createHistory();
+  emit({ type: 'member-failed', member: member('x'), accusers: [{ by: 'a', met: 'silence' }] });
+  for (const status of ['dead', 'suspect', 'left']) {
+    emit({ type: 'member-rejoined', member: member('x', 'x2'), before: member('x', 'x1', status) });
+  }
+  for (let i = 0; i < 100; i++) emit({ type: 'member-updated', member: member('x'), changed: [] });
+  expect(history.failures.byMember.get('x')).toMatchObject([
+    { at: 1010, isTimeout: true },
+    { at: 1030, isTimeout: false },
+  ]);
+});

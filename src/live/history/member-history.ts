@@ -1,8 +1,8 @@
 /**
  * Records the events of each member, for `hearsay members NAME`.
  *
- * The number of entries is limited for each member and in total. Above the total limit, the member
- * without news for the longest time loses its oldest entry.
+ * The number of entries is limited for each member and in total. Above the total limit, the oldest
+ * entries go first, but a live member keeps its latest one.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent, ClusterEventType } from '../../cluster/events/events.ts';
@@ -17,6 +17,7 @@ import type {
 } from '../../cluster/events/history-entry.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
+import { FailureLog } from './failure-log.ts';
 
 /** Direct access to the protocol. `Cluster.load` is too slow to read for every suspicion. */
 type ProtocolOf = () => Pick<HearsayProtocol, 'grantOf' | 'suspectCount'> | undefined;
@@ -25,12 +26,15 @@ export const MEMBER_TIMES = ['since', 'unsoundSince'] as const;
 type MemberTime = (typeof MEMBER_TIMES)[number];
 
 export class MemberHistory {
+  readonly failures: FailureLog;
   readonly #cluster: Cluster;
   readonly #clock: () => number;
   readonly #protocol: ProtocolOf | undefined;
-  /** Sorted by the time of the last entry, oldest first. */
   readonly #members = new Map<string, MemberLog>();
-  #entryCount = 0;
+  /** The entries that may be dropped, oldest first, with their members' names. */
+  readonly #queue = new Map<HistoryEntry, string>();
+  /** Live members whose only entry is older than the queue. It says since when they are up. */
+  readonly #spared = new Set<string>();
   /** Time of the last packet with another key, by sender. */
   readonly #otherKeys = new BoundedMap<string, number>(SENDERS_MAX);
   /** Suspects with a closed port or another instance at their address. */
@@ -47,6 +51,7 @@ export class MemberHistory {
   constructor(cluster: Cluster, clock: () => number = Date.now, protocol?: ProtocolOf) {
     this.#cluster = cluster;
     this.#clock = clock;
+    this.failures = new FailureLog(clock());
     this.#protocol = protocol;
     for (const type of RECORDED_EVENTS) cluster.on(type, (event) => this.#handleEvent(event));
     cluster.on('rejected', ({ reason, source }) => {
@@ -56,7 +61,7 @@ export class MemberHistory {
 
   /** Number of entries of all members. */
   get size(): number {
-    return this.#entryCount;
+    return this.#queue.size + this.#spared.size;
   }
 
   /** Returns the entries of a member, oldest first. */
@@ -66,10 +71,10 @@ export class MemberHistory {
 
   /** Returns the latest entries of all members, oldest first. */
   latest(count: number): NamedHistoryEntry[] {
-    const all = [...this.#members].flatMap(([name, { entries }]) =>
-      entries.map((entry) => ({ name, ...entry })),
-    );
-    const own = all.filter(({ at }) => at > this.#adopted.until).sort((a, b) => a.at - b.at);
+    const own = [...this.#queue]
+      .slice(-count)
+      .filter(([{ at }]) => at > this.#adopted.until)
+      .map(([entry, name]) => ({ name, ...entry }));
     return [...this.#adopted.entries, ...own].slice(-count);
   }
 
@@ -126,6 +131,7 @@ export class MemberHistory {
 
   #handleEvent(event: ClusterEvent): void {
     const { name, nodeId } = 'member' in event ? event.member : this.#cluster.self;
+    this.failures.handleEvent(event, this.#clock());
     const historyEvent = this.#historyEvent(event);
     if (historyEvent !== undefined)
       this.#add(name, { at: this.#clock(), life: nodeId, ...historyEvent });
@@ -209,7 +215,6 @@ export class MemberHistory {
 
   #add(name: string, entry: HistoryEntry): void {
     const log: MemberLog = this.#members.get(name) ?? { entries: [], since: entry.at };
-    this.#members.delete(name);
     this.#members.set(name, log);
     if (!isSameStatus(entry)) {
       log.since = entry.at;
@@ -220,28 +225,20 @@ export class MemberHistory {
       this.#refusing.add(name);
     }
     log.entries.push(entry);
-    this.#entryCount++;
-    if (log.entries.length > ENTRIES_PER_MEMBER_MAX) this.#dropOldest(name, log);
-    while (this.#entryCount > ENTRIES_MAX) {
-      const oldest = this.#leastNeeded();
-      if (oldest === undefined) return;
-      this.#dropOldest(...oldest);
+    this.#queue.set(entry, name);
+    if (this.#spared.delete(name) || log.entries.length > ENTRIES_PER_MEMBER_MAX) {
+      this.#queue.delete(log.entries.shift()!);
     }
+    while (this.size > ENTRIES_MAX) this.#retireOldest();
   }
 
-  /** The departed member that has been quiet for longest, or else any such member. */
-  #leastNeeded(): [string, MemberLog] | undefined {
-    for (const [name, log] of this.#members) {
-      if (ENDINGS.has(log.entries.at(-1)!.type)) return [name, log];
-    }
-    return this.#members.entries().next().value;
-  }
-
-  /** Also drops the member if it has no entries left. */
-  #dropOldest(name: string, log: MemberLog): void {
-    log.entries.shift();
-    this.#entryCount--;
-    if (log.entries.length === 0) this.#members.delete(name);
+  #retireOldest(): void {
+    const [entry, name] = this.#queue.entries().next().value!;
+    const { entries } = this.#members.get(name)!;
+    this.#queue.delete(entry);
+    if (entries.length > 1) entries.shift();
+    else if (!ENDINGS.has(entry.type) && this.#spared.size < SPARED_MAX) this.#spared.add(name);
+    else this.#members.delete(name);
   }
 }
 
@@ -275,5 +272,7 @@ const ENDINGS: ReadonlySet<HistoryEntry['type']> = new Set(['failed', 'left', 'e
 const ENTRIES_PER_MEMBER_MAX = 64;
 /** 8 MB, at some 500 B each. */
 const ENTRIES_MAX = 16_384;
+/** Leaves room for thousands of new entries, however large the cluster is. */
+const SPARED_MAX = 10_240;
 /** As many as fit in an answer of one packet. */
 const PAUSES_MAX = 32;
