@@ -119,3 +119,10 @@ const EXIT_CODE_BY_ERROR: Readonly<Record<ErrorCode, number>> = {
   WRITE_TIMEOUT: ExitCode.Failed,
   NO_MAJORITY: ExitCode.Failed,
 };
+
+/** For commands that run until Ctrl-C, which is then no failure. */
+export function exitOnSignals(): void {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    process.once(signal, () => process.exit(ExitCode.Ok));
+  }
+}

@@ -54,6 +54,11 @@ export function jsonText(value: unknown, indent?: number): string {
 /** A list of numbers on several lines. It becomes one line. */
 const NUMBER_LIST = /\[\n\s*((?:[-+.\de]+|null)(?:,\n\s*(?:[-+.\de]+|null))*)\n\s*\]/g;
 
+/** True if standard output is a terminal that can be updated in place. */
+export function canRedraw(): boolean {
+  return process.stdout.isTTY && process.env['TERM'] !== 'dumb';
+}
+
 /** Width of standard output; 80 if it is not a terminal. */
 export function terminalColumns(): number {
   return process.stdout.isTTY ? process.stdout.columns : 80;

@@ -46,3 +46,12 @@ export { HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
 export type { Aggregate } from '../features/state/api/everywhere.ts';
 export type { ServiceInstance } from '../features/services/instance.ts';
 export type { JsonLike } from '../features/kit/sendable.ts';
+export type {
+  ClusterStatus,
+  CommonTag,
+  FlappingMember,
+  MemberGroup,
+  ServiceCounts,
+  StatusCounts,
+  TagCounts,
+} from '../agent/client/status/cluster-status.ts';

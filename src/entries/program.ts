@@ -43,6 +43,7 @@ const GROUPS: Readonly<Record<string, CommandModules>> = {
     agent: async () => (await import('../cli/commands/agent.ts')).registerAgent,
     'join leave evict tags': async () =>
       (await import('../cli/commands/membership.ts')).registerMembership,
+    status: async () => (await import('../cli/commands/status.ts')).registerStatus,
     members: async () => (await import('../cli/commands/members.ts')).registerMembers,
     info: async () => (await import('../cli/commands/info.ts')).registerInfo,
     dashboard: async () => (await import('../cli/commands/dashboard.ts')).registerDashboard,

@@ -173,6 +173,12 @@ export class LiveCluster implements Platform {
     return this.#host?.protocol.grantOf(name);
   }
 
+  /** Time since each departed member died or left, even if that was before this node joined. */
+  tombstoneAges(): Map<string, number> {
+    if (this.#host?.isStopped !== false) return new Map();
+    return this.#host.call((protocol, { now }) => new Map(protocol.tombstoneAges(now)));
+  }
+
   #lockAges(tokens: ReadonlySet<unknown>): Record<number, number> {
     return this.#host!.call((protocol, { now }) =>
       protocol.feature(locksFeature).calls.agesOf(now, tokens),

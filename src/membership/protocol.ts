@@ -287,6 +287,13 @@ export abstract class MembershipProtocol<M extends Message> {
     }
   }
 
+  /** Time since each departed member died or left, by name. */
+  *tombstoneAges(now: number): Generator<[name: string, ageMs: number]> {
+    const { roster, tombstones } = this.view;
+    for (const slot of tombstones.keys())
+      yield [roster.info(slot)!.name, tombstones.ageMs(slot, now)];
+  }
+
   get membersVersion(): number {
     return this.view.roster.version;
   }

@@ -24,6 +24,9 @@ import { AgentConnection } from './agent-connection.ts';
 import { RemoteLock, type LockOptions } from './remote-lock.ts';
 import type { Disconnected, HearsayClientOptions } from './agent-connection.ts';
 import type { JsonLike } from '../../features/kit/sendable.ts';
+import type { ClusterStatus } from './status/cluster-status.ts';
+import { RECENT_MS } from './status/facts.ts';
+import { ignoreUnknownRoute, olderAgentStatus } from './status/older-agent.ts';
 
 /**
  * Client for the HTTP API of an agent, in Node.js and in browsers.
@@ -54,6 +57,17 @@ export class HearsayClient {
 
   async counters(): Promise<ClusterCounters> {
     return this.#connection.request('GET', '/v1/counters');
+  }
+
+  /**
+   * Summarizes the cluster's health: what failed, and what the failures have in common. Failures
+   * older than `recentMs` (default: 15 minutes) are counted, but don't decide the verdict.
+   */
+  async status(options: { readonly recentMs?: number | undefined } = {}): Promise<ClusterStatus> {
+    const { recentMs = RECENT_MS } = options;
+    const route = `/v1/status?recent=${encodeURIComponent(recentMs)}ms`;
+    const status = this.#connection.request<ClusterStatus>('GET', route);
+    return (await status.catch(ignoreUnknownRoute)) ?? olderAgentStatus(this, recentMs);
   }
 
   async members(all = false): Promise<ListedMember[]> {

@@ -162,3 +162,6 @@ export type LockNotice =
   | { readonly type: 'granted'; readonly token: number; readonly lease: string }
   | { readonly type: 'busy' }
   | { readonly type: 'failed' | 'lost'; readonly code: ErrorCode; readonly message: string };
+
+/** Entries in `GET /v1/history`: more than a person reads, and less than 1 MB. */
+export const HISTORY_MAX = 500;

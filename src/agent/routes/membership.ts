@@ -1,10 +1,13 @@
 import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Member } from '../../membership/api/member.ts';
-import type { ListedMember, MemberDetails } from '../client/messages.ts';
+import { HISTORY_MAX, type ListedMember, type MemberDetails } from '../client/messages.ts';
 import { explainSuspicion } from '../client/explanation/explain-suspicion.ts';
 import { shownStatus } from '../client/shown-status.ts';
 import { HearsayError } from '../../core/index.ts';
+import { parseDuration } from '../../core/setting-text.ts';
+import { clusterStatus } from '../api/status-answer.ts';
+import { agentStatus } from '../membership/agent-status.ts';
 import { collectViews } from '../membership/member-views.ts';
 import { askForPauses } from '../membership/own-pauses.ts';
 import { missingProcesses, witnessedHistory } from '../membership/witnesses.ts';
@@ -14,6 +17,16 @@ import { dottedMember, flag } from '../api/fields.ts';
 import { route, type AgentParts, type ApiContext } from '../api/route.ts';
 
 export const memberRoutes = [
+  route('GET', '/v1/status', {
+    role: 'read',
+    summary: 'Summarize failures by tag and service',
+    query: {
+      recent: z.string().refine(isDuration, 'expected a duration such as 15m').default('15m'),
+    },
+    answer: clusterStatus,
+    handle: ({ agent, query }) =>
+      agentStatus(agent.cluster, agent.history, parseDuration(query.recent, 's')),
+  }),
   route('GET', '/v1/members', {
     role: 'read',
     summary: 'List the live members, or all that this node knows',
@@ -67,8 +80,10 @@ export const memberRoutes = [
   }),
 ];
 
-/** More than a person reads, and less than 1 MB. */
-const HISTORY_MAX = 500;
+function isDuration(text: string): boolean {
+  const ms = parseDuration(text) ?? 0;
+  return ms > 0 && Number.isFinite(ms);
+}
 
 /** The released programs give a GET a content type and no `accept`, unlike other clients. */
 function isReleasedProgram({ env, req }: ApiContext): boolean {

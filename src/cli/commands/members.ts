@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { UsageError } from '../../core/index.ts';
-import { missingText } from '../../features/missing/api.ts';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
+import { reportDead, reportMissing } from '../control/left-out.ts';
 import { memberFilter, parseStatuses } from './members/member-filter.ts';
 import type { IsWanted, MemberFilter } from './members/member-filter.ts';
 import { watchMembers } from './members/watch-members.ts';
@@ -31,7 +31,7 @@ changed. "dead" means declared failed (the member-failed event). An "unsound"
 member is running but degraded: it is often suspected ("quality" in JSON).
 --status sound lists the other live members.
 
-Running processes that haven't joined are reported on stderr.
+Dead members, and running processes that haven't joined, are noted on stderr.
 Pass a name to see a member's history, why it was last suspected, and what to
 check. With --watch, members that fail or leave stay in the list.
 
@@ -71,8 +71,9 @@ async function listMembers(
   const members = known.filter((member) => filter(member));
   members.sort((a, b) => (a.name < b.name ? -1 : 1));
   print(flags, members, memberTable(members, Date.now(), tableColumns()));
-  // An agent of release 0.3 lacks this route.
-  for (const one of await client.missing().catch(() => [])) writeError(missingText([one]));
+  const hidden = known.filter((one) => one.status === 'dead' && !filter(one) && filter(one, true));
+  reportDead(hidden.length, 'add --all, or see `hearsay status`');
+  await reportMissing(client);
 }
 
 /** @throws UsageError BAD_OPTION if there is an option for lists */

@@ -3,6 +3,7 @@ import { parseTags } from '../../core/setting-text.ts';
 import { hasTags } from '../../membership/members/member-info.ts';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
+import { reportLost } from '../control/left-out.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { tableColumns, writeError } from '../output.ts';
 import { serviceLines } from '../text/service-text.ts';
@@ -22,11 +23,15 @@ export function registerServices(program: Command): void {
     .addHelpText('after', HELP)
     .action(async (name: string | undefined, flags: ServiceFlags) => {
       const where = parseTags(flags.tag ?? []);
-      const instances = (await withCluster(flags, async (client) => client.services()))
-        .filter(({ service }) => name === undefined || service === name)
-        .filter(({ tags }) => hasTags(tags, where))
-        .filter(({ isHealthy }) => isHealthy || flags.healthy !== true);
-      print(flags, instances, serviceLines(instances, tableColumns()));
+      const instances = await withCluster(flags, async (client) => {
+        const listed = (await client.services())
+          .filter(({ service }) => name === undefined || service === name)
+          .filter(({ tags }) => hasTags(tags, where))
+          .filter(({ isHealthy }) => isHealthy || flags.healthy !== true);
+        print(flags, listed, serviceLines(listed, tableColumns()));
+        await reportLost(client, name);
+        return listed;
+      });
       if (name === undefined || instances.some(({ isHealthy }) => isHealthy)) return;
       const filter = flags.tag === undefined ? '' : ' with these tags';
       writeError(`the service ${JSON.stringify(name)} has no healthy instance${filter}`);

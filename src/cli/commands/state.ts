@@ -12,6 +12,7 @@ import {
   withAgent,
   withCluster,
 } from '../control/control-options.ts';
+import { reportAllDead } from '../control/left-out.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeContent, writeError, writeJson } from '../output.ts';
@@ -89,6 +90,7 @@ async function printAllMembers(
   }
   const lines = found.map(({ member, ...entry }) => `${member}  ${entryLine(entry)}`);
   print(flags, found, lines);
+  await reportAllDead(client);
 }
 
 function parseKey(text: string): string {
@@ -101,7 +103,10 @@ function addAggregate(to: Command): Command {
     .argument('<key>', 'state key to aggregate', parseKey)
     .addHelpText('after', AGGREGATE_HELP)
     .action(async (key: string, flags: ControlFlags) => {
-      const aggregate = await withCluster(flags, async (client) => client.aggregate(key));
+      const aggregate = await withCluster(flags, async (client) => {
+        await reportAllDead(client);
+        return client.aggregate(key);
+      });
       const { skipped, ...numbers } = aggregate;
       const lines = Object.entries(numbers).map(([name, value]) => `${name.padEnd(9)}${value}`);
       if (skipped > 0)

@@ -1,7 +1,7 @@
 /** The command `hearsay members --watch`. */
 import type { HearsayClient } from '../../../agent/client/hearsay-client.ts';
-import { ExitCode } from '../../exit-codes.ts';
-import { writeJson, writeLines } from '../../output.ts';
+import { exitOnSignals } from '../../exit-codes.ts';
+import { canRedraw, writeJson, writeLines } from '../../output.ts';
 import { Screen } from '../../text/screen.ts';
 import { memberScreen } from '../../text/member-screen.ts';
 import { memberTable } from '../../text/member-table.ts';
@@ -17,8 +17,7 @@ export async function watchMembers(
 ): Promise<void> {
   const members = new WatchedMembers(filter);
   members.replaceAll(await client.members(true));
-  const onScreen = !isJson && process.stdout.isTTY && process.env['TERM'] !== 'dumb';
-  if (onScreen) await drawMembers(client, members);
+  if (!isJson && canRedraw()) await drawMembers(client, members);
   else await printChanges(client, members, isJson);
 }
 
@@ -70,12 +69,6 @@ async function printChanges(
       for (const change of members.apply(event, Date.now())) writeObservedEvent(change, isJson);
     }
     isReachable = event.type !== 'disconnected';
-  }
-}
-
-function exitOnSignals(): void {
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => process.exit(ExitCode.Ok));
   }
 }
 

@@ -1,0 +1,51 @@
+/** The response of `GET /v1/status`, for the documentation. */
+import { z } from 'zod';
+import type { ClusterStatus } from '../client/status/cluster-status.ts';
+
+const count = z.int().nonnegative();
+const counts = { alive: count, suspect: count, dead: count, left: count, evicted: count };
+const group = z
+  .object({
+    count,
+    names: z.array(z.string()).describe('Up to three'),
+    firstAgoMs: z.number().nullable(),
+    lastAgoMs: z.number().nullable(),
+    common: z
+      .array(z.object({ key: z.string(), value: z.string(), count, total: count }))
+      .describe('Tags that the group shares more often than chance explains'),
+  })
+  .meta({ id: 'MemberGroup' });
+
+export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
+  verdict: z.enum(['ok', 'warning', 'failing', 'cut-off', 'not-joined']),
+  recentMs: z.number(),
+  historyMs: z.number().describe('How far back repeated failures are known'),
+  isComplete: z.boolean(),
+  members: z.object(counts),
+  failed: group,
+  suspect: group,
+  unsound: group,
+  recovered: group,
+  started: group,
+  left: group,
+  flapping: z.array(z.object({ name: z.string(), failures: count, lastAgoMs: z.number() })),
+  flappingOmitted: count,
+  tags: z.array(
+    z.object({
+      key: z.string(),
+      values: z.array(z.object({ value: z.string(), ...counts })),
+      valuesOmitted: count,
+    }),
+  ),
+  tagsOmitted: count,
+  services: z.array(
+    z.object({
+      name: z.string(),
+      healthy: count,
+      unhealthy: count,
+      lost: count,
+      recentlyLost: count,
+    }),
+  ),
+  servicesOmitted: count,
+});

@@ -1,0 +1,59 @@
+import type { MemberGroup } from './cluster-status.ts';
+import type { StatusTexts } from './english.ts';
+import { countText, isExact, isOneEvent, nameText, tagText, timeText } from './phrases.ts';
+
+export const chinese: StatusTexts = {
+  notJoined: '本代理尚未加入集群：请检查它的种子地址和日志。',
+  cutOff: '本代理可能已与集群失联：大多数成员没有回应它。请检查它的网络，或查看另一个代理。',
+  ok: (alive, dead) => `${members(alive)}${dead === 0 && alive > 1 ? '全部' : ''}在线。`,
+  failed: (group, total) =>
+    `${share(group, total)}${when(group)}发生故障${which(group) || '，没有明显相关的标签'}。`,
+  suspect: (group, total) => `${share(group, total)}没有回应${which(group)}。`,
+  unsound: (group, total) => `${share(group, total)}仍在运行但不稳定${which(group)}。`,
+  recovered: (group) => `${members(group.count)}${when(group)}发生故障，现已恢复${which(group)}。`,
+  started: (group) => `${members(group.count)}${when(group)}启动${which(group)}。`,
+  left: (group) => `${members(group.count)}${when(group)}正常退出${which(group)}。`,
+  flapping: ({ name, failures, lastAgoMs }) =>
+    `${nameText(name)} 在过去一小时内故障 ${countText(failures)} 次，` +
+    `最近一次在 ${time(lastAgoMs)}前。`,
+  moreFlapping: (count) => `另有 ${members(count)}反复故障。`,
+  down: ({ name, lost, unhealthy }) =>
+    `${nameText(name)} 没有健康的实例（${losses(lost, unhealthy)}）。`,
+  degraded: ({ name, healthy, recentlyLost, unhealthy }) =>
+    `${nameText(name)} 还有 ${countText(healthy)} 个健康的实例（${losses(recentlyLost, unhealthy)}）。`,
+  moreServices: (count, down) =>
+    `另有 ${countText(count)} 个服务受到影响` +
+    `${down > 0 ? `，其中 ${countText(down)} 个没有健康的实例` : ''}。`,
+  earlier: (count, recentMs) => `${members(count)}已故障超过 ${time(recentMs)}，尚未恢复。`,
+  oldAgent: '升级本代理后，才能看到丢失的服务实例和完整的故障时间。',
+  shortHistory: (ms) => `历史记录只涵盖最近 ${time(ms)}，可能缺少更早的崩溃。`,
+};
+
+function which(group: MemberGroup): string {
+  const { common, count, names } = group;
+  if (common.length === 0) return count > names.length ? '' : `：${names.map(nameText).join('、')}`;
+  if (isExact(group)) return `：${common.map(tagText).join(' 或 ')} 的全部成员`;
+  const parts = common.map((tag) =>
+    tag.count === tag.total
+      ? `${tagText(tag)} 的全部 ${members(tag.total)}`
+      : `${tagText(tag)} 的 ${members(tag.total)}中的 ${countText(tag.count)} 个`,
+  );
+  return `${common[0]!.count === count ? '：' : '，包括 '}${parts.join('，以及 ')}`;
+}
+
+function when(group: MemberGroup): string {
+  if (group.firstAgoMs === null) return '';
+  const age = time(group.firstAgoMs);
+  return isOneEvent(group) ? `在 ${age}前` : `在最近 ${age}内`;
+}
+
+function losses(lost: number, unhealthy: number): string {
+  return Object.entries({ 丢失: lost, 不健康: unhealthy })
+    .flatMap(([word, count]) => (count > 0 ? `${countText(count)} 个${word}` : []))
+    .join('，');
+}
+
+const share = ({ count }: MemberGroup, total: number): string =>
+  `${members(total)}中有 ${countText(count)} 个`;
+const members = (count: number): string => `${countText(count)} 个成员`;
+const time = (ms: number): string => timeText(ms, ['秒', '分钟', '小时']);

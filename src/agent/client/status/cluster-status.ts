@@ -1,0 +1,105 @@
+/** A summary of the cluster's health, as one agent sees it. Its size is bounded. */
+export interface ClusterStatus {
+  /**
+   * - `ok`: nothing needs attention.
+   * - `warning`: members are suspect, unsound or keep failing, or a service is degraded.
+   * - `failing`: members failed recently and are still dead, or a service is down.
+   * - `cut-off`: the agent itself may be cut off, so the rest may be wrong.
+   * - `not-joined`: the agent isn't in a cluster.
+   */
+  readonly verdict: 'ok' | 'warning' | 'failing' | 'cut-off' | 'not-joined';
+  /** How long an event counts as recent, in ms. */
+  readonly recentMs: number;
+  /** How far back repeated failures are known, in ms. At most an hour. */
+  readonly historyMs: number;
+  /** False if the agent is too old to report lost service instances and all failure times. */
+  readonly isComplete: boolean;
+  /** All known members, including those that failed or left long ago. */
+  readonly members: StatusCounts;
+  /** Members that failed recently and are still dead. */
+  readonly failed: MemberGroup;
+  /** Members that failed recently and are back. */
+  readonly recovered: MemberGroup;
+  /** Members that are currently suspect. */
+  readonly suspect: MemberGroup;
+  /** Live members that are degraded. */
+  readonly unsound: MemberGroup;
+  /** Members that recently left cleanly. */
+  readonly left: MemberGroup;
+  /** Live members that started recently, other than those that recovered. */
+  readonly started: MemberGroup;
+  /** Up to 20 members that failed at least three times in the last hour, most failures first. */
+  readonly flapping: readonly FlappingMember[];
+  /** Number of flapping members beyond that limit. */
+  readonly flappingOmitted: number;
+  /** Up to 20 tags, most informative first. Nearly unique tags, such as IDs, are left out. */
+  readonly tags: readonly TagCounts[];
+  /** Number of tags beyond that limit. */
+  readonly tagsOmitted: number;
+  /** Up to 1,000 services, least healthy first. */
+  readonly services: readonly ServiceCounts[];
+  /** Number of services beyond that limit. */
+  readonly servicesOmitted: number;
+}
+
+/** Number of members in each status. */
+export interface StatusCounts {
+  readonly alive: number;
+  readonly suspect: number;
+  readonly dead: number;
+  readonly left: number;
+  readonly evicted: number;
+}
+
+/** Members that the same thing happened to, and what they have in common. */
+export interface MemberGroup {
+  readonly count: number;
+  /** Up to three names, most recent first. */
+  readonly names: readonly string[];
+  /** Time since it happened to the first of them, in ms; null if any time is unknown. */
+  readonly firstAgoMs: number | null;
+  /** The same for the last of them. */
+  readonly lastAgoMs: number | null;
+  /** Up to three tags that they share more often than chance explains, strongest first. */
+  readonly common: readonly CommonTag[];
+}
+
+/** A tag that is overrepresented in a group of members. */
+export interface CommonTag {
+  readonly key: string;
+  readonly value: string;
+  /** Members of the group that have this tag. */
+  readonly count: number;
+  /** Members that have this tag, apart from those that departed before or for another reason. */
+  readonly total: number;
+}
+
+/** A member that keeps failing. */
+export interface FlappingMember {
+  readonly name: string;
+  /** Number of failures in the last hour. */
+  readonly failures: number;
+  /** Time since the last one, in ms. */
+  readonly lastAgoMs: number;
+}
+
+/** Member counts for each value of a tag. */
+export interface TagCounts {
+  readonly key: string;
+  /** Up to 50 values, most affected first. Values that only departed cleanly are left out. */
+  readonly values: readonly (StatusCounts & { readonly value: string })[];
+  /** Number of values beyond that limit. */
+  readonly valuesOmitted: number;
+}
+
+/** Instance counts of a service. */
+export interface ServiceCounts {
+  readonly name: string;
+  readonly healthy: number;
+  /** Instances on live members that aren't healthy. */
+  readonly unhealthy: number;
+  /** Instances on dead members. */
+  readonly lost: number;
+  /** The lost instances whose members failed recently. */
+  readonly recentlyLost: number;
+}

@@ -1,0 +1,68 @@
+/** Counts members by status and tag, and service instances by health. */
+import { groupBy } from '../../../core/group-by.ts';
+import type { CommonTag, ServiceCounts, StatusCounts, TagCounts } from './cluster-status.ts';
+import type { Facts, KnownMember } from './facts.ts';
+
+export function statusCounts(members: readonly KnownMember[]): StatusCounts {
+  const counts = { alive: 0, suspect: 0, dead: 0, left: 0, evicted: 0 };
+  for (const { status } of members) counts[status]++;
+  return counts;
+}
+
+export function tagCounts(
+  members: readonly KnownMember[],
+  key: string,
+  common: readonly CommonTag[],
+): TagCounts {
+  const tagged = members.filter(({ tags }) => Object.hasOwn(tags, key));
+  const named = new Set(common.filter((tag) => tag.key === key).map(({ value }) => value));
+  const values = [...groupBy(tagged, ({ tags }) => tags[key]!)]
+    .map(([value, group]) => ({ value, ...statusCounts(group) }))
+    .filter(({ alive, suspect, dead }) => alive + suspect + dead > 0)
+    .sort(
+      (a, b) =>
+        Number(named.has(b.value)) - Number(named.has(a.value)) ||
+        b.dead + b.suspect - (a.dead + a.suspect) ||
+        b.alive - a.alive ||
+        (a.value < b.value ? -1 : 1),
+    );
+  const shown = values.slice(0, VALUES_MAX);
+  return { key, values: shown, valuesOmitted: values.length - shown.length };
+}
+
+/** Least healthy first. */
+export function serviceCounts(facts: Facts, failed: readonly KnownMember[]): ServiceCounts[] {
+  const dead = new Set(facts.members.filter(({ status }) => status === 'dead').map(nameOf));
+  const recent = new Set(failed.map(nameOf));
+  return [...groupBy(facts.instances, ({ service }) => service)]
+    .map(([name, instances]) => {
+      const live = instances.filter(({ member }) => !dead.has(member));
+      const healthy = live.filter(({ isHealthy }) => isHealthy).length;
+      return {
+        name,
+        healthy,
+        unhealthy: live.length - healthy,
+        lost: instances.length - live.length,
+        recentlyLost: instances.filter(({ member }) => recent.has(member)).length,
+      };
+    })
+    .sort((a, b) => healthyShare(a) - healthyShare(b) || (a.name < b.name ? -1 : 1));
+}
+
+/** A service that lost all its instances long ago may have been retired, so it only warns. */
+export function serviceLevel(service: ServiceCounts): 'ok' | 'warning' | 'failing' {
+  const isAffected = service.unhealthy + service.recentlyLost > 0;
+  if (service.healthy === 0) return isAffected ? 'failing' : 'warning';
+  return isAffected ? 'warning' : 'ok';
+}
+
+function healthyShare({ healthy, unhealthy, recentlyLost }: ServiceCounts): number {
+  return healthy && healthy / (healthy + unhealthy + recentlyLost);
+}
+
+function nameOf({ name }: KnownMember): string {
+  return name;
+}
+
+/** More than the zones or versions of a large fleet. */
+const VALUES_MAX = 50;

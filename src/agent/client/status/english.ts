@@ -1,0 +1,72 @@
+import type { FlappingMember, MemberGroup, ServiceCounts } from './cluster-status.ts';
+import { countText, isExact, isOneEvent, nameText, tagText, timeText } from './phrases.ts';
+
+export type StatusTexts = typeof english;
+
+export const english = {
+  notJoined: "This agent hasn't joined a cluster: check its seeds and its log.",
+  cutOff:
+    "This agent may be cut off: most members don't respond to it. " +
+    'Check its network, or ask another agent.',
+  ok: (alive: number, dead: number): string =>
+    `${dead === 0 && alive > 1 ? 'All ' : ''}${counted(alive, 'member')} ${is(alive)} alive.`,
+  failed: (group: MemberGroup, total: number): string =>
+    `${share(group, total)} failed${when(group)}${which(group) || ', with no tag standing out'}.`,
+  suspect: (group: MemberGroup, total: number): string =>
+    `${share(group, total)} ${is(group.count)} not responding${which(group)}.`,
+  unsound: (group: MemberGroup, total: number): string =>
+    `${share(group, total)} ${is(group.count)} running but degraded (unsound)${which(group)}.`,
+  recovered: (group: MemberGroup): string =>
+    `${counted(group.count, 'member')} failed${when(group)} and came back${which(group)}.`,
+  started: (group: MemberGroup): string =>
+    `${counted(group.count, 'member')} started${when(group)}${which(group)}.`,
+  left: (group: MemberGroup): string =>
+    `${counted(group.count, 'member')} left cleanly${when(group)}${which(group)}.`,
+  flapping: ({ name, failures, lastAgoMs }: FlappingMember): string =>
+    `${nameText(name)} has failed ${countText(failures)} times in the last hour, ` +
+    `most recently ${time(lastAgoMs)} ago.`,
+  moreFlapping: (count: number): string => `${counted(count, 'more member')} failed repeatedly.`,
+  down: ({ name, lost, unhealthy }: ServiceCounts): string =>
+    `${nameText(name)} has no healthy instance (${losses(lost, unhealthy)}).`,
+  degraded: ({ name, healthy, recentlyLost, unhealthy }: ServiceCounts): string =>
+    `${nameText(name)} has ${counted(healthy, 'healthy instance')} ` +
+    `(${losses(recentlyLost, unhealthy)}).`,
+  moreServices: (count: number, down: number): string =>
+    `${counted(count, 'more service')} ${is(count)} affected` +
+    `${down > 0 ? `, ${countText(down)} with no healthy instance` : ''}.`,
+  earlier: (count: number, recentMs: number): string =>
+    `${counted(count, 'member')} failed more than ${time(recentMs)} ago and didn't come back.`,
+  oldAgent: 'Upgrade this agent to see lost service instances and all failure times.',
+  shortHistory: (ms: number): string =>
+    `History covers only the last ${time(ms)}, so earlier crashes may be missing.`,
+};
+
+function which(group: MemberGroup): string {
+  const { common, count, names } = group;
+  if (common.length === 0) return count > names.length ? '' : `: ${names.map(nameText).join(', ')}`;
+  if (isExact(group)) return `: all members with ${common.map(tagText).join(' or ')}`;
+  const parts = common.map((tag) => {
+    const some = tag.count === tag.total ? 'all' : `${countText(tag.count)} of the`;
+    return `${some} ${countText(tag.total)} with ${tagText(tag)}`;
+  });
+  return `${common[0]!.count === count ? ':' : ', including'} ${parts.join(' and ')}`;
+}
+
+function when(group: MemberGroup): string {
+  if (group.firstAgoMs === null) return '';
+  const age = time(group.firstAgoMs);
+  return isOneEvent(group) ? ` ${age} ago` : ` in the last ${age}`;
+}
+
+function losses(lost: number, unhealthy: number): string {
+  return Object.entries({ lost, unhealthy })
+    .flatMap(([word, count]) => (count > 0 ? `${countText(count)} ${word}` : []))
+    .join(', ');
+}
+
+const share = ({ count }: MemberGroup, total: number): string =>
+  `${countText(count)} of ${counted(total, 'member')}`;
+const counted = (count: number, noun: string): string =>
+  `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
+const is = (count: number): string => (count === 1 ? 'is' : 'are');
+const time = (ms: number): string => timeText(ms, ['s', 'min', 'h']);

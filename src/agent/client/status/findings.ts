@@ -1,0 +1,88 @@
+/** Turns a summary into a few sentences. */
+import { chinese } from './chinese.ts';
+import type { ClusterStatus, MemberGroup } from './cluster-status.ts';
+import { serviceLevel } from './counts.ts';
+import { english, type StatusTexts } from './english.ts';
+import { FLAPPING_MS } from './flapping.ts';
+
+export interface Finding {
+  readonly level: (typeof LEVELS)[number];
+  /** Contains no control characters. Long names and tags are shortened. */
+  readonly text: string;
+  /** Set if the finding is about a single member or service. */
+  readonly member?: string | undefined;
+  readonly service?: string;
+}
+
+/** Most severe first. */
+const LEVELS = ['failing', 'warning', 'ok', 'info'] as const;
+
+/** The first finding is the headline. */
+export function findings(
+  status: ClusterStatus,
+  language: 'en' | 'zh' = 'en',
+): [Finding, ...Finding[]] {
+  const texts = language === 'zh' ? chinese : english;
+  if (status.verdict === 'not-joined') return [{ level: 'warning', text: texts.notJoined }];
+  return [
+    ...aboutMembers(status, texts),
+    ...aboutFlapping(status, texts),
+    ...aboutServices(status, texts),
+    ...background(status, texts),
+  ].sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)) as [Finding, ...Finding[]];
+}
+
+function* aboutMembers(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
+  const { failed, members, suspect, unsound, verdict } = status;
+  const total = members.alive + members.suspect + failed.count;
+  if (verdict === 'cut-off') yield { level: 'failing', text: texts.cutOff };
+  if (verdict === 'ok') yield { level: 'ok', text: texts.ok(total, members.dead) };
+  yield* about(failed, 'failing', texts.failed(failed, total));
+  yield* about(suspect, 'warning', texts.suspect(suspect, total));
+  yield* about(unsound, 'warning', texts.unsound(unsound, total));
+}
+
+function* aboutFlapping(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
+  const levelOf = (agoMs: number): Finding['level'] =>
+    agoMs <= status.recentMs ? 'warning' : 'info';
+  for (const one of status.flapping.slice(0, LISTED_MAX)) {
+    const member = one.name.endsWith('-*') ? undefined : one.name;
+    yield { level: levelOf(one.lastAgoMs), text: texts.flapping(one), member };
+  }
+  const rest = status.flapping.slice(LISTED_MAX).map(({ lastAgoMs }) => lastAgoMs);
+  const text = texts.moreFlapping(rest.length + status.flappingOmitted);
+  if (rest.length > 0) yield { level: levelOf(Math.min(...rest)), text };
+}
+
+function* aboutServices({ services }: ClusterStatus, texts: StatusTexts): Generator<Finding> {
+  const affected = (['failing', 'warning'] as const).flatMap((level) =>
+    services.filter((service) => serviceLevel(service) === level),
+  );
+  for (const service of affected.slice(0, LISTED_MAX)) {
+    const text = service.healthy === 0 ? texts.down(service) : texts.degraded(service);
+    yield { level: serviceLevel(service), text, service: service.name };
+  }
+  const rest = affected.slice(LISTED_MAX);
+  const down = rest.filter(({ healthy }) => healthy === 0).length;
+  if (rest[0]) yield { level: serviceLevel(rest[0]), text: texts.moreServices(rest.length, down) };
+}
+
+function* background(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
+  const { failed, flapping, historyMs, left, members, recentMs, recovered, started } = status;
+  const isRepeated = recovered.count === 1 && flapping[0]?.name === recovered.names[0];
+  if (!isRepeated) yield* about(recovered, 'info', texts.recovered(recovered));
+  if (started.count > 1) yield* about(started, 'info', texts.started(started));
+  yield* about(left, 'info', texts.left(left));
+  const earlier = members.dead - failed.count;
+  if (earlier > 0) yield { level: 'info', text: texts.earlier(earlier, recentMs) };
+  if (!status.isComplete) yield { level: 'info', text: texts.oldAgent };
+  if (historyMs < FLAPPING_MS) yield { level: 'info', text: texts.shortHistory(historyMs) };
+}
+
+function about(group: MemberGroup, level: Finding['level'], text: string): Finding[] {
+  const member = group.count === 1 ? group.names[0] : undefined;
+  return group.count === 0 ? [] : [{ level, text, member }];
+}
+
+/** Members or services that get a line of their own, so that everything fits on one screen. */
+const LISTED_MAX = 3;

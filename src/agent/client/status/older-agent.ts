@@ -1,0 +1,50 @@
+/** Builds the summary on the client, for an agent running 0.5 or earlier. */
+import { isTimeout, type NamedHistoryEntry } from '../../../cluster/events/history-entry.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import type { AgentInfo } from '../agent-info.ts';
+import { HISTORY_MAX, type ListedMember } from '../messages.ts';
+import type { ClusterStatus } from './cluster-status.ts';
+import type { Facts } from './facts.ts';
+import { summarize } from './summarize.ts';
+
+interface OlderAgent {
+  info(): Promise<AgentInfo>;
+  members(all: boolean): Promise<ListedMember[]>;
+  history(): Promise<NamedHistoryEntry[]>;
+  services(): Promise<Facts['instances']>;
+}
+
+export async function olderAgentStatus(
+  agent: OlderAgent,
+  recentMs: number,
+): Promise<ClusterStatus> {
+  const [info, members, history, instances] = await Promise.all([
+    agent.info(),
+    agent.members(true),
+    agent.history().catch(ignoreUnknownRoute),
+    agent.services().catch(ignoreUnknownRoute),
+  ]);
+  const now = Date.now();
+  const startedAt = now - info.uptimeMs;
+  const since = new Map(members.map((member) => [member.name, member.since]));
+  const failures = (history ?? [])
+    .filter((entry) => entry.type === 'failed')
+    .map((entry) => ({ ...entry, tags: {}, isTimeout: isTimeout(entry) }));
+  return summarize({
+    now,
+    recentMs,
+    isJoined: info.phase === 'running',
+    isComplete: false,
+    members,
+    endedAt: (name) => since.get(name) ?? undefined,
+    failures: groupBy(failures, ({ name }) => name),
+    historyFrom: history === undefined ? now : (history.at(-HISTORY_MAX)?.at ?? startedAt),
+    instances: instances ?? [],
+  });
+}
+
+/** Rethrows any other error. */
+export function ignoreUnknownRoute(error: Error): undefined {
+  if (!/\broute\b/.test(error.message) || Object(error).code !== 'BAD_OPTION') throw error;
+  return undefined;
+}

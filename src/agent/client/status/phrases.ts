@@ -1,0 +1,44 @@
+/** Formatting that both languages share. */
+import { printable } from '../../../core/printable.ts';
+import type { CommonTag, MemberGroup } from './cluster-status.ts';
+
+export function countText(count: number): string {
+  return String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/** Shortens a long name in the middle, because similar names often differ only at the end. */
+export function nameText(name: string): string {
+  const letters = Array.from(printable(name));
+  if (letters.length > NAME_LENGTH_MAX) {
+    letters.splice(NAME_LENGTH_MAX / 2, letters.length - NAME_LENGTH_MAX + 1, '…');
+  }
+  return letters.join('');
+}
+
+export function tagText({ key, value }: Pick<CommonTag, 'key' | 'value'>): string {
+  return `${nameText(key)}=${nameText(value)}`;
+}
+
+/** @param units for seconds, minutes and hours */
+export function timeText(ms: number, units: readonly [string, string, string]): string {
+  const seconds = Math.max(1, Math.round(ms / 1000));
+  if (seconds < 120) return `${seconds} ${units[0]}`;
+  if (seconds < 7200) return `${Math.round(seconds / 60)} ${units[1]}`;
+  return `${Math.round(seconds / 3600)} ${units[2]}`;
+}
+
+/** True if the members changed close enough together to count as one event. */
+export function isOneEvent({ firstAgoMs, lastAgoMs }: MemberGroup): boolean {
+  return firstAgoMs! - lastAgoMs! <= ONE_EVENT_MS;
+}
+
+/** True if the common tags select exactly the members of the group. */
+export function isExact({ common, count }: MemberGroup): boolean {
+  const areWhole = common.every((tag) => tag.count === tag.total && tag.key === common[0]!.key);
+  return areWhole && common.reduce((sum, tag) => sum + tag.count, 0) === count;
+}
+
+/** Half a line. */
+const NAME_LENGTH_MAX = 40;
+/** The deaths after a power failure are spread over about this long. */
+const ONE_EVENT_MS = 30_000;

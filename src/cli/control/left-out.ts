@@ -1,0 +1,30 @@
+/** Says on stderr what a list leaves out, so that it doesn't look healthy during an outage. */
+import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
+import { missingText } from '../../features/missing/api.ts';
+import { writeError } from '../output.ts';
+import { counted } from '../text/quantities.ts';
+
+export function reportDead(count: number, advice = 'see `hearsay status`'): void {
+  if (count > 0) writeError(`${counted(count, 'dead member')} not included: ${advice}`);
+}
+
+/** For results that cover only live members. A failure here must not fail the command. */
+export async function reportAllDead(client: HearsayClient): Promise<void> {
+  reportDead((await client.status().catch(() => undefined))?.members.dead ?? 0);
+}
+
+/** @param service undefined for all services */
+export async function reportLost(client: HearsayClient, service?: string): Promise<void> {
+  const status = await client.status().catch(() => undefined);
+  if (status?.isComplete !== true) return reportDead(status?.members.dead ?? 0);
+  const lost = status.services
+    .filter(({ name }) => name === (service ?? name))
+    .reduce((sum, counts) => sum + counts.lost, 0);
+  if (lost === 0) return;
+  writeError(`${counted(lost, 'instance')} on dead members not included: see \`hearsay status\``);
+}
+
+/** Names the running processes that haven't joined. An agent running 0.3 lacks this route. */
+export async function reportMissing(client: HearsayClient): Promise<void> {
+  for (const one of await client.missing().catch(() => [])) writeError(missingText([one]));
+}
