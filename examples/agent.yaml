@@ -38,7 +38,7 @@ tuning:
 # Commands for queries and events.
 on:
   uptime: uptime
-  member-failed: echo "$HEARSAY_MEMBER failed" >&2
+  member-batch: test "$HEARSAY_FAILURES" = 0 || logger -t hearsay -- "$HEARSAY_SUMMARY"
 
 # Level: debug, info, warn, error or silent. Format: text or json.
 log: info

@@ -10,6 +10,9 @@ import type { Impairments } from '../live/net/impairments.ts';
 import { listZones } from '../cluster/list-zones.ts';
 import type { Discovery } from '../live/discovery/discover.ts';
 import type { HearsayClient } from './client/hearsay-client.ts';
+import { english } from './client/status/english.ts';
+import { findings } from './client/status/findings.ts';
+import { agentStatus } from './membership/agent-status.ts';
 import { memoryClient } from './control/memory-client.ts';
 import { controlServer } from './control/control-server.ts';
 import { ControlSocket } from './control/control-socket.ts';
@@ -92,6 +95,7 @@ export class Agent {
       cluster: this.cluster,
       logger,
       socket: () => this.socket,
+      summary: () => this.summary(),
     });
     const services = new ConfiguredServices(this.cluster);
     services.prepare(options.services)();
@@ -140,6 +144,15 @@ export class Agent {
    */
   reload(options: AgentOptions): ReloadedOptions {
     return this.#reloader.apply(options);
+  }
+
+  /** Returns the headline of `hearsay status`. */
+  summary(): string {
+    const status = agentStatus(this.cluster, this.#liveCluster.history);
+    const [{ level, text }] = findings(status);
+    // Otherwise, an alert about members that restarted quickly would only say that all is well.
+    const hasRecovered = level === 'ok' && status.recovered.count > 0;
+    return hasRecovered ? `${text} ${english.recovered(status.recovered)}` : text;
   }
 
   info(): AgentInfo {

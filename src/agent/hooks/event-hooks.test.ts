@@ -166,3 +166,29 @@ test('invalid handlers are rejected before the agent starts', async () => {
     code: 'BAD_OPTION',
   });
 });
+
+test('a reload adds and removes the batch hook, and a stop reports the pending batch', async () => {
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, warn: (text: string) => warnings.push(text), error() {} };
+  const options = { name: 'batches', bind: '127.0.0.1:0', logger };
+  const { agent, address } = await agents.start(options);
+  const file = join(agents.folder, 'batch');
+  const on = { 'member-batch': `cat >> ${file}; sleep 600` };
+  const leaveOnePending = async (name: string): Promise<void> => {
+    writeFileSync(file, '');
+    agent.reload({ ...options, on });
+    const other = await agents.start({ name, seeds: [address] });
+    await vi.waitUntil(() => readFileSync(file, 'utf8') !== '', 20_000);
+    await other.agent.cluster.leave();
+    await vi.waitUntil(() => agent.cluster.members.size === 1, 20_000);
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ type: 'member-joined', name });
+  };
+  await leaveOnePending('x');
+  agent.reload(options);
+  expect(agent.info().handlers.dropped).toBe(1);
+  await leaveOnePending('y');
+  await agent.cluster.leave();
+  await agent.ended();
+  expect(agent.info().handlers.dropped).toBe(2);
+  expect(warnings.filter((text) => text.includes('batch was dropped'))).toHaveLength(2);
+});

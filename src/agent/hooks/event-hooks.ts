@@ -4,6 +4,7 @@
  * - `--on NAME=COMMAND` answers the queries with a name. Up to {@link RUNNING_MAX} run in parallel.
  * - `--on event:TOPIC=COMMAND` handles the events of a topic, one after another.
  * - `--on member-failed=COMMAND` handles member and service events, in order for each member.
+ * - `--on member-batch=COMMAND` handles a burst of member events in one run.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent } from '../../cluster/events/events.ts';
@@ -17,7 +18,8 @@ import { SERVICE_EVENTS, type ServiceEvent } from '../../features/services/healt
 import { ShellCommand, ShellCommandError, type CommandOptions } from './shell-command.ts';
 import { HookQueue, Lane, SUBJECT_EVENTS_MAX, type HookLimits } from './hook-queue.ts';
 import type { CommandCounts } from '../client/agent-info.ts';
-import { HOOK_EVENTS } from '../membership/member-events.ts';
+import { BATCH_EVENTS, HOOK_EVENTS } from '../membership/member-events.ts';
+import { MemberBatches, type MemberBatch } from './member-batches.ts';
 
 /** Commands by query name, member event or `event:TOPIC`. */
 export type CommandsByEvent = Readonly<Record<string, string>>;
@@ -27,6 +29,8 @@ export interface EventHooksOptions {
   readonly logger: Logger;
   /** Returns the path of the control socket, for commands that use it. */
   readonly socket: () => string;
+  /** Returns the cluster's status in one printable line. */
+  readonly summary: () => string;
 }
 
 interface EventHook {
@@ -89,6 +93,7 @@ export class EventHooks {
   /** Kills all running commands, and discards waiting events. */
   stop(): void {
     this.#queue.stop();
+    this.#hooks.get(BATCH_HOOK)?.remove();
     for (const command of this.#running) command.stop();
   }
 
@@ -102,6 +107,8 @@ export class EventHooks {
       const listener = (event: HookEvent): void => push(memberOrZoneCall(event));
       cluster.on(type, listener);
       hook.remove = () => cluster.off(type, listener);
+    } else if (name === BATCH_HOOK) {
+      hook.remove = this.#listenForBatches(hook);
     } else if (serviceType !== undefined) {
       const push = this.#enqueuer(name, hook, MEMBER_LIMITS);
       hook.remove = cluster.services.on(serviceType, (event) => push(serviceCall(event)));
@@ -122,9 +129,37 @@ export class EventHooks {
     return hook;
   }
 
+  /** Returns a function that stops listening, and discards the pending batch. */
+  #listenForBatches(hook: EventHook): () => void {
+    const { cluster, logger, summary } = this.#options;
+    const batches = new MemberBatches({
+      limits: MEMBER_LIMITS,
+      liveMembers: () => [...cluster.members],
+      run: async (batch) => this.#runForEvent(BATCH_HOOK, hook, batchCall(batch, summary())),
+      onDropped: (isFirst) => this.#dropReporter(BATCH_HOOK, MEMBER_LIMITS)('hook', isFirst),
+    });
+    const listener = (event: MemberEvent): void => batches.add(event.type, memberLine(event));
+    for (const type of BATCH_EVENTS) cluster.on(type, listener);
+    return () => {
+      for (const type of BATCH_EVENTS) cluster.off(type, listener);
+      const batch = batches.discard();
+      this.#counts.dropped += batch.lines.length;
+      if (batch.lines.length + batch.failures === 0) return;
+      logger.warn(`the ${BATCH_HOOK} hook stopped, so a batch was dropped (${batchText(batch)})`);
+    };
+  }
+
   /** Returns a function that queues a call of the hook. */
   #enqueuer(name: string, hook: EventHook, limits: HookLimits): (call: HookCall) => void {
-    const lane = new Lane(limits, (limit, isFirst) => {
+    const lane = new Lane(limits, this.#dropReporter(name, limits));
+    return (call) => {
+      const run = async (): Promise<void> => this.#runForEvent(name, hook, call);
+      this.#queue.push(call.subject, { lane, bytes: Buffer.byteLength(call.input), run });
+    };
+  }
+
+  #dropReporter(name: string, limits: HookLimits): Lane['onDropped'] {
+    return (limit, isFirst) => {
       this.#counts.dropped++;
       if (!isFirst) return;
       const [amount, dropped] =
@@ -133,10 +168,6 @@ export class EventHooks {
           : [`${SUBJECT_EVENTS_MAX} events about one member or zone`, 'the oldest'];
       const text = `more than ${amount} are queued for the ${name} command`;
       this.#options.logger.warn(`${text}: ${dropped} are dropped until it has caught up`);
-    });
-    return (call) => {
-      const run = async (): Promise<void> => this.#runForEvent(name, hook, call);
-      this.#queue.push(call.subject, { lane, bytes: Buffer.byteLength(call.input), run });
     };
   }
 
@@ -206,6 +237,7 @@ export class EventHooks {
 }
 
 type HookEvent = Extract<ClusterEvent, { readonly type: (typeof HOOK_EVENTS)[number] }>;
+type MemberEvent = Extract<HookEvent, { readonly member: unknown }>;
 
 function memberOrZoneCall(event: HookEvent): HookCall {
   if ('zone' in event) {
@@ -217,9 +249,26 @@ function memberOrZoneCall(event: HookEvent): HookCall {
       environment,
     };
   }
-  const { name, address, status, tags } = event.member;
-  const input = commandInput({ type: event.type, name, address, status, tags });
+  const { name } = event.member;
+  const input = memberLine(event);
   return { subject: `member ${name}`, input, environment: { HEARSAY_MEMBER: name } };
+}
+
+function memberLine({ type, member: { name, address, status, tags } }: MemberEvent): string {
+  return `${JSON.stringify({ type, name, address, status, tags })}\n`;
+}
+
+function batchCall(batch: MemberBatch, summary: string): HookCall {
+  const environment = {
+    HEARSAY_SUMMARY: summary,
+    HEARSAY_FAILURES: `${batch.failures}`,
+    HEARSAY_DROPPED: `${batch.dropped}`,
+  };
+  return { subject: batchText(batch), input: batch.lines.join(''), environment };
+}
+
+function batchText({ failures, lines }: MemberBatch): string {
+  return `events: ${lines.length}, failures: ${failures}`;
 }
 
 function serviceCall(event: ServiceEvent): HookCall {
@@ -239,7 +288,7 @@ function topicCall(
 /** Refuses a misspelt event, because its command would wait for a query that never comes. */
 function checkQueryName(name: string): void {
   if (!name.startsWith('member-') && !Object.hasOwn(EVENT_LEVELS, name)) return;
-  throw new UsageError('BAD_OPTION', `on: ${unknownEventText(name, HOOK_EVENTS)}`);
+  throw new UsageError('BAD_OPTION', `on: ${unknownEventText(name, [BATCH_HOOK, ...HOOK_EVENTS])}`);
 }
 
 /**
@@ -266,6 +315,7 @@ function outputContent(output: Uint8Array): Content {
   return output;
 }
 
+const BATCH_HOOK = 'member-batch';
 const TOPIC_PREFIX = 'event:';
 /** Maximum size of an answer. */
 const OUTPUT_BYTES_MAX = 64 * 1024;

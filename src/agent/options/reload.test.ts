@@ -18,7 +18,10 @@ const agents = new Agents();
 test('a node that others can reach keeps its encryption until it restarts', () => {
   const options = { name: 'a', bind: '0.0.0.0:0', secret: drawSecret() };
   const { cluster, credentials, keys } = new LiveCluster(options); // Opens no socket.
-  const eventCommands = new EventHooks({}, { cluster, logger: SILENT, socket: () => '' });
+  const eventCommands = new EventHooks(
+    {},
+    { cluster, logger: SILENT, summary: () => '', socket: () => '' },
+  );
   const http = { settings: () => undefined, use: () => {} };
   const reloader = new Reloader({
     services: new ConfiguredServices(cluster),

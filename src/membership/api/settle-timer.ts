@@ -5,7 +5,8 @@ export interface SettleTimerOptions {
   /** Starts a timer, and returns a function that cancels it. */
   readonly after: (ms: number, run: () => void) => () => void;
   readonly liveMembers: () => readonly Member[];
-  readonly onSettled: () => void;
+  /** `isCalm` is false if the deadline ended the wait. */
+  readonly onSettled: (isCalm: boolean) => void;
 }
 
 /** Fires once membership is quiet and no sound member is suspect, or at a deadline. */
@@ -47,7 +48,7 @@ export class SettleTimer {
         isQuiet && preferSound(liveMembers()).every(({ status }) => status === 'alive');
       if (!hasSettled && ++this.#ticks < TICKS_MAX) return this.#scheduleTick();
       this.cancel();
-      onSettled();
+      onSettled(hasSettled);
     });
   }
 }
