@@ -1,10 +1,12 @@
 import { LOG_LEVELS, type LOG_FORMATS } from '../../agent/options/log-levels.ts';
 import type { ClusterEvent } from '../../cluster/events/events.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
+import type { LogMethod } from '../../core/logger.ts';
 import { printable } from '../../core/printable.ts';
 import { withFlagNames } from '../flag-names.ts';
 import { jsonText } from '../output.ts';
 import { LineWriter } from './line-writer.ts';
+import { LogWaves, type LoggedAgent } from './log-waves.ts';
 
 export type LogLevel = (typeof LOG_LEVELS)[number];
 export type LogFormat = (typeof LOG_FORMATS)[number];
@@ -17,6 +19,7 @@ export class StderrLog implements Logger {
   readonly #writer = new LineWriter(process.stderr, (count) =>
     this.#lineOf('warn', `${count} lines lost`),
   );
+  readonly #waves = new LogWaves((level, text) => this.#write(level, text));
 
   constructor(level: LogLevel, format: LogFormat = 'text') {
     this.level = level;
@@ -31,6 +34,11 @@ export class StderrLog implements Logger {
     ];
     Object.assign(this, { format, level });
     return changed;
+  }
+
+  /** Lets the summaries in a text log name a cause. */
+  attach(agent: LoggedAgent): void {
+    this.#waves.agent = agent;
   }
 
   debug(text: string): void {
@@ -49,8 +57,11 @@ export class StderrLog implements Logger {
     this.#write('error', text);
   }
 
-  logEvent(level: LogLevel, text: string, event: ClusterEvent): void {
-    this.#write(level, text, eventFields(event));
+  logEvent(level: LogMethod, text: string, event: ClusterEvent): void {
+    if (event.type === 'closed') this.#waves.close();
+    if (!this.#isEnabled(level)) return;
+    const keepsAll = this.format === 'json' || this.level === 'debug';
+    if (keepsAll || this.#waves.admit(level, event)) this.#write(level, text, eventFields(event));
   }
 
   /** Writes the result of an operator's request, at any level except `silent`. */
@@ -64,8 +75,11 @@ export class StderrLog implements Logger {
   }
 
   #write(level: LogLevel, text: string, fields: object = {}): void {
-    if (LOG_LEVELS.indexOf(level) < LOG_LEVELS.indexOf(this.level)) return;
-    this.#writer.write(this.#lineOf(level, text, fields));
+    if (this.#isEnabled(level)) this.#writer.write(this.#lineOf(level, text, fields));
+  }
+
+  #isEnabled(level: LogLevel): boolean {
+    return LOG_LEVELS.indexOf(level) >= LOG_LEVELS.indexOf(this.level);
   }
 
   #lineOf(level: LogLevel, text: string, fields: object = {}): string {

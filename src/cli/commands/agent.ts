@@ -153,6 +153,7 @@ so on. --join, --join-stale and --tag become seeds, seedsStaleMs and tags.
 Names for --on:
   disk           a query "disk"; the command's output is the answer
   event:deploy   an event on the topic "deploy"
+  member-batch   a burst of member events, as JSON lines on stdin
   member-failed  an event about a member or zone, one of:
     ${HOOK_EVENTS.slice(0, 4).join(' ')}
     ${HOOK_EVENTS.slice(4, 8).join(' ')}
@@ -166,7 +167,8 @@ Examples:
   hearsay agent --config /etc/hearsay.yaml
   hearsay agent --tag role=worker --on 'disk=df -h /'
   hearsay agent --on 'event:deploy=./deploy.sh'
-  hearsay agent --on 'member-failed=mail -s "$HEARSAY_MEMBER failed" ops'
+  hearsay agent --on 'member-batch=test "$HEARSAY_FAILURES" = 0 ||
+    mail -s "$HEARSAY_SUMMARY" ops'
   hearsay keygen > cluster.key
   hearsay agent --bind 0.0.0.0:7946 --join 10.0.0.4 --secret-file cluster.key`;
 
@@ -211,6 +213,7 @@ async function startAgent(
   const agent = await starting;
   isJoining = false;
   if (agent === undefined) return undefined;
+  options.logger.attach(agent);
   tuneV8();
   const leave = (): void => void agent.cluster.leave();
   leaving.signal.addEventListener('abort', leave);
