@@ -37,10 +37,10 @@ export function fleet(options: BenchOptions): AsyncIterable<Measurement> {
 
 /** Many members with tags in a few processes: hearsay, the last release and memberlist. */
 export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
-  const { quick, members, rounds = 1, seconds: limit = 180 } = options;
+  const { quick, members, rounds = 1, seconds: limit = 90 } = options;
   return compare(options, {
     systems: ['hearsay', 'released', 'memberlist', 'memberlist-uncompressed'],
-    size: members?.[0] ?? (quick ? 20 : 200),
+    size: members?.[0] ?? (quick ? 20 : 100),
     rounds,
     seeds: 1,
     hasAgents: false,
@@ -97,12 +97,10 @@ async function run(system: SystemName, { size, hasAgents, schedule }: Group): Pr
         : new PackedFleet(size, system);
   try {
     await real.open();
-    const phases = await runPhases(real, schedule);
-    for (const [name, { ms, cpuMs, unfinished }] of Object.entries(phases)) {
+    return await runPhases(real, schedule, (name, { ms, cpuMs, unfinished }) => {
       const rest = unfinished === 0 ? '' : `, ${unfinished} members not finished`;
       process.stderr.write(`    ${name}: ${seconds(ms)}, ${seconds(cpuMs)} of CPU time${rest}\n`);
-    }
-    return phases;
+    });
   } finally {
     await real.close();
   }

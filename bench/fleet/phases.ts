@@ -73,7 +73,11 @@ const QUIET_PACKETS_PER_SECOND = 4;
 const POLL_MS = 2;
 
 /** Stops after the start if the cluster doesn't form, because nothing else could be measured. */
-export async function runPhases(fleet: Fleet, schedule: Schedule): Promise<Phases> {
+export async function runPhases(
+  fleet: Fleet,
+  schedule: Schedule,
+  onPhase?: (name: PhaseName, phase: Phase) => void,
+): Promise<Phases> {
   const { views, agents } = fleet;
   const { warmUpMs, idleMs, limitMs } = schedule;
   const running = Array.from({ length: fleet.size }, (_, member) => member);
@@ -90,30 +94,38 @@ export async function runPhases(fleet: Fleet, schedule: Schedule): Promise<Phase
       return { ...all, mostMs: most.unfinished > 0 ? undefined : most.ms };
     });
 
-  const phases: Phases = { start: await change([running], () => fleet.start()) };
+  const phases: Phases = {};
+  const record = (name: PhaseName, phase: Phase): void => {
+    phases[name] = phase;
+    onPhase?.(name, phase);
+  };
+  record('start', await change([running], () => fleet.start()));
   if (phases.start!.mostMs === undefined) return phases;
   await fleet.sleep(warmUpMs);
-  phases.idle = await measure(
-    fleet,
-    () => fleet.sleep(idleMs),
-    async () => ({ ms: idleMs, unfinished: 0 }),
+  record(
+    'idle',
+    await measure(
+      fleet,
+      () => fleet.sleep(idleMs),
+      async () => ({ ms: idleMs, unfinished: 0 }),
+    ),
   );
   if (fleet.changeTags !== undefined) {
     tagVersion = 1;
-    phases['tag change'] = await change([running], () => fleet.changeTags!());
+    record('tag change', await change([running], () => fleet.changeTags!()));
   }
   if (agents !== undefined) {
     await agents.listen();
     await fleet.sleep(AFTERMATH_MS);
-    phases.event = await measure(fleet, settle, () => publishAll(fleet, agents, limitMs));
+    record('event', await measure(fleet, settle, () => publishAll(fleet, agents, limitMs)));
     for (const fault of ['crash', 'freeze'] as const) {
       const victim = running.pop()!;
-      phases[fault] = await change([running], () => agents[fault](victim));
+      record(fault, await change([running], () => agents[fault](victim)));
     }
   }
   const halves = [0, 1].map((side) => running.filter((member) => sideOf(member) === side));
-  phases.partition = await change(halves, () => fleet.partition());
-  phases.merge = await change([running], () => fleet.heal());
+  record('partition', await change(halves, () => fleet.partition()));
+  record('merge', await change([running], () => fleet.heal()));
   return phases;
 }
 
