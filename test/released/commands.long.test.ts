@@ -51,6 +51,7 @@ describe.for(RELEASES)('$commit', (release) => {
     };
     await run(`join ${b.address}`);
     for (const [command, part] of COMMANDS) expect(await run(command)).toMatch(part);
+    if (program === now) expect(await run('status')).toMatch(/^✓ .*2 members/);
     if (program === now) await watchEviction(a.socket, async () => run('evict b'));
     else await run('evict b');
     const [old] = JSON.parse(await run('keys list --json')) as [{ fingerprint: string }];

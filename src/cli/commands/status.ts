@@ -8,7 +8,7 @@ import type { ControlFlags } from '../control/control-options.ts';
 import { reportMissing } from '../control/left-out.ts';
 import { exitOnSignals } from '../exit-codes.ts';
 import { parseSeconds } from '../flags.ts';
-import { canRedraw, terminalColumns, writeError } from '../output.ts';
+import { canRedraw, terminalColumns, writeError, writeLines } from '../output.ts';
 import { languageOption, type Language } from '../text/language.ts';
 import { span } from '../text/paint.ts';
 import { Screen } from '../text/screen.ts';
@@ -48,50 +48,75 @@ function printStatus(status: ClusterStatus, flags: StatusFlags): void {
   print(flags, status, statusLines(status, { language: flags.lang, rows, columns }));
 }
 
-/** An error means that the agent is unreachable. */
-type Show = (answer: ClusterStatus | Error) => void;
+/** A summary, or the reason why there is none. */
+type Answer = ClusterStatus | string;
+
+interface Display {
+  show(answer: Answer): void;
+  close?(): void;
+}
 
 /** Rejects if no agent answers at the start, or if it refuses later. */
 async function watchStatus(client: HearsayClient, flags: StatusFlags): Promise<never> {
-  let answer: ClusterStatus | Error = await readStatus(client, flags);
-  const screen = new Screen(process.stdout, process.env, (rows, columns) =>
-    answer instanceof Error
-      ? wrap(retryText(answer), columns).map((text) => [span(text, 'bad')])
-      : statusLines(answer, { language: flags.lang, rows, columns }),
-  );
-  const isOnScreen = flags.json !== true && canRedraw();
-  const show: Show = isOnScreen ? () => screen.draw() : changePrinter(flags);
+  const first = await readStatus(client, flags);
+  const display = flags.json !== true && canRedraw() ? onScreen(flags) : onChange(flags);
+  const showProblem = (why: string): void => display.show(`status unknown, retrying: ${why}`);
   exitOnSignals();
-  process.once('exit', () => screen.close());
-  if (isOnScreen) screen.open();
+  display.show(first);
   for (;;) {
-    show(answer);
     await sleep(REFRESH_MS);
-    answer = await readStatus(client, flags).catch((error: unknown) => {
-      if (error instanceof HearsayError && error.code === 'NO_AGENT') return error;
-      screen.close();
-      throw error;
-    });
+    const overdue = setTimeout(showProblem, OVERDUE_MS, 'the agent is not responding').unref();
+    try {
+      display.show(await readStatus(client, flags));
+    } catch (error) {
+      if (error instanceof HearsayError && error.code === 'NO_AGENT') showProblem(error.message);
+      else {
+        display.close?.();
+        throw error;
+      }
+    } finally {
+      clearTimeout(overdue);
+    }
   }
 }
 
-/** Prints a summary only if more than its times have changed. */
-function changePrinter(flags: StatusFlags): Show {
-  let last: string | undefined;
-  return (answer) => {
-    const state = JSON.stringify(answer, (key, value: unknown) => (key.endsWith('Ms') ? 0 : value));
-    if (state === last) return;
-    last = state;
-    if (answer instanceof Error) return writeError(retryText(answer));
-    if (flags.json !== true) print(flags, undefined, ['', new Date().toISOString()]);
-    printStatus(answer, flags);
+function onScreen({ lang: language }: StatusFlags): Display {
+  let shown: Answer = '';
+  const screen = new Screen(process.stdout, process.env, (rows, columns) =>
+    typeof shown === 'string'
+      ? wrap(shown, columns).map((text) => [span(text, 'bad')])
+      : statusLines(shown, { language, rows, columns }),
+  );
+  process.once('exit', () => screen.close());
+  screen.open();
+  return {
+    show(answer) {
+      shown = answer;
+      screen.draw();
+    },
+    close: () => screen.close(),
   };
 }
 
-function retryText({ message }: Error): string {
-  return `status unknown, retrying: ${message}`;
+/** Prints a summary only if more than its times have changed. */
+function onChange(flags: StatusFlags): Display {
+  let last: string | undefined;
+  return {
+    show(answer) {
+      const state = JSON.stringify(answer, (key, value: unknown) =>
+        key.endsWith('Ms') ? 0 : value,
+      );
+      if (state === last) return;
+      last = state;
+      if (typeof answer === 'string') return writeError(answer);
+      if (flags.json !== true) writeLines(['', new Date().toISOString()]);
+      printStatus(answer, flags);
+    },
+  };
 }
 
+/** After this long, a frozen agent's last summary would be misleading. */
+const OVERDUE_MS = 5000;
 const REFRESH_MS = 1000;
 /** The height of a standard terminal. */
 const ROWS_MIN = 24;

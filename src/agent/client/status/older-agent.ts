@@ -43,8 +43,8 @@ export async function olderAgentStatus(
   });
 }
 
-/** Rethrows any other error. */
+/** Rethrows any other error. The second wording is that of 0.1. */
 export function ignoreUnknownRoute(error: Error): undefined {
-  if (!/\broute\b/.test(error.message) || Object(error).code !== 'BAD_OPTION') throw error;
+  if (!/^(unknown route|there is no GET) /.test(error.message)) throw error;
   return undefined;
 }
