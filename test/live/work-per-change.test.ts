@@ -30,6 +30,7 @@ test('watchers and listeners of services read only the offers that changed', asy
   cluster.services.on('service-failed', (event) => healthy.push(event.healthy));
   const reads = vi.spyOn(StateFeature.prototype, 'get');
   await crowd.report(zone, { load: 7 });
+  expect(reads).toHaveBeenCalledTimes(zone.length); // Only to see that the offers still exist.
   expect(cluster.services.list('web').filter(({ load }) => load === 7)).toHaveLength(60);
   expect(lengths).toEqual([200, 200, 200]);
   await crowd.fail(zone);

@@ -89,7 +89,7 @@ function unusableError(what: string, why: string): UsageError {
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+export const decoder = new TextDecoder();
 
 /** The last encoded value, which the listeners of this node usually get next. */
 let last: { readonly bytes: Uint8Array; readonly copy: Json } | undefined;

@@ -67,6 +67,11 @@ export function instancesIn(
   );
 }
 
+/** True if two values, as JSON, differ only in valid loads. It's much cheaper than decoding. */
+export function isLoadReport(before?: string, after?: string): boolean {
+  return before !== undefined && before.replace(LOADS, NO_LOAD) === after?.replace(LOADS, NO_LOAD);
+}
+
 /**
  * Draws two instances by weight, and takes the one with less load ("the power of two
  * choices"). Loads are always a little old, so the least loaded of all would get every request.
@@ -133,3 +138,6 @@ export const OFFERS_MAX = 256;
 /** Usually keeps a value below 512 bytes, so that it travels with its write. */
 export const WHY_LENGTH_MAX = 200;
 const TAGS_LENGTH_MAX = 1024;
+/** It can't match inside a string, where quotes are escaped. */
+const LOADS = /"load":(?:0|[1-9]\d{0,20})(?:\.\d+)?(?=[,}])/g;
+const NO_LOAD = '"load":0';

@@ -2,12 +2,12 @@
  * The decoded offers of all live members, shared by every reader and watcher.
  *
  * An event only marks the offers that it concerns as stale. They are decoded when their service is
- * next read, or right after the current batch of events if it has a follower.
+ * next read, or right after the current batch of events if a follower needs to know.
  */
 import { isLive } from '../../../membership/api/member.ts';
 import { MEMBER_EVENTS, type NodeHandle } from '../../../membership/api/node-handle.ts';
 import type { ServiceChange } from '../health-changes.ts';
-import { instancesIn, SERVICE_PREFIX, type ServiceInstance } from '../instance.ts';
+import { instancesIn, isLoadReport, SERVICE_PREFIX, type ServiceInstance } from '../instance.ts';
 import { ServiceTable } from '../service-table.ts';
 
 /** The state of all members. */
@@ -15,7 +15,14 @@ export interface States {
   get(member: string, key: string): unknown;
   has(member: string, key: string): boolean;
   entries(member: string): Iterable<{ readonly key: string }>;
-  onChange(listener: (change: { readonly key: string; readonly name: string }) => void): void;
+  onChange(listener: (change: StateChange) => void): void;
+}
+
+interface StateChange {
+  readonly name: string;
+  readonly key: string;
+  /** The old and the new value, if they are short JSON. */
+  readonly json: () => readonly (string | undefined)[];
 }
 
 /** Runs a function after the current batch of events. */
@@ -47,10 +54,10 @@ export class Catalog {
     this.#node = node;
     this.#states = states;
     this.#defer = defer;
-    states.onChange(({ key, name }) => {
+    states.onChange(({ json, key, name }) => {
       if (this.#needsScan || !key.startsWith(SERVICE_PREFIX)) return;
       this.#markOffer(name, key);
-      this.#reportSoon();
+      if (this.#followers.size > 0 && !isLoadReport(...json())) this.#reportSoon();
     });
     node.events.on(MEMBER_EVENTS, ({ member }) => {
       if (!this.#needsScan) this.#markMember(member.name);

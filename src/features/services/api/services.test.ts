@@ -325,3 +325,22 @@ test('an own instance follows a change of address', async () => {
   await world.run(5000);
   expect(nodes.a.services.list('web')).toMatchObject([{ host: '10.9.9.9' }]);
 });
+
+test.each([{ tags: { load: '2' } }, { weight: 2 }, { why: 'down' }, { load: -1 }])(
+  'a watcher does not mistake %j for a load report',
+  async (change) => {
+    const { nodes, settle } = await worldCluster(['a']);
+    const { self, services, state } = nodes.a;
+    const entry = { port: 1, tags: { load: '1' }, weight: 1, load: 0 };
+    const write = (fields: object) =>
+      state.set('hearsay/services/web', {
+        nodeId: self.nodeId,
+        entries: [{ ...entry, ...fields }],
+      });
+    write({});
+    const lists = services.watch('web');
+    await settle(lists.next());
+    write({ load: 5, ...change });
+    expect(await settle(lists.next())).toEqual([{ done: false, value: services.list('web') }]);
+  },
+);
