@@ -97,6 +97,8 @@ function statusTable(
 
 /** Cuts a line that is too long, and marks the cut with `…`. */
 export function cutLine(line: StyledLine, columns: number): StyledLine {
+  // Most parts are ASCII, which is many times faster to measure than a line with a status mark.
+  if (line.reduce((sum, part) => sum + widthOf(part.text), 0) <= columns) return line;
   const text = line.map((part) => part.text).join('');
   if (widthOf(text.trimEnd()) <= columns) return line;
   return [...fitLine(line, columns - 1), span('…', 'faint')];
