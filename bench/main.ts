@@ -3,6 +3,7 @@ import { cpus, loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { application, largerApplication } from './application/application.ts';
 import { rest } from './application/rest.ts';
+import { crowdCosts } from './crowd/crowd.ts';
 import { fleetEvents } from './fleet/events.ts';
 import { fleet, packedFleet } from './fleet/fleet.ts';
 import { stateHealing } from './state/state.ts';
@@ -40,6 +41,7 @@ const GROUPS: Readonly<Record<string, Bench>> = {
   fleet,
   'fleet-packed': packedFleet,
   'fleet-events': fleetEvents,
+  crowd: crowdCosts,
   application,
   'application-12': largerApplication,
   rest,
