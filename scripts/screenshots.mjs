@@ -8,10 +8,12 @@ import { createInterface } from 'node:readline';
 import { chromium } from 'playwright-core';
 import { ensureBuilt, root } from './checkout.mjs';
 
+const PLAYGROUND = ['dist/cli/main.js', 'playground', '--port', '0'];
+
 /** Pages with their command, what happens on them, and the height of the picture. */
 const PICTURES = {
   'playground-packets': {
-    command: ['playground', '--port', '0'],
+    command: PLAYGROUND,
     link: '#v1&question=members&preset=consul&nodes=8&loss=0.1&latency=100&do=crash:7@5000',
     height: 800,
     async prepare(page) {
@@ -20,7 +22,7 @@ const PICTURES = {
     },
   },
   'playground-lesson': {
-    command: ['playground', '--port', '0'],
+    command: PLAYGROUND,
     link: '#v1&lesson=failures&step=heartbeat',
     height: 700,
     hasChinese: true,
@@ -30,23 +32,21 @@ const PICTURES = {
     },
   },
   dashboard: {
-    command: ['demo'],
+    command: [
+      'scripts/crowd.mjs',
+      'lost-zone',
+      '1000',
+      '--name',
+      'ops',
+      '--tag',
+      'zone=eu-west-1a',
+    ],
     link: '',
     height: 770,
     hasChinese: true,
     async prepare(page) {
-      for (const name of ['fir', 'oak', 'yew']) {
-        await page
-          .getByRole('row', { name })
-          .getByText(/alive|在线/)
-          .waitFor();
-      }
-      await page.getByRole('button', { name: /(Kill|杀死) elm/ }).click();
-      await page
-        .getByRole('row', { name: 'elm' })
-        .getByText(/dead|已死亡/)
-        .waitFor();
-      await page.waitForTimeout(10_000); // Each living member gets a round-trip time.
+      await page.locator('.group.dead').waitFor();
+      await page.waitForTimeout(10_000); // The failure gets a realistic age.
     },
   },
 };
@@ -67,7 +67,8 @@ for (const [name, picture] of Object.entries(PICTURES)) {
 await browser.close();
 
 async function take(name, locale, { command, height, link, prepare }) {
-  const server = spawn(process.execPath, [join(root, 'dist', 'cli', 'main.js'), ...command]);
+  const server = spawn(process.execPath, command, { cwd: root });
+  server.stderr.resume(); // A full pipe would block the agent's log.
   process.on('exit', () => server.kill('SIGINT')); // Also after an error.
   const page = await browser.newPage({ viewport: { width: 1200, height }, locale });
   await page.goto(`${await addressIn(server.stdout)}${link}`);
@@ -79,7 +80,7 @@ async function take(name, locale, { command, height, link, prepare }) {
   await page.screenshot({ path });
   await page.close();
   server.kill('SIGINT');
-  await once(server, 'exit'); // The next demo needs the same ports.
+  await once(server, 'exit'); // The next agent has the same name.
   // Reduces the colours, because the pictures are part of the package.
   execFileSync('pngquant', ['--force', '--nofs', '--speed=1', '--output', path, '64', path]);
   execFileSync('zopflipng', ['-y', '-m', path, path]);
@@ -88,7 +89,7 @@ async function take(name, locale, { command, height, link, prepare }) {
 /** Returns the first address that a program prints. */
 async function addressIn(output) {
   for await (const line of createInterface(output)) {
-    const address = /http:\S+/.exec(line);
+    const address = /http:[^\s"]+/.exec(line);
     if (address !== null) return address[0];
   }
   throw new Error('the program printed no address');

@@ -4,6 +4,7 @@ import type { HistoryEntry, ListedMember, Trace, TraceNode } from '../../src/ent
 import { applyEvents, membersByName } from '../../web/dashboard/agent/member-changes.ts';
 import { ratesOf, type Sample } from '../../web/dashboard/agent/rates.ts';
 import { accuserSpans, statusSpans } from '../../web/dashboard/member/status-spans.ts';
+import { groupMembers } from '../../web/dashboard/overview/member-groups.ts';
 import { layoutPicture } from '../../web/dashboard/overview/picture-layout.ts';
 import { selectMembers, type Selection } from '../../web/dashboard/overview/select-members.ts';
 import { flattenTrace, reachOf } from '../../web/dashboard/traces/flatten-trace.ts';
@@ -109,7 +110,7 @@ test('rates skip the restart of an agent', () => {
   ]);
 });
 
-test.for([1, 5, 50, 500, 5000])('%i members form a ring with an empty centre', (length) => {
+test.for([1, 5, 50])('%i members form a ring with an empty centre', (length) => {
   const members = Array.from({ length }, (_, i) => member(`n${i}`));
   const { links, places, spacing } = layoutPicture(members, 100);
   const distances = places.map(({ x, y }) => Math.hypot(x, y));
@@ -121,6 +122,25 @@ test.for([1, 5, 50, 500, 5000])('%i members form a ring with an empty centre', (
   // No member looks like a hub.
   const ends = links.flat();
   for (const end of ends) expect(ends.filter((other) => other === end).length).toBeLessThan(10);
+});
+
+test('with hundreds of values, the affected ones keep their own group', () => {
+  const members = Array.from({ length: 600 }, (_, i) =>
+    member(`n${i}`, { tags: { rack: `r${i % 300}` } }),
+  );
+  const groups = groupMembers(members, 'rack', ({ name }) => (name === 'n299' ? 'dead' : 'alive'));
+  expect(groups).toHaveLength(12);
+  expect(groups.at(-2)).toMatchObject({
+    values: ['r299'],
+    runs: [{ look: 'dead' }, { look: 'alive' }],
+  });
+  expect(groups.at(-1)!.size).toBe(578);
+});
+
+test('a missing tag is neither an empty nor an inherited value', () => {
+  const members = [member('a'), member('b', { tags: { constructor: '' } })];
+  const groups = groupMembers(members, 'constructor', () => 'alive');
+  expect(groups.map(({ values }) => values)).toEqual([[''], [undefined]]);
 });
 
 test('live members are linked to each other, and dead ones to nobody', () => {

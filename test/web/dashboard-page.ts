@@ -1,4 +1,8 @@
 /** Agents that serve the dashboard, and the rows of its table. */
+import { once } from 'node:events';
+import { createServer, get } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { onTestFinished } from 'vitest';
 import type { Locator, Page } from 'playwright-core';
 import type { Program } from '../support/program.ts';
 
@@ -21,6 +25,24 @@ export function agentStarter(
       agents.push({ address, http: http!, kill: (signal = 'SIGKILL') => child.kill(signal) });
     }
     return agents;
+  };
+}
+
+/** Forwards GET requests to an agent, and can end its event streams as a proxy's timeout would. */
+export async function startRelay(agent: string): Promise<{ url: string; endStreams(): void }> {
+  const ends: (() => void)[] = [];
+  const server = createServer(({ headers, url }, response) => {
+    get(`${agent}${url}`, { headers }, (answer) => {
+      response.writeHead(answer.statusCode!, answer.headers).flushHeaders();
+      answer.pipe(response).on('close', () => answer.destroy());
+      if (url!.startsWith('/v1/events')) ends.push(() => response.end());
+    }).on('error', () => response.destroy());
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    endStreams: () => ends.splice(0).forEach((end) => end()),
   };
 }
 

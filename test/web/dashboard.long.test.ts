@@ -4,8 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Agent } from '../../src/agent/agent.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
 import { firstLine, Program } from '../support/program.ts';
-import { LargeCluster } from './large-cluster.ts';
-import { agentStarter, member } from './dashboard-page.ts';
+import { agentStarter, member, startRelay } from './dashboard-page.ts';
 import { printable } from '../../src/core/printable.ts';
 
 const program = new Program();
@@ -97,21 +96,6 @@ test('the keyboard is enough to find, sort and evict a member', async (context) 
   expect(await page.getByRole('button', { name: 'Evict' }).count()).toBe(0);
 });
 
-test('1,000 members: the table draws those in sight, and finds the others', async (context) => {
-  const [a] = await start(['a']);
-  const cluster = new LargeCluster(1000, a!.http);
-  onTestFinished(() => cluster.close());
-  const page = await browser.open(context, await cluster.url());
-  await page.getByRole('button', { name: '1,000 alive' }).waitFor();
-  expect(await page.getByRole('row').count()).toBeLessThan(100);
-  cluster.change(777, 'left');
-  await page.getByRole('button', { name: '1 left' }).click();
-  await member(page, /^node-777 left/).waitFor();
-  await page.getByRole('button', { name: '1 left' }).click();
-  await page.getByRole('searchbox').fill('node-99 zone=z0');
-  await expect.poll(async () => page.getByRole('row').count()).toBe(6);
-});
-
 test('the nodes of the demo are controlled from the page', async (context) => {
   const demo = program.spawn(['demo', '--nodes', '3', '--lang', 'en']);
   const url = /http:\S+/.exec(await firstLine(demo))!;
@@ -140,6 +124,7 @@ test('the dashboard of an application is titled with its cluster', async (contex
   const [url] = /http:\S+/.exec(await firstLine(program.spawn(['dashboard'], { env })))!;
   const page = await browser.open(context, url);
   await page.getByText('1 held, 0 waiting').waitFor();
+  await page.locator('.headline.ok').waitFor();
   await page.getByText('hearsay: shop', { exact: true }).waitFor();
   await page.close();
 });
@@ -149,21 +134,33 @@ test('the page says that its agent is gone, and connects again', async (context)
   const page = await browser.open(context, a!.http);
   await member(page, /^a alive/).waitFor();
   page.removeAllListeners('console'); // Chromium reports each lost connection.
+  await page.locator('.headline.ok').waitFor();
   a!.kill();
   await page.getByText('The agent is not responding.').waitFor();
+  expect(await page.locator('.ok').count()).toBe(0);
   await member(page, /^a alive/).waitFor(); // The last report stays.
   await program.agent('b', ['--http', new URL(a!.http).port]);
   await member(page, /^b alive/).waitFor();
   expect(await page.getByText('The agent is not responding.').count()).toBe(0);
 });
 
+test('a frozen agent leaves no all-clear on the page', async (context) => {
+  const [a] = await start(['a']);
+  const page = await browser.open(context, a!.http);
+  await page.locator('.headline.ok').waitFor();
+  a!.kill('SIGSTOP');
+  await page.locator('.headline.unknown').waitFor();
+  expect(await page.locator('.ok, .problem, .notice.lost').count()).toBe(0);
+  a!.kill('SIGCONT');
+  await page.locator('.headline.ok').waitFor();
+});
+
 test('a resumed stream without events counts as a connection', async (context) => {
   const [a] = await start(['a']);
-  const cluster = new LargeCluster(3, a!.http);
-  onTestFinished(() => cluster.close());
-  const page = await browser.open(context, await cluster.url());
-  await page.getByRole('button', { name: '3 alive' }).waitFor();
-  cluster.disconnect();
+  const relay = await startRelay(a!.http);
+  const page = await browser.open(context, relay.url);
+  await page.getByRole('button', { name: '1 alive' }).waitFor();
+  relay.endStreams();
   const notice = page.getByText('The agent is not responding.');
   await notice.waitFor();
   await notice.waitFor({ state: 'detached' });

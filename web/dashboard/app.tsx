@@ -70,7 +70,7 @@ export function App(): JSX.Element {
       {value.state === 'refused' ? (
         <SignIn problem={value.problem} />
       ) : (
-        info.value !== undefined && <Page route={route.value} />
+        value.state !== 'connecting' && info.value !== undefined && <Page route={route.value} />
       )}
     </>
   );

@@ -17,6 +17,7 @@ export function tagChoices(items: readonly { readonly tags: Tags }[], chosen: Ta
     }
   }
   const others = [...counts]
+    .filter(([, values]) => !isIdentifier(values))
     .flatMap(([key, values]) => Array.from(values, ([value, count]) => ({ key, value, count })))
     .filter(({ count }) => count < items.length)
     .sort((a, b) => b.count - a.count);
@@ -24,6 +25,11 @@ export function tagChoices(items: readonly { readonly tags: Tags }[], chosen: Ta
     ...Object.entries(chosen).map(([key, value]) => ({ key, value, count: items.length })),
     ...others.slice(0, CHOICES_MAX),
   ].sort((a, b) => a.key.localeCompare(b.key) || a.value.localeCompare(b.value));
+}
+
+/** True if several items have the tag, but no two share a value. */
+function isIdentifier(counts: ReadonlyMap<string, number>): boolean {
+  return counts.size > 2 && [...counts.values()].every((count) => count === 1);
 }
 
 /** Two lines on a desktop. */

@@ -1,5 +1,5 @@
 import type { CSSProperties, JSX } from 'preact';
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import './node-field.css';
 import {
   nodeAt,
@@ -13,6 +13,7 @@ import {
 import { NodePainter } from './node-painter.ts';
 import type { NodeLook } from './node-sprites.ts';
 import { shade } from './theme.ts';
+import { useSize, type Size } from './use-size.ts';
 
 export interface NodeFieldProps {
   /** What the picture shows, for screen readers. */
@@ -235,27 +236,4 @@ function textAt(layout: NodeLayout, node: number, { scale, width }: Size): CSSPr
     top: `${(layout.y[node]! + layout.size / 2) / scale + 6}px`,
     translate: `${-100 * (left / width)}%`,
   };
-}
-
-interface Size {
-  readonly width: number;
-  readonly height: number;
-  /** Pixels of the screen in one CSS pixel. */
-  readonly scale: number;
-}
-
-export function useSize(place: { readonly current: HTMLDivElement | null }): Size {
-  const [size, setSize] = useState<Size>({ width: 300, height: 300, scale: 1 });
-  useEffect(() => {
-    const element = place.current!;
-    const measure = (): void => {
-      const { clientHeight: height, clientWidth: width } = element;
-      if (width === 0 || height === 0) return; // Hidden, and a canvas without pixels fails.
-      setSize({ width, height, scale: Math.ceil(devicePixelRatio) });
-    };
-    const observer = new ResizeObserver(measure);
-    observer.observe(element);
-    return () => observer.disconnect();
-  }, []);
-  return size;
 }

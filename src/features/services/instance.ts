@@ -43,7 +43,7 @@ export interface ServiceEntry extends Pick<
 /** Returns the instances in a value of a member; undefined if the value is malformed. */
 export function instancesIn(
   service: string,
-  member: Member,
+  member: Pick<Member, 'name' | 'address' | 'nodeId'>,
   value: unknown,
 ): ServiceInstance[] | undefined {
   const { nodeId, entries } = Object(value) as Record<string, unknown>;

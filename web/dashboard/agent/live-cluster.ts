@@ -142,6 +142,7 @@ function receive(event: AgentEvent | Disconnected): void {
   if (event.type === 'closed') connection.value = { state: 'ended', event };
   else if (connection.value.state !== 'live') connection.value = { state: 'live' };
   if (event.type === 'snapshot') {
+    membersReadAt = Date.now();
     flush();
     batch(() => {
       setInfo(event.info);

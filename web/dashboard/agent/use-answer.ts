@@ -8,6 +8,11 @@ export interface Answer<T> {
   readonly problem?: Error;
 }
 
+export interface PolledAnswer<T> extends Answer<T> {
+  /** True if the agent has been unreachable or unresponsive since it sent the value. */
+  readonly isStale: boolean;
+}
+
 /** Sends a request when the page opens, and again when one of the `reasons` changes. */
 export function useAnswer<T>(ask: () => Promise<T>, reasons: readonly unknown[]): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T>>({});
@@ -31,22 +36,32 @@ export function useAnswer<T>(ask: () => Promise<T>, reasons: readonly unknown[])
  * Asks again `refreshMs` after each answer, or later after a slow one, because that has cost the
  * cluster much work. Omits a lost connection, which the page shows.
  */
-export function usePolledAnswer<T>(ask: () => Promise<T>, refreshMs = REFRESH_MS): Answer<T> {
+export function usePolledAnswer<T>(ask: () => Promise<T>, refreshMs = REFRESH_MS): PolledAnswer<T> {
   const [round, setRound] = useState(0);
   const askedMs = useMemo(() => performance.now(), [round]);
   const answer = useAnswer(ask, [round]);
-  const isLive = connection.value.state === 'live';
+  const tookMs = useMemo(() => performance.now() - askedMs, [answer]);
+  const [outdated, setOutdated] = useState<Answer<T>>();
+  const { state } = connection.value;
+  const isConnected = state !== 'lost' && state !== 'ended';
   useEffect(() => {
-    const pauseMs = Math.min(SLOW_FACTOR * (performance.now() - askedMs), PAUSE_MS_MAX);
-    const timer = isLive
-      ? setTimeout(() => setRound(round + 1), Math.max(pauseMs, refreshMs))
-      : undefined;
-    return () => clearTimeout(timer);
-  }, [answer, isLive]);
-  const { problem: _problem, ...known } = answer;
-  return isLive ? answer : known;
+    if (!isConnected) setOutdated(answer);
+    if (state !== 'live') return undefined;
+    const waitMs = Math.max(refreshMs, Math.min(SLOW_FACTOR * tookMs, PAUSE_MS_MAX));
+    const timers = [
+      setTimeout(() => setRound(round + 1), waitMs),
+      // A frozen agent keeps its connections open, so only a deadline reveals it.
+      setTimeout(() => setOutdated(answer), waitMs + OVERDUE_MS),
+    ];
+    return () => timers.forEach(clearTimeout);
+  }, [answer, state]);
+  const { problem, ...known } = answer;
+  const isStale = !isConnected || problem !== undefined || outdated === answer;
+  return { ...(state === 'live' ? answer : known), isStale };
 }
 
+/** Far longer than a busy agent takes to answer. */
+const OVERDUE_MS = 4000;
 const REFRESH_MS = 1000;
 /** The pause is this many times as long as the answer took, up to a maximum. */
 const SLOW_FACTOR = 4;

@@ -8,6 +8,7 @@ import { usePolledAnswer } from '../agent/use-answer.ts';
 import { EnglishDetail } from '../english-detail.tsx';
 import { Problem } from '../problem.tsx';
 import { memberHref } from '../route.ts';
+import { useBounded } from '../use-bounded.tsx';
 
 const TEXTS = {
   en: {
@@ -117,6 +118,7 @@ function StatePanel({ report }: { report: LockReport }): JSX.Element {
 
 function BlockerPanel({ report }: { report: LockReport }): JSX.Element {
   const texts = textsOf(TEXTS);
+  const [blockers, more] = useBounded(report.blockers, NAMES_MAX);
   return (
     <section class="panel">
       <h2>{texts.blockers}</h2>
@@ -128,7 +130,7 @@ function BlockerPanel({ report }: { report: LockReport }): JSX.Element {
           </tr>
         </thead>
         <tbody>
-          {report.blockers.map(({ address, reason }) => (
+          {blockers.map(({ address, reason }) => (
             <tr key={address}>
               <td class="address">{address}</td>
               <td>
@@ -138,6 +140,7 @@ function BlockerPanel({ report }: { report: LockReport }): JSX.Element {
           ))}
         </tbody>
       </table>
+      {more}
     </section>
   );
 }

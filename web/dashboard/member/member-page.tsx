@@ -3,8 +3,12 @@ import { chinese } from '../../../src/agent/client/explanation/chinese.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { english } from '../../../src/agent/client/explanation/english.ts';
 import { explainSuspicion } from '../../../src/agent/client/explanation/explain-suspicion.ts';
-import type { MemberDetails } from '../../../src/agent/client/messages.ts';
-import { SERVICE_PREFIX } from '../../../src/features/services/instance.ts';
+import type { ListedEntry, MemberDetails } from '../../../src/agent/client/messages.ts';
+import {
+  instancesIn,
+  SERVICE_PREFIX,
+  type ServiceInstance,
+} from '../../../src/features/services/instance.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, client, info, members, ownName } from '../agent/live-cluster.ts';
@@ -14,6 +18,8 @@ import { historyText } from '../events/event-texts.ts';
 import { Problem } from '../problem.tsx';
 import { InstanceTable } from '../services/instance-table.tsx';
 import { StatusLabel } from '../status-mark.tsx';
+import { hasDeparted } from '../status.ts';
+import { useBounded } from '../use-bounded.tsx';
 import { EntryTable } from './entry-table.tsx';
 import { MEMBER_TEXTS } from './member-texts.ts';
 import { RoundTrips } from './round-trips.tsx';
@@ -80,29 +86,36 @@ function KnownMember({ name }: { name: string }): JSX.Element {
         </Panel>
       )}
       <EventsPanel history={history} />
-      <Panel title={texts.state}>
-        {entries.length === 0 ? (
-          <p class="quiet">{texts.noState}</p>
-        ) : (
-          <EntryTable entries={entries} />
-        )}
-      </Panel>
+      <StatePanel entries={entries} />
     </main>
+  );
+}
+
+function StatePanel({ entries }: { entries: readonly ListedEntry[] }): JSX.Element {
+  const texts = textsOf(MEMBER_TEXTS);
+  const [shown, more] = useBounded(entries);
+  return (
+    <Panel title={texts.state}>
+      {shown.length === 0 ? <p class="quiet">{texts.noState}</p> : <EntryTable entries={shown} />}
+      {more}
+    </Panel>
   );
 }
 
 function EventsPanel({ history }: Pick<MemberDetails, 'history'>): JSX.Element {
   const texts = textsOf(MEMBER_TEXTS);
+  const [shown, more] = useBounded(history.toReversed());
   return (
     <Panel title={texts.events}>
       {history.length === 0 && <p class="quiet">{texts.noEvents}</p>}
       <ol class="history">
-        {history.toReversed().map((entry, i) => (
+        {shown.map((entry, i) => (
           <li key={history.length - i}>
             <time class="quiet">{timeText(entry.at)}</time> <bdi>{historyText(entry)}</bdi>
           </li>
         ))}
       </ol>
+      {more}
     </Panel>
   );
 }
@@ -139,16 +152,33 @@ const VIEWS_REFRESH_MS = 3000;
 const EXPLANATIONS = { en: english, zh: chinese };
 
 async function readMember(name: string) {
-  const [details, entries, services] = await Promise.all([
+  const [details, entries] = await Promise.all([
     client.member(name),
     client.entries({ member: name }),
-    client.services(),
   ]);
   return {
     ...details,
     entries: entries.filter(({ key }) => !key.startsWith(SERVICE_PREFIX)),
-    instances: services.filter(({ member }) => member === name),
+    instances: await instancesOf(details.member, entries),
   };
+}
+
+/** Decodes the member's own state, to avoid listing every instance in the cluster. */
+async function instancesOf(
+  member: MemberDetails['member'],
+  entries: readonly ListedEntry[],
+): Promise<ServiceInstance[]> {
+  if (hasDeparted(member)) return [];
+  // Whether an unsound member's instances are used depends on the other instances.
+  if (shownStatus(member) === 'unsound')
+    return (await client.services()).filter((each) => each.member === member.name);
+  const offered = entries
+    .filter(({ key }) => key.startsWith(SERVICE_PREFIX))
+    .flatMap(
+      ({ key, value }) => instancesIn(key.slice(SERVICE_PREFIX.length), member, value) ?? [],
+    );
+  if (member.status !== 'dead') return offered;
+  return offered.map((each) => ({ ...each, isHealthy: false, why: 'its member is dead' }));
 }
 
 function Panel(props: { title: string; children: ComponentChildren }): JSX.Element {

@@ -1,9 +1,10 @@
 import type { JSX } from 'preact';
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
+import type { TagCounts } from '../../../src/agent/client/status/cluster-status.ts';
 import { textsOf } from '../../shared/language.ts';
-import { FewMembers } from './few-members.tsx';
-import { ManyMembers } from './many-members.tsx';
-import { HALF, layoutPicture } from './picture-layout.ts';
+import { compareValues, tagValue } from './member-groups.ts';
+import { layoutPicture } from './picture-layout.ts';
+import { RingMembers } from './ring-members.tsx';
 
 const TEXTS = {
   en: {
@@ -22,10 +23,18 @@ const TEXTS = {
 export function ClusterPicture(props: {
   members: readonly ListedMember[];
   self: string;
+  /** Members with the same value of the first tag are neighbours. */
+  tags: readonly TagCounts[];
+  failures: ReadonlyMap<string, number>;
 }): JSX.Element {
-  const { members, self } = props;
+  const { failures, self, tags } = props;
+  const tagKey = tags[0]?.key;
+  const members = props.members.toSorted((a, b) =>
+    compareValues(tagValue(a, tagKey), tagValue(b, tagKey)),
+  );
   const texts = textsOf(TEXTS);
-  const { names, radius } = SIZES.find(({ membersMax }) => members.length <= membersMax)!;
+  const isRadial = members.length > LEVEL_NAMES_MAX;
+  const radius = isRadial ? RADIUS.radial : RADIUS.level;
   const { links, places, spacing } = layoutPicture(members, radius);
   const scale = Math.min(SCALE_MAX, spacing / MARK_SPACING);
   const own = places.find(({ member }) => member.name === self);
@@ -38,23 +47,25 @@ export function ClusterPicture(props: {
       >
         <path class="links" d={links.map(([a, b]) => `M${a.x} ${a.y}L${b.x} ${b.y}`).join('')} />
         {own !== undefined && <circle class="self" cx={own.x} cy={own.y} r={7 * scale + 3} />}
-        {names === 'none' ? (
-          <ManyMembers places={places} scale={scale} />
-        ) : (
-          <FewMembers places={places} scale={scale} isRadial={names === 'radial'} />
-        )}
+        <RingMembers
+          places={places}
+          scale={scale}
+          isRadial={isRadial}
+          tags={tags}
+          failures={failures}
+        />
       </svg>
       <figcaption class="quiet">{members.length > 1 ? texts.caption : texts.alone}</figcaption>
     </figure>
   );
 }
 
-/** How names are drawn so that they don't overlap, and the radius that leaves room for them. */
-const SIZES = [
-  { membersMax: 8, names: 'level', radius: 158 },
-  { membersMax: 32, names: 'radial', radius: 108 },
-  { membersMax: Infinity, names: 'none', radius: 205 },
-] as const;
+/** Half of the width and height of the picture. */
+const HALF = 222;
+/** With more members, level names would overlap, so they point away from the centre. */
+const LEVEL_NAMES_MAX = 8;
+/** Leaves room for the names. */
+const RADIUS = { level: 140, radial: 108 };
 /** Room that a mark needs at its normal size. */
 const MARK_SPACING = 20;
 /** Larger marks would touch their names. */

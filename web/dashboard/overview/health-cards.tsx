@@ -1,22 +1,26 @@
 /** Shows what is wrong anywhere: one card each for members, services and locks. */
-import type { ComponentChildren, JSX } from 'preact';
-import { byUrgency, shownStatus } from '../../../src/agent/client/shown-status.ts';
+import type { JSX } from 'preact';
+import type { LockReport } from '../../../src/agent/client/messages.ts';
+import type { ClusterStatus } from '../../../src/agent/client/status/cluster-status.ts';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { client, members } from '../agent/live-cluster.ts';
-import { usePolledAnswer } from '../agent/use-answer.ts';
+import { usePolledAnswer, type PolledAnswer } from '../agent/use-answer.ts';
+import { LevelMark } from '../level-mark.tsx';
 import { Problem } from '../problem.tsx';
 import { memberHref } from '../route.ts';
-import { FailureReason } from '../services/failure-reason.tsx';
-import { statusText } from '../status-mark.tsx';
+import { healthText, levelOf } from '../services/service-health.ts';
+import { stillFlapping, type Level } from '../status.ts';
+import { lookText } from './fleet-tiles.tsx';
 
 const TEXTS = {
   en: {
     members: 'Members',
-    services: 'Services',
+    services: 'Service instances',
     locks: 'Locks',
     alive: (some: string, all: string) => `${some} of ${all} alive`,
-    healthy: (some: string, all: string) => `${some} of ${all} instances healthy`,
+    earlier: (count: string) => ` (${count} failed earlier)`,
+    unknown: 'Unknown',
     noServices: 'None registered',
     held: (held: string, waiting: string) => `${held} held, ${waiting} waiting`,
     ready: 'Ready',
@@ -24,7 +28,7 @@ const TEXTS = {
     unavailable: 'Not set up on this node',
     blocked: "Can't be granted",
     member: (name: string, status: string) => `${name} is ${status}`,
-    instance: (service: string, member: string) => `${service} on ${member}: `,
+    service: (name: string, health: string) => `${name}: ${health}`,
     silentHolder: (lock: string, holder: string) =>
       `${lock}: held by ${holder}, which is unresponsive`,
     why: 'See why',
@@ -34,8 +38,9 @@ const TEXTS = {
     members: '成员',
     services: '服务',
     locks: '锁',
-    alive: (some: string, all: string) => `${all} 个中 ${some} 个正常`,
-    healthy: (some: string, all: string) => `${all} 个实例中 ${some} 个健康`,
+    alive: (some: string, all: string) => `${all} 个中 ${some} 个在线`,
+    earlier: (count: string) => `（早先故障 ${count} 个）`,
+    unknown: '未知',
     noServices: '还没有服务',
     held: (held: string, waiting: string) => `${held} 把被持有，${waiting} 个请求在排队`,
     ready: '可以使用',
@@ -43,107 +48,113 @@ const TEXTS = {
     unavailable: '本节点未启用',
     blocked: '目前无法授予',
     member: (name: string, status: string) => `${name}：${status}`,
-    instance: (service: string, member: string) => `${member} 上的 ${service}：`,
+    service: (name: string, health: string) => `${name}：${health}`,
     silentHolder: (lock: string, holder: string) => `${lock}：持有者 ${holder} 没有回应`,
     why: '查看原因',
     more: (count: string) => `另有 ${count} 个`,
   },
 };
 
-interface Finding {
-  readonly href: string;
-  readonly text: ComponentChildren;
+interface Verdict {
+  readonly level: Level;
+  readonly text: string;
+  readonly links?: readonly { readonly href: string; readonly text: string }[];
+  /** Number of problems, if `links` doesn't have them all. */
+  readonly count?: number;
 }
 
-export function HealthCards(): JSX.Element {
+export function HealthCards({ summary }: { summary: PolledAnswer<ClusterStatus> }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  const locks = usePolledAnswer(async () => client.locks(), LOCKS_MS);
   return (
     <div class="health">
-      <MembersCard />
-      <ServicesCard />
-      <LocksCard />
+      <Card title={texts.members} verdict={judged(summary, judgeMembers)} />
+      <Card title={texts.services} verdict={judged(summary, judgeServices)} />
+      <Card title={texts.locks} verdict={judged(locks, judgeLocks)} problem={locks.problem} />
     </div>
   );
 }
 
-function MembersCard(): JSX.Element {
-  const texts = textsOf(TEXTS);
-  const all = [...members.value.values()].filter(
-    ({ status }) => status !== 'left' && status !== 'evicted',
-  );
-  const findings = all
-    .filter((member) => shownStatus(member) !== 'alive')
-    .sort(byUrgency)
-    .map((member) => ({
-      href: memberHref(member.name),
-      text: texts.member(member.name, statusText(shownStatus(member))),
-    }));
-  const summary = texts.alive(numberText(all.length - findings.length), numberText(all.length));
-  return <Card title={texts.members} summary={summary} findings={findings} />;
+function judged<T>({ isStale, value }: PolledAnswer<T>, judge: (value: T) => Verdict): Verdict {
+  if (isStale) return { level: 'unknown', text: textsOf(TEXTS).unknown };
+  return value === undefined ? { level: 'unknown', text: '…' } : judge(value);
 }
 
-function ServicesCard(): JSX.Element {
+function judgeMembers(status: ClusterStatus): Verdict {
   const texts = textsOf(TEXTS);
-  const { value: all, problem } = usePolledAnswer(async () => client.services());
-  if (all === undefined || problem !== undefined)
-    return <Card title={texts.services} problem={problem} />;
-  if (all.length === 0) return <Card title={texts.services} summary={texts.noServices} />;
-  const findings = all
-    .filter(({ isHealthy }) => !isHealthy)
-    .map(({ member, service, why }) => ({
-      href: '#/services',
-      text: (
-        <>
-          {texts.instance(service, member)}
-          <FailureReason why={why} />
-        </>
-      ),
-    }));
-  const summary = texts.healthy(numberText(all.length - findings.length), numberText(all.length));
-  return <Card title={texts.services} summary={summary} findings={findings} />;
+  const { failed, members: counts, suspect, unsound, verdict } = status;
+  if (verdict === 'not-joined') return { level: 'unknown', text: texts.unknown };
+  const flapping = stillFlapping(status)
+    .map(({ name }) => name)
+    .filter((name) => !failed.names.includes(name));
+  const groups = [
+    ['dead', failed],
+    ['unsound', unsound],
+    ['suspect', suspect],
+    [
+      'flapping',
+      { names: flapping, count: flapping.length && flapping.length + status.flappingOmitted },
+    ],
+  ] as const;
+  const count = groups.reduce((sum, [, group]) => sum + group.count, 0);
+  const all = counts.alive + counts.suspect + failed.count;
+  const earlier = counts.dead - failed.count;
+  return {
+    level: failed.count > 0 || verdict === 'cut-off' ? 'failing' : count > 0 ? 'warning' : 'ok',
+    text:
+      texts.alive(numberText(counts.alive), numberText(all)) +
+      (earlier > 0 ? texts.earlier(numberText(earlier)) : ''),
+    links: groups.flatMap(([look, { names }]) =>
+      names.map((name) => ({
+        // A crash loop under generated names has no single member page.
+        href: members.value.has(name) ? memberHref(name) : '#/events',
+        text: texts.member(name, lookText(look)),
+      })),
+    ),
+    count,
+  };
 }
 
-function LocksCard(): JSX.Element {
+function judgeServices({ services }: ClusterStatus): Verdict {
   const texts = textsOf(TEXTS);
-  const { value: report, problem } = usePolledAnswer(async () => client.locks(), LOCKS_MS);
-  if (report === undefined || problem !== undefined)
-    return <Card title={texts.locks} problem={problem} />;
-  const { locks, state } = report;
+  if (services.length === 0) return { level: 'info', text: texts.noServices };
+  const links = services
+    .filter((service) => levelOf([service]) !== 'ok')
+    .map((each) => ({ href: '#/services', text: texts.service(each.name, healthText([each])) }));
+  return { level: levelOf(services), text: healthText(services), links };
+}
+
+function judgeLocks({ locks, state }: LockReport): Verdict {
+  const texts = textsOf(TEXTS);
   const href = '#/locks';
   if (state === 'blocked')
-    return (
-      <Card title={texts.locks} summary={texts.blocked} findings={[{ href, text: texts.why }]} />
-    );
-  if (locks === null) return <Card title={texts.locks} summary={texts[state]} />;
-  const findings = locks
+    return { level: 'failing', text: texts.blocked, links: [{ href, text: texts.why }] };
+  if (locks === null) return { level: 'info', text: texts[state] };
+  const links = locks
     .filter(({ holder, token }) => token === 0 || members.value.get(holder)?.status === 'dead')
     .map(({ holder, name }) => ({ href, text: texts.silentHolder(name, holder) }));
   const waiting = locks.reduce((sum, { waiters }) => sum + waiters.length, 0);
-  const summary = texts.held(numberText(locks.length), numberText(waiting));
-  return <Card title={texts.locks} summary={summary} findings={findings} />;
+  const text = texts.held(numberText(locks.length), numberText(waiting));
+  return { level: links.length > 0 ? 'failing' : 'ok', text, links };
 }
 
 function Card(props: {
   title: string;
-  summary?: string;
-  /** Empty if all is well. Undefined if there is nothing to judge. */
-  findings?: readonly Finding[];
+  verdict: Verdict;
   problem?: Error | undefined;
 }): JSX.Element {
-  const { title, summary = '…', findings = [], problem } = props;
-  const [colour, mark] = findings.length > 0 ? ['dead', '✕'] : ['alive', '✓'];
-  const more = findings.length - FINDINGS_MAX;
+  const { level, text, links = [], count = links.length } = props.verdict;
+  const shown = links.slice(0, count > LINKS_MAX ? 1 : LINKS_MAX);
+  const more = count - shown.length;
   return (
-    <section class={`panel ${props.findings ? colour : ''}`}>
-      <h2>{title}</h2>
-      <p>
-        {props.findings && <b aria-hidden="true">{mark} </b>}
-        {summary}
-      </p>
-      <Problem error={problem} />
+    <section class={`panel ${level}`}>
+      <LevelMark level={level} />
+      <h2>{props.title}</h2> <p>{text}</p>
+      <Problem error={props.problem} />
       <ul class="plain">
-        {findings.slice(0, FINDINGS_MAX).map(({ href, text }, i) => (
+        {shown.map((link, i) => (
           <li key={i}>
-            <a href={href}>{text}</a>
+            <a href={link.href}>{link.text}</a>
           </li>
         ))}
         {more > 0 && <li class="quiet">{textsOf(TEXTS).more(numberText(more))}</li>}
@@ -152,7 +163,7 @@ function Card(props: {
   );
 }
 
-/** More lines would push the members out of sight. */
-const FINDINGS_MAX = 3;
+/** A longer list is cut to one example, to keep the members in sight. */
+const LINKS_MAX = 3;
 /** Slower than the rest, because the agent must ask other members. */
 const LOCKS_MS = 3000;

@@ -1,5 +1,6 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
 import { shownSince, shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
@@ -17,6 +18,7 @@ const TEXTS = {
     address: 'Address',
     tags: 'Tags',
     members: 'Members',
+    failures: (count: number) => `${count} failures`,
   },
   zh: {
     name: '名称',
@@ -26,11 +28,14 @@ const TEXTS = {
     address: '地址',
     tags: '标签',
     members: '成员',
+    failures: (count: number) => `故障 ${count} 次`,
   },
 };
 
 export interface MemberTableProps {
   readonly members: readonly ListedMember[];
+  /** Failure counts of flapping members. */
+  readonly failures: ReadonlyMap<string, number>;
   readonly sort: Column;
   readonly isDescending: boolean;
   readonly onSort: (column: Column) => void;
@@ -41,9 +46,9 @@ export function MemberTable({ members, ...props }: MemberTableProps): JSX.Elemen
   // Numbers of rows, because they change less often than the position.
   const above = useSignal(0);
   const visible = useSignal(25);
-  const first = Math.max(0, above.value - ROWS_AROUND);
+  const first = Math.max(0, Math.min(above.value, members.length) - ROWS_AROUND);
   const shown = members.slice(first, above.value + visible.value + ROWS_AROUND);
-  const now = Date.now();
+  const now = useNow();
   return (
     <div
       class="table-place"
@@ -60,13 +65,29 @@ export function MemberTable({ members, ...props }: MemberTableProps): JSX.Elemen
         <tbody>
           <Gap rows={first} />
           {shown.map((member, i) => (
-            <MemberRow key={member.name} member={member} now={now} index={first + i + 2} />
+            <MemberRow
+              key={member.name}
+              member={member}
+              failures={props.failures.get(member.name)}
+              now={now}
+              index={first + i + 2}
+            />
           ))}
           <Gap rows={members.length - first - shown.length} />
         </tbody>
       </table>
     </div>
   );
+}
+
+/** Renders every second, so that ages advance in a calm cluster too. */
+function useNow(): number {
+  const [, setTicks] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => setTicks((ticks) => ticks + 1), 1000);
+    return () => clearInterval(timer);
+  }, []);
+  return Date.now();
 }
 
 function TableHead(props: Omit<MemberTableProps, 'members'>): JSX.Element {
@@ -85,7 +106,12 @@ function TableHead(props: Omit<MemberTableProps, 'members'>): JSX.Element {
   );
 }
 
-function MemberRow(props: { member: ListedMember; now: number; index: number }): JSX.Element {
+function MemberRow(props: {
+  member: ListedMember;
+  failures: number | undefined;
+  now: number;
+  index: number;
+}): JSX.Element {
   const { name, address, rttMs, tags } = props.member;
   const since = shownSince(props.member);
   const tagged = tagsText(tags).slice(0, TAGS_MAX);
@@ -98,6 +124,9 @@ function MemberRow(props: { member: ListedMember; now: number; index: number }):
       </td>
       <td class="status">
         <StatusLabel status={shownStatus(props.member)} />
+        {props.failures !== undefined && (
+          <small class="flapping">{textsOf(TEXTS).failures(props.failures)}</small>
+        )}
       </td>
       <td class="rtt">{rttMs === null ? '–' : durationText(rttMs)}</td>
       <td class="since">{since === null ? '–' : durationText(props.now - since)}</td>

@@ -1,18 +1,24 @@
 import { computed, signal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { numberText } from '../../shared/format.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
+import { isLive } from '../../../src/membership/api/member.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, members, ownName } from '../agent/live-cluster.ts';
+import { useSummary } from '../agent/use-summary.ts';
 import { DemoPanel } from '../demo/demo-panel.tsx';
 import { latestLines } from '../events/event-line.ts';
 import { EventList } from '../events/event-list.tsx';
 import { StatusLabel } from '../status-mark.tsx';
-import { STATUSES, type Status } from '../status.ts';
+import { hasDeparted, STATUSES, stillFlapping, type Status } from '../status.ts';
 import { SearchField } from '../search-field.tsx';
 import { ClusterPicture } from './cluster-picture.tsx';
+import { FleetTiles, groupName } from './fleet-tiles.tsx';
+import { Headline } from './headline.tsx';
 import { HealthCards } from './health-cards.tsx';
 import { MemberTable } from './member-table.tsx';
+import './overview.css';
 import { selectMembers, type Column, type Selection } from './select-members.ts';
 import { TagFilter } from '../tag-filter.tsx';
 
@@ -24,6 +30,7 @@ const TEXTS = {
     hint: 'Name, address or tag=value',
     none: 'No matching members. Try removing a search term or filter.',
     show: 'Show only',
+    clear: (group: string) => `Remove the filter ${group}`,
     latest: 'Latest events',
     all: 'All events',
   },
@@ -34,6 +41,7 @@ const TEXTS = {
     hint: '名称、地址或 标签=值',
     none: '没有符合条件的成员。请去掉一个词或筛选条件。',
     show: '只显示',
+    clear: (group: string) => `取消筛选 ${group}`,
     latest: '最新事件',
     all: '所有事件',
   },
@@ -41,6 +49,8 @@ const TEXTS = {
 
 /** Number of events below the table. */
 const LATEST = 6;
+/** The ring has no room for more names. */
+const RING_MAX = 50;
 
 /** Kept while other pages are open. */
 const selection = signal<Selection>({
@@ -50,47 +60,88 @@ const selection = signal<Selection>({
   sort: 'status',
   isDescending: false,
 });
-const selected = computed(() => selectMembers(members.value, selection.value));
+const present = computed(() => [...members.value.values()].filter((each) => !hasDeparted(each)));
 
 export function OverviewPage(): JSX.Element {
-  const texts = textsOf(TEXTS);
-  const { search, sort, isDescending } = selection.value;
+  const summary = useSummary();
+  const status = summary.value;
+  const counts = (status ? stillFlapping(status) : []).map(
+    ({ name, failures }) => [name, failures] as const,
+  );
+  // Keeps its identity between polls, so that the table isn't sorted again each time.
+  const failures = useMemo(() => new Map(counts), [JSON.stringify(counts)]);
   return (
-    <main tabIndex={-1} class="overview">
+    <main tabIndex={-1} class={summary.isStale ? 'overview stale' : 'overview'}>
       {access.value.isDemo === true && <DemoPanel />}
-      <HealthCards />
-      <section class="panel">
-        <h2>{texts.picture}</h2>
-        <ClusterPicture members={[...members.value.values()]} self={ownName()} />
-      </section>
-      <section class="panel">
-        <h2>{texts.members}</h2>
-        <div class="row">
-          <SearchField
-            label={texts.search}
-            hint={texts.hint}
-            value={search}
-            onChange={(text) => select({ search: text })}
+      <Headline summary={summary} />
+      <HealthCards summary={summary} />
+      {present.value.length <= RING_MAX ? (
+        <section class="panel ring">
+          <h2>{textsOf(TEXTS).picture}</h2>
+          <ClusterPicture
+            members={present.value}
+            self={ownName()}
+            tags={(status?.tags ?? []).filter(({ values }) => values.length > 1)}
+            failures={failures}
           />
-          <StatusFilter />
-        </div>
-        <TagFilter
-          items={selected.value}
-          chosen={selection.value.tags}
-          onChange={(tags) => select({ tags })}
-        />
-        <MemberTable
-          members={selected.value}
-          sort={sort}
-          isDescending={isDescending}
-          onSort={sortBy}
-        />
-        {selected.value.length === 0 && <p class="quiet">{texts.none}</p>}
-        <h2 class="next">{texts.latest}</h2>
-        <EventList lines={latestLines(LATEST)} />
-        <a href="#/events">{texts.all}</a>
-      </section>
+        </section>
+      ) : (
+        status && (
+          <FleetTiles
+            members={present.value}
+            status={status}
+            selected={selection.value.group}
+            onSelect={(group) => select({ group })}
+          />
+        )
+      )}
+      <MembersPanel failures={failures} />
     </main>
+  );
+}
+
+function MembersPanel({ failures }: { failures: ReadonlyMap<string, number> }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  const { group, search, sort, statuses, isDescending } = selection.value;
+  const selected = selectMembers(members.value, selection.value, failures);
+  return (
+    <section class="panel">
+      <div class="row">
+        <h2>{texts.members}</h2>
+        <SearchField
+          label={texts.search}
+          hint={texts.hint}
+          value={search}
+          onChange={(text) => select({ search: text })}
+        />
+        {group !== undefined && (
+          <button
+            class="main group-filter"
+            aria-label={texts.clear(groupName(group))}
+            onClick={() => select({ group: undefined })}
+          >
+            <bdi>{groupName(group)}</bdi> ✕
+          </button>
+        )}
+        <StatusFilter />
+      </div>
+      <TagFilter
+        items={statuses.size > 0 ? selected : selected.filter(isLive)}
+        chosen={selection.value.tags}
+        onChange={(tags) => select({ tags })}
+      />
+      <MemberTable
+        members={selected}
+        failures={failures}
+        sort={sort}
+        isDescending={isDescending}
+        onSort={sortBy}
+      />
+      {selected.length === 0 && <p class="quiet">{texts.none}</p>}
+      <h2 class="next">{texts.latest}</h2>
+      <EventList lines={latestLines(LATEST)} />
+      <a href="#/events">{texts.all}</a>
+    </section>
   );
 }
 

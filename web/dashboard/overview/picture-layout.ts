@@ -1,5 +1,6 @@
 /** Places members on a ring. The centre stays empty, because a cluster has no central server. */
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
+import { isLive } from '../../../src/membership/api/member.ts';
 
 export interface PictureLayout {
   readonly places: readonly Place[];
@@ -15,21 +16,14 @@ export interface Place {
   readonly y: number;
 }
 
-/** Goes clockwise from the top. The ring of a large cluster has several lanes. */
+/** Goes clockwise from the top. */
 export function layoutPicture(members: readonly ListedMember[], radius: number): PictureLayout {
-  const lanes = Math.max(1, Math.floor(Math.sqrt(members.length / COLUMNS_PER_LANE)));
-  const step = (2 * Math.PI) / Math.max(1, Math.ceil(members.length / lanes));
-  // Lanes are as far apart as neighbours in the innermost one.
-  const spacing = (radius * step) / (1 + (lanes - 1) * step);
+  const step = (2 * Math.PI) / Math.max(1, members.length);
   const places = members.map((member, i) => {
-    const angle = Math.floor(i / lanes) * step;
-    const distance = radius - (i % lanes) * spacing;
-    return { member, x: distance * Math.sin(angle), y: -distance * Math.cos(angle) };
+    return { member, x: radius * Math.sin(i * step), y: -radius * Math.cos(i * step) };
   });
-  const links = pairsOf(places).filter((pair) =>
-    pair.every(({ member }) => member.status === 'alive' || member.status === 'suspect'),
-  );
-  return { places, links, spacing };
+  const links = pairsOf(places).filter((pair) => pair.every(({ member }) => isLive(member)));
+  return { places, links, spacing: radius * step };
 }
 
 function pairsOf(places: readonly Place[]): (readonly [Place, Place])[] {
@@ -45,9 +39,5 @@ function pairsOf(places: readonly Place[]): (readonly [Place, Place])[] {
   });
 }
 
-/** Half of the width and height of the picture. */
-export const HALF = 222;
-/** Keeps the width of the ring below a third of its radius. */
-const COLUMNS_PER_LANE = 13;
 /** More lines would merge into a solid area. */
 const LINKS_MAX = 120;

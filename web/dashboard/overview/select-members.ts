@@ -4,6 +4,7 @@ import { byUrgency, shownSince, shownStatus } from '../../../src/agent/client/sh
 import type { MembersByName } from '../agent/member-changes.ts';
 import type { Status } from '../status.ts';
 import { hasTags, type Tags } from '../../../src/membership/members/member-info.ts';
+import { tagValue, type GroupFilter } from './member-groups.ts';
 
 export const COLUMNS = ['name', 'status', 'rtt', 'since', 'address', 'tags'] as const;
 export type Column = (typeof COLUMNS)[number];
@@ -15,15 +16,23 @@ export interface Selection {
   readonly statuses: ReadonlySet<Status>;
   /** Tags that a member must have. */
   readonly tags: Tags;
+  readonly group?: GroupFilter | undefined;
   readonly sort: Column;
   readonly isDescending: boolean;
 }
 
-export function selectMembers(all: MembersByName, selection: Selection): ListedMember[] {
+/** @param failures failure counts of flapping members, which come first in the order by status */
+export function selectMembers(
+  all: MembersByName,
+  selection: Selection,
+  failures: ReadonlyMap<string, number> = new Map(),
+): ListedMember[] {
   const words = selection.search.toLowerCase().split(/\s+/).filter(Boolean);
-  const { statuses, sort, isDescending } = selection;
+  const { group, statuses, sort, isDescending } = selection;
+  const values = new Set(group?.values);
   const found = [...all.values()].filter((member) => {
     if (statuses.size > 0 && !statuses.has(shownStatus(member))) return false;
+    if (group !== undefined && !values.has(tagValue(member, group.key))) return false;
     return (
       hasTags(member.tags, selection.tags) &&
       words.every((word) => searchText(member).includes(word))
@@ -31,6 +40,8 @@ export function selectMembers(all: MembersByName, selection: Selection): ListedM
   });
   // Members with equal values stay in the order of their names.
   if (sort !== 'name') found.sort(ORDERS[sort]);
+  if (sort === 'status' && failures.size > 0)
+    found.sort((a, b) => (failures.get(b.name) ?? 0) - (failures.get(a.name) ?? 0));
   return isDescending ? found.reverse() : found;
 }
 

@@ -3,6 +3,7 @@ import type { ServiceInstance } from '../../../src/features/services/instance.ts
 import { textsOf } from '../../shared/language.ts';
 import { tagsText } from '../overview/select-members.ts';
 import { memberHref } from '../route.ts';
+import { useBounded } from '../use-bounded.tsx';
 import { FailureReason } from './failure-reason.tsx';
 
 const TEXTS = {
@@ -32,19 +33,23 @@ export function InstanceTable(props: {
   by: 'member' | 'service';
 }): JSX.Element {
   const texts = textsOf(TEXTS);
+  const failingFirst = props.instances.toSorted(
+    (a, b) => Number(a.isHealthy) - Number(b.isHealthy),
+  );
+  const [shown, more] = useBounded(failingFirst, INSTANCES_SHOWN);
   return (
-    <table class="entries instances">
-      <thead>
-        <tr>
-          <th>{texts[props.by]}</th>
-          <th>{texts.health}</th>
-          <th class="figure">{texts.weight}</th>
-          <th class="figure">{texts.load}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {props.instances.map(
-          ({ address, member, service, tags, isHealthy, why, weight, load }, i) => (
+    <>
+      <table class="entries instances">
+        <thead>
+          <tr>
+            <th>{texts[props.by]}</th>
+            <th>{texts.health}</th>
+            <th class="figure">{texts.weight}</th>
+            <th class="figure">{texts.load}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {shown.map(({ address, member, service, tags, isHealthy, why, weight, load }, i) => (
             <tr key={i}>
               <td>
                 {props.by === 'service' ? (
@@ -67,9 +72,13 @@ export function InstanceTable(props: {
               <td class="figure">{weight}</td>
               <td class="figure">{Number(load.toFixed(2))}</td>
             </tr>
-          ),
-        )}
-      </tbody>
-    </table>
+          ))}
+        </tbody>
+      </table>
+      {more}
+    </>
   );
 }
+
+/** Keeps several services on one screen. */
+const INSTANCES_SHOWN = 5;

@@ -3,6 +3,7 @@ import type { Trace } from '../../../src/features/topics/api/trace.ts';
 import { durationText, numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { memberHref } from '../route.ts';
+import { useBounded } from '../use-bounded.tsx';
 import { flattenTrace, reachOf, type TraceRow } from './flatten-trace.ts';
 
 const TEXTS = {
@@ -33,6 +34,8 @@ export function TraceTree({ trace }: { trace: Trace }): JSX.Element {
   const texts = textsOf(TEXTS);
   const rows = flattenTrace(trace);
   const { members, late, lastMs } = reachOf(rows);
+  const [shown, moreRows] = useBounded(rows);
+  const [silent, moreSilent] = useBounded(trace.silent, NAMES_SHOWN);
   return (
     <section class="panel">
       <h2>
@@ -42,7 +45,11 @@ export function TraceTree({ trace }: { trace: Trace }): JSX.Element {
         {texts.reached(numberText(members), durationText(lastMs))}{' '}
         {late > 0 && texts.late(numberText(late))}
       </p>
-      {trace.silent.length > 0 && <p class="quiet">{texts.silent(trace.silent.join(', '))}</p>}
+      {trace.silent.length > 0 && (
+        <p class="quiet">
+          {texts.silent(silent.join(', '))} {moreSilent}
+        </p>
+      )}
       <table class="trace">
         <thead>
           <tr>
@@ -52,11 +59,12 @@ export function TraceTree({ trace }: { trace: Trace }): JSX.Element {
           </tr>
         </thead>
         <tbody>
-          {rows.map((row) => (
+          {shown.map((row) => (
             <TreeRow key={row.node.member} row={row} lastMs={lastMs} />
           ))}
         </tbody>
       </table>
+      {moreRows}
     </section>
   );
 }
@@ -84,5 +92,7 @@ function TreeRow({ row, lastMs }: { row: TraceRow; lastMs: number }): JSX.Elemen
   );
 }
 
+/** About two lines. */
+const NAMES_SHOWN = 20;
 /** Deeper rows stay at this indent, so that they fit a phone. */
 const DEPTH_MAX = 8;

@@ -6,7 +6,7 @@ import type { OwnRecording } from '../../../src/lab/own/own-recording.ts';
 import { STORY_TEXTS } from '../../../src/lab/own/story-texts.ts';
 import type { ScenarioFault } from '../../../src/sim/scenario/scenario.ts';
 import { textsOf } from '../../shared/language.ts';
-import { useSize } from '../../shared/node-field.tsx';
+import { useSize } from '../../shared/use-size.ts';
 import { LabelPlaces } from '../label-places.ts';
 import { showMoment } from './own-state.ts';
 import { OWN_TEXTS } from './own-texts.ts';

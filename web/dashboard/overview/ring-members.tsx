@@ -1,18 +1,23 @@
 import type { JSX } from 'preact';
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
+import type { TagCounts } from '../../../src/agent/client/status/cluster-status.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
 import { memberHref } from '../route.ts';
 import { StatusShape, statusText } from '../status-mark.tsx';
+import { tagValue } from './member-groups.ts';
 import type { Place } from './picture-layout.ts';
 
 /** Members with their names, which are level or point away from the centre. */
-export function FewMembers(props: {
+export function RingMembers(props: {
   places: readonly Place[];
   scale: number;
   isRadial: boolean;
+  /** Level names have the values of these tags below them. */
+  tags: readonly TagCounts[];
+  failures: ReadonlyMap<string, number>;
 }): JSX.Element {
-  const { isRadial, places, scale } = props;
+  const { failures, isRadial, places, scale, tags } = props;
   return (
     <>
       {places.map(({ member, x, y }) => (
@@ -25,6 +30,7 @@ export function FewMembers(props: {
           <title>{summaryOf(member)}</title>
           <g transform={`scale(${scale})`}>
             <StatusShape status={shownStatus(member)} />
+            {failures.has(member.name) && <circle class="flapping" r={10} />}
           </g>
           {isRadial ? (
             <text
@@ -35,9 +41,36 @@ export function FewMembers(props: {
               {shortName(member.name)}
             </text>
           ) : (
-            <text y={y < 0 ? -20 : 30}>{shortName(member.name)}</text>
+            <Label member={member} tags={tags} isAbove={y < 0} />
           )}
         </g>
+      ))}
+    </>
+  );
+}
+
+/** Highlights a value whose members all failed, even if that could be chance. */
+function Label(props: {
+  member: ListedMember;
+  tags: readonly TagCounts[];
+  isAbove: boolean;
+}): JSX.Element {
+  const { isAbove, member, tags } = props;
+  const notes = tags
+    .slice(0, NOTES_MAX)
+    .flatMap(({ key, values }) => values.filter(({ value }) => value === tagValue(member, key)));
+  const top = isAbove ? -22 - notes.length * NOTE_HEIGHT : 32;
+  return (
+    <>
+      <text y={top}>{shortName(member.name)}</text>
+      {notes.map(({ alive, dead, value }, i) => (
+        <text
+          key={i}
+          class={alive === 0 && dead > 1 ? 'note dead' : 'note'}
+          y={top + (i + 1) * NOTE_HEIGHT}
+        >
+          {shortName(value)}
+        </text>
       ))}
     </>
   );
@@ -54,3 +87,6 @@ function shortName(name: string): string {
 }
 
 const NAME_LENGTH = 14;
+/** As many lines of this height as fit between the ring and the edge of the picture. */
+const NOTES_MAX = 3;
+const NOTE_HEIGHT = 15;
