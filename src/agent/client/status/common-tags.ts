@@ -12,27 +12,19 @@ interface Tagged {
   readonly tags: Tags;
 }
 
-/** Number of members by tag key and value. */
-export type Tally = Map<string, Map<string, number>>;
-
-export function tally(members: readonly Tagged[], keys?: readonly string[]): Tally {
-  const counts: Tally = new Map();
-  for (const { tags } of members) {
-    for (const key of keys ?? Object.keys(tags)) {
-      if (!Object.hasOwn(tags, key)) continue;
-      const values = counts.get(key) ?? counts.set(key, new Map()).get(key)!;
-      values.set(tags[key]!, (values.get(tags[key]!) ?? 0) + 1);
+/** Keys that divide members into groups, unlike IDs. Fewest values first, but constants last. */
+export function groupingKeys(members: readonly Tagged[]): string[] {
+  const holders = new Map<string, Tagged[]>();
+  for (const member of members) {
+    for (const key of Object.keys(member.tags)) {
+      (holders.get(key) ?? holders.set(key, []).get(key)!).push(member);
     }
   }
-  return counts;
-}
-
-/** Keys that divide members into groups, unlike IDs. Those with the fewest values come first. */
-export function groupingKeys(members: readonly Tagged[]): string[] {
-  return [...tally(members)]
-    .filter(([, values]) => values.size <= Math.max(1, UNIQUE_SHARE * sum(values.values())))
-    .sort(([a, x], [b, y]) => x.size - y.size || (a < b ? -1 : 1))
-    .map(([key]) => key);
+  return Array.from(holders, ([key, some]) => ({ key, some, values: tally(some, key).size }))
+    .filter(({ some, values }) => values === 1 || values <= UNIQUE_SHARE * some.length)
+    .map(({ key, values }) => ({ key, rank: values === 1 ? members.length : values }))
+    .sort((a, b) => a.rank - b.rank || (a.key < b.key ? -1 : 1))
+    .map(({ key }) => key);
 }
 
 export function commonTags(
@@ -61,13 +53,16 @@ function strongestTag(
 ): Pick<CommonTag, 'key' | 'value'> | undefined {
   if (group.length < 2 || others.length === 0) return undefined;
   const size = group.length + others.length;
-  const [inGroup, overall] = [tally(group, keys), tally([...group, ...others], keys)];
-  const tests = sum(Array.from(overall.values(), (values) => values.size));
+  const tallies = keys.map((key) => {
+    const inGroup = tally(group, key);
+    return { key, inGroup, overall: tally(others, key, new Map(inGroup)) };
+  });
+  const tests = tallies.reduce((sum, { overall }) => sum + overall.size, 0);
   const logChance = hypergeometricTail(size, group.length);
   let [best, least] = [undefined as ReturnType<typeof strongestTag>, Math.log(CHANCE_MAX / tests)];
-  for (const key of keys) {
-    for (const [value, count] of inGroup.get(key) ?? []) {
-      const total = overall.get(key)!.get(value)!;
+  for (const { key, inGroup, overall } of tallies) {
+    for (const [value, count] of inGroup) {
+      const total = overall.get(value)!;
       if (count * (size - total) < RISK_RATIO_MIN * (group.length - count) * total) continue;
       const chance = logChance(total, count);
       if (chance < least) [best, least] = [{ key, value }, chance];
@@ -93,8 +88,18 @@ function hypergeometricTail(size: number, drawn: number): (total: number, count:
   };
 }
 
-function sum(numbers: Iterable<number>): number {
-  return [...numbers].reduce((total, number) => total + number, 0);
+/** Adds the number of members with each value to `counts`. */
+function tally(
+  members: readonly Tagged[],
+  key: string,
+  counts = new Map<string, number>(),
+): Map<string, number> {
+  for (const { tags } of members) {
+    const value = tags[key];
+    // A key such as `constructor` also finds inherited properties.
+    if (typeof value === 'string') counts.set(value, (counts.get(value) ?? 0) + 1);
+  }
+  return counts;
 }
 
 /** Values per member above which a tag is an ID. A `host` tag shared by two processes is not. */

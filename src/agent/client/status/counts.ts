@@ -14,9 +14,9 @@ export function tagCounts(
   key: string,
   common: readonly CommonTag[],
 ): TagCounts {
-  const tagged = members.filter(({ tags }) => Object.hasOwn(tags, key));
   const named = new Set(common.filter((tag) => tag.key === key).map(({ value }) => value));
-  const values = [...groupBy(tagged, ({ tags }) => tags[key]!)]
+  const values = [...groupBy(members, ({ tags }) => tags[key]!)]
+    .filter(([value]) => typeof value === 'string')
     .map(([value, group]) => ({ value, ...statusCounts(group) }))
     .filter(({ alive, suspect, dead }) => alive + suspect + dead > 0)
     .sort(

@@ -1,7 +1,7 @@
 /** The summary behind `hearsay status`, the dashboard's overview and the agent's log. */
 import { isLive } from '../../../membership/api/member.ts';
 import type { ClusterStatus, MemberGroup } from './cluster-status.ts';
-import { commonTags, groupingKeys, tally } from './common-tags.ts';
+import { commonTags, groupingKeys } from './common-tags.ts';
 import { serviceCounts, serviceLevel, statusCounts, tagCounts } from './counts.ts';
 import type { Facts, KnownMember } from './facts.ts';
 import { FLAPPING_MS, flappingMembers } from './flapping.ts';
@@ -10,11 +10,10 @@ import { FLAPPING_MS, flappingMembers } from './flapping.ts';
 export function summarize(facts: Facts): ClusterStatus {
   const { members, now, recentMs } = facts;
   const failed = recentlyEnded(facts, 'dead');
-  const current = [...members.filter(isLive), ...failed];
-  const keys = groupingKeys(current);
+  const keys = groupingKeys([...members.filter(isLive), ...failed]).slice(0, KEYS_MAX);
   const groups = memberGroups(facts, keys);
   const common = Object.values(groups).flatMap((group) => group.common);
-  const ranked = new Set([...common.map(({ key }) => key), ...byInterest(current, keys)]);
+  const ranked = new Set([...common.map(({ key }) => key), ...keys]);
   const [flapping, services] = [flappingMembers(facts), serviceCounts(facts, failed)];
   const summary = {
     recentMs,
@@ -44,7 +43,7 @@ function verdictOf(facts: Facts, status: Omit<ClusterStatus, 'verdict'>): Cluste
 
 /** A refused connection counts as a reply, because it shows that the network works. */
 function getsNoReplies({ members, now }: Facts): boolean {
-  const probes = members.flatMap(({ probe }) => probe ?? []);
+  const probes = members.map(({ probe }) => probe).filter((probe) => probe !== undefined);
   const repliedAt = probes.reduce(
     (last, { at, path }) => (path === 'silence' ? last : Math.max(last, at)),
     -Infinity,
@@ -71,7 +70,7 @@ function memberGroups(facts: Facts, keys: readonly string[]): Record<GroupName, 
     timeOf: (member: KnownMember) => number | undefined = () => undefined,
   ): MemberGroup => {
     const names = new Set(group.map(({ name }) => name));
-    const others = live.filter(({ name }) => !names.has(name));
+    const others = names.size === 0 ? [] : live.filter(({ name }) => !names.has(name));
     const ages = group
       .map((member) => ({ name: member.name, ms: Math.max(0, now - (timeOf(member) ?? NaN)) }))
       .sort((a, b) => a.ms - b.ms || 0);
@@ -111,15 +110,10 @@ function isRecent({ now, recentMs }: Facts, at: number): boolean {
   return now - at <= recentMs;
 }
 
-/** Moves keys with a single value to the end, because they tell no members apart. */
-function byInterest(members: readonly KnownMember[], keys: readonly string[]): string[] {
-  const values = tally(members, keys);
-  const isConstant = (key: string): number => Number(values.get(key)!.size === 1);
-  return keys.toSorted((a, b) => isConstant(a) - isConstant(b));
-}
-
 /** A failed probe triggers a dozen more, so a connected agent gets a reply well within this. */
 const SILENCE_MS = 5000;
+/** Bounds the work if members make up their own keys. */
+const KEYS_MAX = 256;
 /** As many as fit in a sentence. */
 const NAMES_MAX = 3;
 /** These three keep the summary small enough to poll every second. */
