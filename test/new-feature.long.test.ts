@@ -10,8 +10,8 @@ import { temporaryFolder } from './support/temporary-folder.ts';
 const FOLDER = {
   'protocol.ts': `
     import type { LogRecord, Peer } from '../../core/index.ts';
-    import type { MembershipEnv } from '../../membership/env.ts';
-    import type { MembershipView } from '../../membership/members/membership-view.ts';
+    import type { MembershipEnv } from '../../membership/contract/env.ts';
+    import type { MembershipView } from '../../membership/swim/membership-view.ts';
     import type { Feature } from '../kit/feature.ts';
 
     export type KnockMessage = { readonly type: 'knock' | 'knock-reply'; readonly count: number };

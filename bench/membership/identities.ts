@@ -8,7 +8,7 @@ import {
   simulatedIdentity,
 } from '../../src/entries/designs/hearsay.ts';
 import type { Identity } from '../../src/entries/designs/hearsay.ts';
-import { SIGNED_BYTES, writeProofs } from '../../src/membership/identity/identity-codec.ts';
+import { SIGNED_BYTES, writeProofs } from '../../src/membership/wire/identity-codec.ts';
 import { median, sorted } from '../../src/entries/lab.ts';
 import { ed25519, nodeCrypto } from '../../src/entries/net.ts';
 import { addressOf, Simulation } from '../../src/entries/sim.ts';

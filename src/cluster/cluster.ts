@@ -1,6 +1,6 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import { checkTags } from '../membership/config.ts';
-import type { Grant } from '../membership/identity/certificate.ts';
+import { checkTags } from '../membership/contract/config.ts';
+import type { Grant } from '../membership/trust/certificate.ts';
 import type { ResourceCounts } from '../membership/usage.ts';
 import type { RunOnceResult } from '../features/run-once/env.ts';
 import type { Tags } from '../membership/members/member-info.ts';
@@ -41,7 +41,7 @@ import type { Cache } from '../features/cache/api/cache.ts';
 import type { CacheOptions } from '../features/cache/api/options.ts';
 import type { Services } from '../features/services/api/services.ts';
 import type { Trouble } from './trouble-causes.ts';
-import { checkRole } from '../membership/identity/rights.ts';
+import { checkRole } from '../membership/trust/rights.ts';
 import type { SubscribeOptions } from '../membership/api/subscription.ts';
 import type { LockHandle } from '../features/locks/api/lock-handle.ts';
 import type { LockOptions } from '../features/locks/api/lock-options.ts';

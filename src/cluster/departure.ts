@@ -1,7 +1,7 @@
 /** The steps of `leave()`, and a pause between them for the last hooks of a framework. */
 import type { LockNode } from '../features/locks/api/lock-node.ts';
 import type { LocksApi } from '../features/locks/api/locks.ts';
-import { LEAVE_TIMEOUT_MS } from '../membership/config.ts';
+import { LEAVE_TIMEOUT_MS } from '../membership/contract/config.ts';
 import { beforeLeave } from './before-leave.ts';
 import type { Closed } from './events/events.ts';
 import type { Instances } from './instances.ts';

@@ -1,6 +1,6 @@
 import { bytesOf } from '../features/state/value.ts';
 import { HearsayError, notRunningError, withoutStream } from '../core/index.ts';
-import { faultText } from '../membership/identity/trust.ts';
+import { faultText } from '../membership/trust/trust.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { Tags } from '../membership/members/member-info.ts';
 import { MissingApi } from '../features/missing/api.ts';
@@ -32,7 +32,7 @@ import type { Platform } from './platform.ts';
 import { ZoneSpelling } from './zone-spelling.ts';
 import { optionProblem } from '../core/arguments.ts';
 import { FeatureHandle, type FeatureNode } from '../features/kit/feature-handle.ts';
-import { checkTags } from '../membership/config.ts';
+import { checkTags } from '../membership/contract/config.ts';
 import { withGuestTag } from '../membership/members/guest.ts';
 import { Troubles } from './troubles.ts';
 

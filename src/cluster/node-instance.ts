@@ -1,8 +1,8 @@
 import { notRunningError, withStackOf } from '../core/index.ts';
 import type { Address, HostCounters, ResourceUsage } from '../core/index.ts';
-import type { ProtocolCounters } from '../membership/counters.ts';
+import type { ProtocolCounters } from '../membership/contract/counters.ts';
 import type { HearsayEvent, HearsayEnv } from './protocol/features.ts';
-import type { Undelivered } from '../membership/events.ts';
+import type { Undelivered } from '../membership/contract/events.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { ResourceCounts } from '../membership/usage.ts';

@@ -1,6 +1,6 @@
 /** Reasons why a running node cannot do all of its work. */
 import type { EventRouter, NodeEvent } from '../membership/api/node-handle.ts';
-import { faultText } from '../membership/identity/trust.ts';
+import { faultText } from '../membership/trust/trust.ts';
 import { isDisabling } from '../membership/members/quality.ts';
 import type { Logger } from './events/logger.ts';
 import type { NodeInstance } from './node-instance.ts';

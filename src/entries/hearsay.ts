@@ -1,5 +1,5 @@
 /** The API: `joinCluster` and what it returns. */
-import type { ProtocolCounters } from '../membership/counters.ts';
+import type { ProtocolCounters } from '../membership/contract/counters.ts';
 import type { ProbeFailure } from '../membership/members/accusation.ts';
 
 export { Cluster } from '../cluster/cluster.ts';
@@ -89,11 +89,11 @@ export type { Address, NodeId } from '../core/contract/identity.ts';
 export type { HostCounters, MessageCounts } from '../core/contract/host-counters.ts';
 export type { Status } from '../core/contract/membership.ts';
 export type { Accusation, ProbeFailure } from '../membership/members/accusation.ts';
-export type { AskedHelper, ProbePath, Undelivered } from '../membership/events.ts';
+export type { AskedHelper, ProbePath, Undelivered } from '../membership/contract/events.ts';
 export type { RunOnceResult } from '../features/run-once/env.ts';
-export type { ProtocolCounters } from '../membership/counters.ts';
-export type { Preset } from '../membership/config.ts';
-export type { ProbeRecord } from '../membership/probing/probe-records.ts';
+export type { ProtocolCounters } from '../membership/contract/counters.ts';
+export type { Preset } from '../membership/contract/config.ts';
+export type { ProbeRecord } from '../membership/swim/probe-records.ts';
 export type { Streams, Tags } from '../membership/members/member-info.ts';
 export type { ZoneSummary } from '../membership/zones/zones.ts';
 export { ClusterObserver } from '../systems/observe/cluster-observer.ts';

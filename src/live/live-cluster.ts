@@ -23,9 +23,9 @@ import {
 import { ReportLimit, type Address, type LogRecord } from '../core/index.ts';
 import { printableLines } from '../core/printable.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
-import { hearsayConfig, PRESETS } from '../membership/config.ts';
-import { isFeatureRecord } from '../membership/saved-records.ts';
-import type { Grant } from '../membership/identity/certificate.ts';
+import { hearsayConfig, PRESETS } from '../membership/contract/config.ts';
+import { isFeatureRecord } from '../membership/contract/saved-records.ts';
+import type { Grant } from '../membership/trust/certificate.ts';
 import type { WrapPromise } from '../membership/api/node-handle.ts';
 import { keepProcessFor, leaveBeforeExit } from './guest-process.ts';
 import { CallCounts } from '../membership/api/diagnostics.ts';

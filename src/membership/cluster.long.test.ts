@@ -4,7 +4,7 @@ import type { HostEvent } from '../core/index.ts';
 import { Simulation, type SimHost } from '../entries/sim.ts';
 import { addressOf } from '../sim/simulation.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
-import { hearsayConfig } from './config.ts';
+import { hearsayConfig } from './contract/config.ts';
 import type { HearsayEvent, HearsayMessage } from '../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../cluster/protocol/protocol.ts';
 

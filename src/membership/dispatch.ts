@@ -1,16 +1,16 @@
 /** Passes each message, timer and failed send to the part that handles it. */
 import type { MemberUpdate } from './members/member-info.ts';
 import type { Peer, SendFailure } from '../core/index.ts';
-import type { MembershipEnv } from './env.ts';
+import type { MembershipEnv } from './contract/env.ts';
 import { EXPIRY_INTERVAL_MS } from './joining/lifecycle.ts';
 import { isIntroduction } from './joining/newcomers.ts';
-import type { BaseMessage, JoinReply, PushPullState } from './messages.ts';
-import { ROLL_CALL_SEQ } from './probing/roll-call.ts';
+import type { BaseMessage, JoinReply, PushPullState } from './wire/messages.ts';
+import { ROLL_CALL_SEQ } from './local-condition/roll-call.ts';
 import type { Parts } from './parts.ts';
-import { isHello } from './messages.ts';
+import { isHello } from './wire/messages.ts';
 import { sendGossip } from './dissemination/gossip-round.ts';
-import { Timer } from './timers.ts';
-import { UDP_CHECK_SEQ } from './udp-fallback.ts';
+import { Timer } from './contract/timers.ts';
+import { UDP_CHECK_SEQ } from './fallback/udp-fallback.ts';
 
 export function handleMessage(
   parts: Parts,

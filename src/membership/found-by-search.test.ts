@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { admit, lastPage, newcomer, SEEDS } from '../../test/membership/joining-node.ts';
 import { IsolatedNode, timersSet } from '../../test/support/isolated-node.ts';
-import { encodeAddress, encodeGeneration } from './saved-records.ts';
+import { encodeAddress, encodeGeneration } from './contract/saved-records.ts';
 
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;

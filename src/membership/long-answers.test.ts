@@ -4,7 +4,7 @@ import { BROKEN, STREAM_QUEUE_BYTES_MAX } from '../core/index.ts';
 import { Simulation } from '../entries/sim.ts';
 import { addressOf } from '../sim/simulation.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
-import { hearsayConfig } from './config.ts';
+import { hearsayConfig } from './contract/config.ts';
 
 function startWorld() {
   const world = new Simulation({

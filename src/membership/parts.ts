@@ -1,5 +1,5 @@
-import type { FeatureHooks } from './env.ts';
-import { AbsenceDetector } from './clock/absence-detector.ts';
+import type { FeatureHooks } from './contract/env.ts';
+import { AbsenceDetector } from './local-condition/absence-detector.ts';
 import { JoinClient } from './joining/join-client.ts';
 import { JoinServer } from './joining/join-server.ts';
 import { Lifecycle } from './joining/lifecycle.ts';
@@ -7,15 +7,15 @@ import { PeerSnapshot } from './joining/peer-snapshot.ts';
 import { PushPull } from './dissemination/push-pull.ts';
 import { PushPullScheduler } from './dissemination/push-pull-scheduler.ts';
 import { Reconnector } from './joining/reconnector.ts';
-import type { MembershipView } from './members/membership-view.ts';
-import type { SavedMembership } from './saved-records.ts';
-import { PingRequestHandler } from './probing/ping-request-handler.ts';
-import { PingSender } from './probing/ping-sender.ts';
-import { Prober } from './probing/prober.ts';
-import { SuspicionTimeoutHandler } from './probing/suspicion-timeout-handler.ts';
-import { WatchedMembers } from './probing/watched-members.ts';
-import { StreamCheck } from './stream-check.ts';
-import { UdpFallback } from './udp-fallback.ts';
+import type { MembershipView } from './swim/membership-view.ts';
+import type { SavedMembership } from './contract/saved-records.ts';
+import { PingRequestHandler } from './swim/ping-request-handler.ts';
+import { PingSender } from './swim/ping-sender.ts';
+import { Prober } from './swim/prober.ts';
+import { SuspicionTimeoutHandler } from './swim/final-probe.ts';
+import { WatchedMembers } from './crash-evidence/watched-members.ts';
+import { StreamCheck } from './fallback/stream-check.ts';
+import { UdpFallback } from './fallback/udp-fallback.ts';
 
 /** Creates the parts of the membership protocol, and connects them with each other. */
 export class Parts {

@@ -6,28 +6,28 @@ import type { MemberInfo, Tags } from './members/member-info.ts';
 import type { JoinProgress } from './joining/seed-replies.ts';
 import { NOBODY, UsageError, type LogRecord, type MemberView } from '../core/index.ts';
 import type { Address, Disconnection, ResourceUsage, Peer, SendFailure } from '../core/index.ts';
-import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './config.ts';
-import type { FeatureHooks, MembershipEnv } from './env.ts';
-import type { Member } from './events.ts';
+import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './contract/config.ts';
+import type { FeatureHooks, MembershipEnv } from './contract/env.ts';
+import type { Member } from './contract/events.ts';
 import { Gate, type MessageFormat } from './identity/gate.ts';
 import {
   isPermitted,
   memberGrant,
   replaceSigner,
   removeUntrustedMembers,
-} from './identity/node-identity.ts';
-import type { ProtocolCounters } from './counters.ts';
-import { LocalMember } from './members/local-member.ts';
-import { MembershipView } from './members/membership-view.ts';
-import { isFeatureRecord, loadSaved, type SavedMembership } from './saved-records.ts';
+} from './node-identity.ts';
+import type { ProtocolCounters } from './contract/counters.ts';
+import { LocalMember } from './list/local-member.ts';
+import { MembershipView } from './swim/membership-view.ts';
+import { isFeatureRecord, loadSaved, type SavedMembership } from './contract/saved-records.ts';
 import type { ZoneSummary } from './zones/zones.ts';
-import type { BaseMessage, Message } from './messages.ts';
-import { ProbeRecords, type ProbeRecord } from './probing/probe-records.ts';
-import type { ProcessSharedData } from './process-shared-data.ts';
-import type { Identity, TrustChange } from './identity/trust.ts';
+import type { BaseMessage, Message } from './wire/messages.ts';
+import { ProbeRecords, type ProbeRecord } from './swim/probe-records.ts';
+import type { ProcessSharedData } from './contract/process-shared-data.ts';
+import type { Identity, TrustChange } from './trust/trust.ts';
 import { resourceUsage, resourceCounts, type ResourceCounts } from './usage.ts';
-import type { Grant } from './identity/certificate.ts';
-import type { Right } from './identity/rights.ts';
+import type { Grant } from './trust/certificate.ts';
+import type { Right } from './trust/rights.ts';
 import type { DisablingTrouble } from './members/quality.ts';
 import { handleMessage, handleSendFailure, handleTimer } from './dispatch.ts';
 import { Parts } from './parts.ts';

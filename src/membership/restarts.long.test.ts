@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Accuracy, addressOf, NoResurrection, Simulation } from '../entries/sim.ts';
 import { hearsay } from '../cluster/protocol/index.ts';
-import { hearsayConfig, type HearsayConfig } from './config.ts';
+import { hearsayConfig, type HearsayConfig } from './contract/config.ts';
 
 type World = ReturnType<typeof clusterOf>;
 

@@ -1,8 +1,8 @@
 import type { ResourceUsage } from '../core/index.ts';
 import { PENDING_JOINS_MAX } from './joining/join-server.ts';
-import { RECENT_DIALS_MAX } from './probing/ping-sender.ts';
+import { RECENT_DIALS_MAX } from './swim/ping-sender.ts';
 import { BUFFERED_UPDATES_MAX } from './dissemination/push-pull.ts';
-import { INDIRECT_PINGS_MAX } from './probing/ping-request-handler.ts';
+import { INDIRECT_PINGS_MAX } from './swim/ping-request-handler.ts';
 import type { Parts } from './parts.ts';
 
 /** Number of items in memory, and of those rejected because of a limit. */

@@ -7,7 +7,7 @@ import { bindNodeId, messageStatement } from '../../src/membership/identity/stat
 import type { Statement } from '../../src/membership/identity/statements.ts';
 import { decodeCertificate, hearsay, NO_RANGE } from '../../src/entries/designs/hearsay.ts';
 import type { HearsayMessage } from '../../src/entries/designs/hearsay.ts';
-import { writeProofs } from '../../src/membership/identity/identity-codec.ts';
+import { writeProofs } from '../../src/membership/wire/identity-codec.ts';
 import { makePublishedEvent } from '../../src/features/topics/published-event.ts';
 import { ed25519, nodeCrypto as crypto } from '../../src/entries/net.ts';
 import { identityOf, SignedCluster } from './signed-cluster.ts';

@@ -5,7 +5,7 @@ import { afterEach, expect, test, vi, type TestContext } from 'vitest';
 import { SILENT } from '../../src/core/logger.ts';
 import { joinCluster } from '../../src/entries/hearsay.ts';
 import { StateFeature } from '../../src/features/state/protocol.ts';
-import { MemberList } from '../../src/membership/members/member-list.ts';
+import { MemberList } from '../../src/membership/list/member-list.ts';
 import { Agents } from '../agent/agents.ts';
 import { startCrowd } from '../support/crowd/start-crowd.ts';
 

@@ -1,7 +1,7 @@
 /** An isolated node that joins through two seeds, and the replies of those seeds. */
 import { expect } from 'vitest';
-import type { HearsayConfig } from '../../src/membership/config.ts';
-import type { JoinReply } from '../../src/membership/messages.ts';
+import type { HearsayConfig } from '../../src/membership/contract/config.ts';
+import type { JoinReply } from '../../src/membership/wire/messages.ts';
 import type { Announcement } from '../../src/membership/wire/announcement.ts';
 import { IsolatedNode, type IsolatedNodeOptions } from '../support/isolated-node.ts';
 

@@ -5,14 +5,14 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
   {
     id: 'burst-drops-failures',
     what: 'failures are dropped like routine updates',
-    file: 'membership/dissemination/spread.ts',
+    file: 'membership/broadcasts/spread.ts',
     text: 'isUrgent(before, update)',
     instead: 'false',
   },
   {
     id: 'burst-without-push-pull',
     what: 'dropped updates start no push-pull',
-    file: 'membership/dissemination/spread.ts',
+    file: 'membership/broadcasts/spread.ts',
     text: 'list.bursts?.noteBurst(env);',
     instead: '{}',
   },
@@ -33,7 +33,7 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
   {
     id: 'merge-ignores-real-deaths',
     what: 'deaths are ignored whoever reports them',
-    file: 'membership/dissemination/merge.ts',
+    file: 'membership/mass-failure/merge.ts',
     text: 'return wasCutOff;',
     instead: 'return true;',
   },

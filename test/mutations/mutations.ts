@@ -28,21 +28,21 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'suspicion-not-refuted',
     what: 'a node does not refute a suspicion of its current incarnation',
-    file: 'membership/members/refutation.ts',
+    file: 'membership/swim/refutation.ts',
     text: 'if (info.incarnation < self.info.incarnation) {',
     instead: 'if (info.incarnation <= self.info.incarnation) {',
   },
   {
     id: 'member-tombstones-short',
     what: 'tombstones of members are kept for a tenth of their time',
-    file: 'membership/members/tombstones.ts',
+    file: 'membership/list/tombstones.ts',
     text: 'now - endedAtMs > this.#config.tombstoneMs',
     instead: 'now - endedAtMs > this.#config.tombstoneMs / 10',
   },
   {
     id: 'refutation-same-incarnation',
     what: 'a refutation does not raise the incarnation',
-    file: 'membership/members/local-member.ts',
+    file: 'membership/list/local-member.ts',
     text: 'this.#raiseIncarnation(Math.max(this.info.incarnation, incarnation), { streams });',
     instead:
       'this.#raiseIncarnation(Math.max(this.info.incarnation, incarnation) - 1, { streams });',
@@ -58,7 +58,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'push-pull-overwrites',
     what: 'a push-pull overwrites newer updates with older ones',
-    file: 'membership/members/membership-view.ts',
+    file: 'membership/swim/membership-view.ts',
     text: 'if (order < 0) return isFinal; let isStored = true; if (order > 0) {',
     instead:
       'if (order < 0 && !source.verifyDeaths) return isFinal; let isStored = true; if (order) {',
@@ -86,7 +86,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'generation-not-raised',
     what: 'after the loss of its disk a node does not raise its generation',
-    file: 'membership/members/local-member.ts',
+    file: 'membership/list/local-member.ts',
     text: `this.raiseGenerationAbove(generation);
       this.#setInfo({ firstGeneration: this.info.generation });`,
     instead: 'this.#setInfo({ firstGeneration: this.info.generation });',
@@ -115,7 +115,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'closed-port-counts-as-death',
     what: 'a refused connection counts as evidence although the port is known to be closed',
-    file: 'membership/probing/evidence.ts',
+    file: 'membership/crash-evidence/crash-detector.ts',
     text: "if (streams !== 'yes') return 'silence';",
     instead: '',
   },

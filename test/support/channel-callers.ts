@@ -2,7 +2,7 @@ import type { Peer } from '../../src/core/index.ts';
 import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { Simulation } from '../../src/entries/sim.ts';
 import type { QueryAck } from '../../src/features/queries/messages.ts';
-import type { MembershipEnv } from '../../src/membership/env.ts';
+import type { MembershipEnv } from '../../src/membership/contract/env.ts';
 
 /** `n1` carries a message to `n2` every 500 ms, and `n2` carries a reply to each. */
 export function callers({ count = 3, latencyMs = 1, hasChannels = true } = {}) {

@@ -27,9 +27,9 @@ import type {
   HearsayEvent,
   HearsayMessage,
 } from '../../src/entries/designs/hearsay.ts';
-import { Timer } from '../../src/membership/timers.ts';
+import { Timer } from '../../src/membership/contract/timers.ts';
 import { pureCrypto } from '../../src/sim/sha256.ts';
-import { ProcessSharedData } from '../../src/membership/process-shared-data.ts';
+import { ProcessSharedData } from '../../src/membership/contract/process-shared-data.ts';
 
 type HearsayEffect = Effect<HearsayMessage, HearsayEvent>;
 type MessageOf<T extends HearsayMessage['type']> = Extract<HearsayMessage, { readonly type: T }>;

@@ -39,7 +39,7 @@ import {
   recordText,
   refereeText,
 } from './lock-texts.ts';
-import type { FeatureHandOver } from '../../src/membership/env.ts';
+import type { FeatureHandOver } from '../../src/membership/contract/env.ts';
 
 export function play(transcript: string): string {
   const stage = new Stage();

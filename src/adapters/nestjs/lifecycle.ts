@@ -6,7 +6,7 @@ import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { departureOf } from '../../cluster/departure.ts';
 import { describeError, type TextLogger } from '../../core/logger.ts';
-import { LEAVE_TIMEOUT_MS } from '../../membership/config.ts';
+import { LEAVE_TIMEOUT_MS } from '../../membership/contract/config.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import { prepareJobs } from '../prepare-jobs.ts';
 import { findWork, labelOf, type JobMark, type Work } from './decorators.ts';

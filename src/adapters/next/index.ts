@@ -8,7 +8,7 @@ import { isBuild } from '../../live/discovery/build.ts';
 import type { LiveCluster } from '../../live/live-cluster.ts';
 import { sharedNode } from '../../live/shared-node.ts';
 import type { ShareOptions } from '../../live/share-options.ts';
-import type { Role } from '../../membership/identity/certificate.ts';
+import type { Role } from '../../membership/trust/certificate.ts';
 import { createIncrementalHandler, type IncrementalHandlerClass } from './incremental-cache.ts';
 import { checkVersion, installedVersion, readPrerendered } from './next-internals.ts';
 import { SharedTags } from './shared-tags.ts';

@@ -8,8 +8,8 @@ import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { ReportLimit, HearsayError, notRunningError, UsageError } from '../../core/index.ts';
-import type { Role } from '../../membership/identity/certificate.ts';
-import { permits } from '../../membership/identity/rights.ts';
+import type { Role } from '../../membership/trust/certificate.ts';
+import { permits } from '../../membership/trust/rights.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import { ALL_TAGS, slotOf } from './tag-table.ts';
 

@@ -3,9 +3,9 @@ import type { LockStatus } from '../../features/locks/api/lock-node.ts';
 import type { Quality } from '../../membership/members/quality.ts';
 import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
 import type { HostCounters, NodeId } from '../../core/index.ts';
-import type { ProtocolCounters } from '../../membership/counters.ts';
+import type { ProtocolCounters } from '../../membership/contract/counters.ts';
 import type { ResourceCounts } from '../../membership/usage.ts';
-import type { Role } from '../../membership/identity/certificate.ts';
+import type { Role } from '../../membership/trust/certificate.ts';
 import type { ZoneSummary } from '../../membership/zones/zones.ts';
 import type { Trouble } from '../../cluster/trouble-causes.ts';
 

@@ -19,7 +19,7 @@ import { CHECK_TIMEOUT_MS } from '../../features/services/api/health-check.ts';
 import { parseHostPort, UsageError } from '../../core/index.ts';
 import { checkOffer, type Offer, type OfferOptions } from '../../features/services/api/offers.ts';
 import { SERVICE_PREFIX, type ServiceEntry } from '../../features/services/instance.ts';
-import { checkRole } from '../../membership/identity/rights.ts';
+import { checkRole } from '../../membership/trust/rights.ts';
 import { CHECKS } from './checks.ts';
 
 type CheckKind = keyof typeof CHECKS;

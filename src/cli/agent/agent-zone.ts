@@ -4,7 +4,7 @@ import type { AgentConfig } from '../../agent/options/config-file.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { printable } from '../../core/printable.ts';
 import { UsageError } from '../../core/index.ts';
-import { zoneProblem } from '../../membership/config.ts';
+import { zoneProblem } from '../../membership/contract/config.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 
 /** Places of an option, by rising precedence. */

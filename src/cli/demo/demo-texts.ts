@@ -1,6 +1,6 @@
 /** Parts of the demo's texts that all languages share. */
 import type { ProbeFailure } from '../../membership/members/accusation.ts';
-import type { ProbePath } from '../../membership/events.ts';
+import type { ProbePath } from '../../membership/contract/events.ts';
 
 /** Members by the result of their probe, most conclusive first. Undefined: no result yet. */
 export type ResultGroups = readonly (readonly [

@@ -2,7 +2,7 @@ import type { Accusation, ProbeFailure } from '../../membership/members/accusati
 import { durationText } from '../text/quantities.ts';
 import { KEY, LOCK, SERVICE, VALUE } from './demo-messages.ts';
 import { groupByResult, probeResultGroups, side, type ResultGroups } from './demo-texts.ts';
-import type { ProbePath } from '../../membership/events.ts';
+import type { ProbePath } from '../../membership/contract/events.ts';
 
 const RESULTS: Readonly<Record<ProbeFailure | 'nothing', string>> = {
   silence: 'got no reply',

@@ -1,7 +1,7 @@
 import type { IdentityInfo } from '../../agent/client/agent-info.ts';
 import { timeText } from '../../live/identity/grant-text.ts';
 import { durationText } from './quantities.ts';
-import { LIMITS } from '../../membership/identity/certificate.ts';
+import { LIMITS } from '../../membership/trust/certificate.ts';
 
 /** @param startMs start of the validity */
 export function identityFields(

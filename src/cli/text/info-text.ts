@@ -1,7 +1,7 @@
 import type { AgentInfo } from '../../agent/client/agent-info.ts';
 import { rejectionText } from '../../cluster/joining/rejection-text.ts';
 import type { HostCounters, MessageCounts } from '../../core/index.ts';
-import type { ProtocolCounters, RequestCounts } from '../../membership/counters.ts';
+import type { ProtocolCounters, RequestCounts } from '../../membership/contract/counters.ts';
 import { textTable } from '../../core/table.ts';
 import { counterText, messageName } from '../../cluster/counter-names.ts';
 import type { ZoneSummary } from '../../membership/zones/zones.ts';

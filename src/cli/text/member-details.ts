@@ -2,7 +2,7 @@ import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 import type { MemberDetails } from '../../agent/client/messages.ts';
 import { shownSince, shownStatus } from '../../agent/client/shown-status.ts';
 import { accusersText, probeText } from '../../cluster/events/log-event.ts';
-import type { ProbeRecord } from '../../membership/probing/probe-records.ts';
+import type { ProbeRecord } from '../../membership/swim/probe-records.ts';
 import { durationText } from './quantities.ts';
 import { span, type StyledLine } from './paint.ts';
 import { paragraph } from './width.ts';

@@ -1,5 +1,5 @@
 import { equalTags } from '../../membership/members/member-info.ts';
-import { rejectionReason } from '../../membership/identity/identity-faults.ts';
+import { rejectionReason } from '../../membership/trust/identity-faults.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
 import type { EventListeners } from './event-listeners.ts';
 import { EVENT_LEVELS } from './event-types.ts';

@@ -1,6 +1,6 @@
 import type { Address } from '../../core/index.ts';
 import type { Accusation } from '../../membership/members/accusation.ts';
-import type { CommonEvent, ProbePath, Undelivered } from '../../membership/events.ts';
+import type { CommonEvent, ProbePath, Undelivered } from '../../membership/contract/events.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
 

@@ -1,5 +1,5 @@
 /** The warning of a node that takes the map with it when it leaves. */
-import { ADAPTER_PREFIX } from '../../membership/identity/rights.ts';
+import { ADAPTER_PREFIX } from '../../membership/trust/rights.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import type { HearsayProtocol } from '../protocol/protocol.ts';
 

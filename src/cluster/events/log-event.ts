@@ -1,7 +1,7 @@
 import { INLINE_BYTES_MAX } from '../../features/state/value.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
 import type { Accusation } from '../../membership/members/accusation.ts';
-import type { ProbePath, Undelivered } from '../../membership/events.ts';
+import type { ProbePath, Undelivered } from '../../membership/contract/events.ts';
 import { EVENT_LEVELS } from './event-types.ts';
 import type { ClusterEvent, ClusterEventOf, Closed } from './events.ts';
 import { describeError, type LogMethod } from '../../core/logger.ts';

@@ -2,7 +2,7 @@
 import type { Address } from '../../core/index.ts';
 import type { ListEntry } from '../../features/locks/renewals.ts';
 import type { ListedProcess } from '../../features/missing/known-process.ts';
-import type { Member } from '../../membership/events.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 
 /** @param count number of addresses that the instance has had */

@@ -1,4 +1,4 @@
-import { IDENTITY_FAULTS } from '../../membership/identity/identity-faults.ts';
+import { IDENTITY_FAULTS } from '../../membership/trust/identity-faults.ts';
 
 /** Explains why input was rejected. */
 export function rejectionText(reason: string, detail?: string): string {

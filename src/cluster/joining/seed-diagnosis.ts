@@ -1,7 +1,7 @@
 /** Works out why each seed hasn't accepted a joining node, and explains it to the user. */
 import { HearsayError, type Address, type HostEvent, type NodeId } from '../../core/index.ts';
-import type { IdentityEvent } from '../../membership/events.ts';
-import { IDENTITY_FAULTS } from '../../membership/identity/identity-faults.ts';
+import type { IdentityEvent } from '../../membership/contract/events.ts';
+import { IDENTITY_FAULTS } from '../../membership/trust/identity-faults.ts';
 import type { Logger } from '../events/logger.ts';
 import type { HearsayEvent } from '../protocol/features.ts';
 import { rejectionText } from './rejection-text.ts';

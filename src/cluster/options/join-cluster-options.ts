@@ -1,4 +1,8 @@
-import { LEAVE_TIMEOUT_MS, type HearsayConfig, type Preset } from '../../membership/config.ts';
+import {
+  LEAVE_TIMEOUT_MS,
+  type HearsayConfig,
+  type Preset,
+} from '../../membership/contract/config.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { OnListenerError } from '../events/listener-errors.ts';
 import type { Logger } from '../events/logger.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { NO_ENCRYPTION } from '../../core/transport/keyring.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { UsageError, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
-import { hearsayConfig, PRESETS } from '../../membership/config.ts';
+import { hearsayConfig, PRESETS } from '../../membership/contract/config.ts';
 import { withGuestTag } from '../../membership/members/guest.ts';
 import { NOT_TUNABLE, OPTION_DEFAULTS, PORT_DEFAULT } from './join-cluster-options.ts';
 import type {

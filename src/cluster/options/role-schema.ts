@@ -1,6 +1,6 @@
 /** Roles as the trust file and `hearsay/testing` take them. */
 import { z } from 'zod';
-import { FULL_ROLE, type Role } from '../../membership/identity/certificate.ts';
+import { FULL_ROLE, type Role } from '../../membership/trust/certificate.ts';
 import { listSetting, protectingList, settingsObject, switchSetting } from './setting-schema.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 

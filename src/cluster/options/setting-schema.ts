@@ -1,5 +1,5 @@
 /** Schemas of settings. Each accepts a value of its type, or the text that stands for it. */
-import { PRESETS } from '../../membership/config.ts';
+import { PRESETS } from '../../membership/contract/config.ts';
 import { z } from 'zod';
 import { formatAddress } from '../../core/index.ts';
 import {

@@ -11,7 +11,7 @@ import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { memberInfoBytes } from '../../membership/wire/member-codec.ts';
 import { hearsayCodec } from './codec.ts';
 import type { HearsayMessage } from './features.ts';
-import { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 
 const book = new RouteBook({ permanent: true });
 const codec = hearsayCodec(new ProcessSharedData(book, pureCrypto));

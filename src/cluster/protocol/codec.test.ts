@@ -15,7 +15,7 @@ import { pureCrypto } from '../../sim/sha256.ts';
 import { memberInfoBytes, updateBytes } from '../../membership/wire/member-codec.ts';
 import { hearsayCodec, EXTENDED_TYPE, FEATURE_TYPES } from './codec.ts';
 import type { HearsayMessage } from './features.ts';
-import { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 
 const book = new RouteBook({ permanent: true });
 const shared = new ProcessSharedData(book, pureCrypto);

@@ -13,10 +13,10 @@ import {
   MESSAGE_BYTES,
   readMembership,
   writeMembership,
-} from '../../membership/codec.ts';
-import { identityCodec } from '../../membership/identity/identity-codec.ts';
-import type { Message } from '../../membership/messages.ts';
-import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+} from '../../membership/wire/codec.ts';
+import { identityCodec } from '../../membership/wire/identity-codec.ts';
+import type { Message } from '../../membership/wire/messages.ts';
+import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import { digestCodec } from '../../membership/wire/digest-codec.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import { channelCodec, FEATURES, type HearsayMessage } from './features.ts';

@@ -7,15 +7,19 @@ import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
 import { QueryFeature } from '../../features/queries/protocol.ts';
 import { topicsFeature } from '../../features/topics/index.ts';
 import { TRACE_QUERY } from '../../features/topics/trace/trace-report.ts';
-import type { FeatureHandOver, FeatureHooks, MembershipEnv } from '../../membership/env.ts';
-import type { Member } from '../../membership/events.ts';
+import type {
+  FeatureHandOver,
+  FeatureHooks,
+  MembershipEnv,
+} from '../../membership/contract/env.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import type { Gate } from '../../membership/identity/gate.ts';
 import { withMemberProofs } from '../../membership/identity/member-statements.ts';
 import type { ProofOf } from '../../membership/identity/statements.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { BaseMessage, Message } from '../../membership/messages.ts';
-import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
-import { Timer } from '../../membership/timers.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { BaseMessage, Message } from '../../membership/wire/messages.ts';
+import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
+import { Timer } from '../../membership/contract/timers.ts';
 import { hearsayCodec } from './codec.ts';
 import { channelCodec, FEATURES } from './features.ts';
 import type { Announcement } from '../../membership/wire/announcement.ts';

@@ -11,7 +11,7 @@ import { runOnceFeature } from '../../features/run-once/index.ts';
 import { sendFeature } from '../../features/send/index.ts';
 import { stateFeature } from '../../features/state/index.ts';
 import { topicsFeature } from '../../features/topics/index.ts';
-import type { BaseMessage } from '../../membership/messages.ts';
+import type { BaseMessage } from '../../membership/wire/messages.ts';
 
 /** A restarted node restores them in this order. */
 export const FEATURES = [

@@ -15,10 +15,10 @@ export {
   checkTags,
   checkZone,
   zoneProblem,
-} from '../../membership/config.ts';
-export type { Preset, HearsayConfig } from '../../membership/config.ts';
+} from '../../membership/contract/config.ts';
+export type { Preset, HearsayConfig } from '../../membership/contract/config.ts';
 export type { HearsayEnv } from '../../cluster/protocol/features.ts';
-export type { RequestCounts, ProtocolCounters } from '../../membership/counters.ts';
+export type { RequestCounts, ProtocolCounters } from '../../membership/contract/counters.ts';
 export { StateFeature } from '../../features/state/protocol.ts';
 export type { VisibleEntry } from '../../features/state/large-values/available-values.ts';
 export type { HearsayEvent } from '../../cluster/protocol/features.ts';
@@ -29,7 +29,7 @@ export type {
   MembershipEvent,
   Undelivered,
   IdentityEvent,
-} from '../../membership/events.ts';
+} from '../../membership/contract/events.ts';
 export type { StateEvent } from '../../features/state/env.ts';
 export type { QueryEvent, QueryEnd, QueryCounts } from '../../features/queries/env.ts';
 export type {
@@ -68,8 +68,8 @@ export type {
   JoinReply,
   PushPullRequest,
   PushPullState,
-} from '../../membership/messages.ts';
-export type { ProbeAnswer, ProbeRecord } from '../../membership/probing/probe-records.ts';
+} from '../../membership/wire/messages.ts';
+export type { ProbeAnswer, ProbeRecord } from '../../membership/swim/probe-records.ts';
 export { OWN_PREFIX } from '../../features/kit/payload.ts';
 export { QueryFeature } from '../../features/queries/protocol.ts';
 export type { OwnAnswer, QueriesCounts } from '../../features/queries/protocol.ts';
@@ -119,7 +119,7 @@ export type {
   VoteRequest,
   VoteReply,
 } from '../../features/run-once/messages.ts';
-export { isFeatureRecord } from '../../membership/saved-records.ts';
+export { isFeatureRecord } from '../../membership/contract/saved-records.ts';
 export { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 export { isOfTopics } from '../../features/topics/messages.ts';
 export type {
@@ -150,15 +150,15 @@ export {
 export type { TraceReport, TraceQuestion } from '../../features/topics/trace/trace-report.ts';
 export type { Traced } from '../../features/topics/trace/traced-events.ts';
 export { TopicFeature } from '../../features/topics/protocol.ts';
-export { ProcessSharedData } from '../../membership/process-shared-data.ts';
-export { checkIdentity, faultText, grantOf, periodFault } from '../../membership/identity/trust.ts';
+export { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
+export { checkIdentity, faultText, grantOf, periodFault } from '../../membership/trust/trust.ts';
 export type {
   AllowedMember,
   Identity,
   Trust,
   TrustChange,
   TrustedKey,
-} from '../../membership/identity/trust.ts';
+} from '../../membership/trust/trust.ts';
 export {
   FULL_ROLE,
   CERTIFICATE_BYTES_MAX,
@@ -168,11 +168,11 @@ export {
   encodeCertificate,
   decodeCertificate,
   decodePresented,
-} from '../../membership/identity/certificate.ts';
-export type { Role, NamedKey, Grant, Certificate } from '../../membership/identity/certificate.ts';
-export { IDENTITY_FAULTS, rejectionReason } from '../../membership/identity/identity-faults.ts';
-export type { IdentityFault } from '../../membership/identity/identity-faults.ts';
-export { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
+} from '../../membership/trust/certificate.ts';
+export type { Role, NamedKey, Grant, Certificate } from '../../membership/trust/certificate.ts';
+export { IDENTITY_FAULTS, rejectionReason } from '../../membership/trust/identity-faults.ts';
+export type { IdentityFault } from '../../membership/trust/identity-faults.ts';
+export { simulatedIdentity } from '../../membership/trust/simulated-identity.ts';
 export type { ZoneSummary } from '../../membership/zones/zones.ts';
 
 export type {
@@ -206,7 +206,7 @@ export {
 export type {
   /** @deprecated Use `ProtocolCounters`. */ ProtocolCounters as HearsayCounts,
   /** @deprecated Use `RequestCounts`. */ RequestCounts as Asked,
-} from '../../membership/counters.ts';
+} from '../../membership/contract/counters.ts';
 export type {
   /** @deprecated Use `FeatureMessage`. */ FeatureMessage as PartMessage,
 } from '../../cluster/protocol/features.ts';
@@ -215,10 +215,10 @@ export type {
   /** @deprecated Use `PushPullRequest`. */ PushPullRequest as Sync,
   /** @deprecated Use `PushPullState`. */ PushPullState as Page,
   /** @deprecated Use `StreamPing`. */ StreamPing as Probe,
-} from '../../membership/messages.ts';
+} from '../../membership/wire/messages.ts';
 export {
   /** @deprecated Use `ProcessSharedData`. */ ProcessSharedData as HearsayShared,
-} from '../../membership/process-shared-data.ts';
+} from '../../membership/contract/process-shared-data.ts';
 export type {
   /** @deprecated Use `ResourceCounts`. */ ResourceCounts as Load,
 } from '../../membership/usage.ts';

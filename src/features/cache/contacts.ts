@@ -1,7 +1,7 @@
 /** The other members that could have a cache. */
 import type { NodeId, Peer } from '../../core/index.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { CacheEnv } from './env.ts';

@@ -1,5 +1,5 @@
 /** Timers and events of caches. */
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { ChannelEvent } from '../channel/env.ts';
 import type { CacheMessage, Value } from './messages.ts';
 

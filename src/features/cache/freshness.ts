@@ -11,10 +11,10 @@
  */
 import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
-import { isLasting, isStale, labelOf } from '../../membership/members/missing-process.ts';
-import type { MissingProcess } from '../../membership/members/missing-process.ts';
+import { isLasting, isStale, labelOf } from '../../membership/list/missing-process.ts';
+import type { MissingProcess } from '../../membership/list/missing-process.ts';
 import { ANSWER_MS } from '../channel/way.ts';
-import { BEAT_MS } from '../../membership/probing/beat.ts';
+import { BEAT_MS } from '../../membership/contract/beat.ts';
 import { AgeTable } from './ages.ts';
 import type { Contact, Contacts, RelayedAge } from './contacts.ts';
 import type { CacheEnv, Clocks } from './env.ts';

@@ -13,7 +13,7 @@
  */
 import { coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { Contact, Contacts } from './contacts.ts';
 import { Timer, type CacheEnv } from './env.ts';
 import { staleOf } from './fallbacks.ts';

@@ -10,16 +10,16 @@
  */
 import { isLive, Alarm } from '../../core/index.ts';
 import type { Peer, ResourceUsage } from '../../core/index.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
-import type { Member } from '../../membership/events.ts';
-import { acceptsSender, isPermitted } from '../../membership/identity/node-identity.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
+import type { Member } from '../../membership/contract/events.ts';
+import { acceptsSender, isPermitted } from '../../membership/node-identity.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { MissingProcess } from '../../membership/members/missing-process.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { MissingProcess } from '../../membership/list/missing-process.ts';
 import { badArgument } from '../../core/arguments.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
-import { BEAT_MS, untilBeat } from '../../membership/probing/beat.ts';
+import { BEAT_MS, untilBeat } from '../../membership/contract/beat.ts';
 import { Contact, Contacts } from './contacts.ts';
 import { Timer, type CacheEnv, type Clocks } from './env.ts';
 import { Fallbacks } from './fallbacks.ts';

@@ -1,10 +1,6 @@
 /** The invalidations of this node that wait for confirmations. */
 import { Fifo } from '../../core/limits/fifo.ts';
-import {
-  labelOf,
-  LASTING_MS,
-  type MissingProcess,
-} from '../../membership/members/missing-process.ts';
+import { labelOf, LASTING_MS, type MissingProcess } from '../../membership/list/missing-process.ts';
 import type { Contact } from './contacts.ts';
 import type { CacheEnv, CallEnded } from './env.ts';
 import { LOST_REPLY_MS } from './misses.ts';

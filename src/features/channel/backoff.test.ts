@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { HELLO_SEQ } from '../../membership/messages.ts';
+import { HELLO_SEQ } from '../../membership/wire/messages.ts';
 
 /** Sends to some of 47 members whose channels never reply. Counts the hellos to them in 3 s. */
 function hellos(silent: number, lagFactor: number): number {

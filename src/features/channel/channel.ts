@@ -18,7 +18,7 @@
  */
 import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 import type { Batch } from './messages.ts';
 import { ACK_MS, CHECK_MS, SLOW_ACK_MS } from './way.ts';
 

@@ -15,7 +15,7 @@ import { NODE_ID_BYTES, readNodeId, textBytes, varintBytes } from '../../core/in
 import { writeNodeId } from '../../core/index.ts';
 import type { Reader, Writer } from '../../core/index.ts';
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import { FRAGMENT_TYPE, MESSAGE_BYTES_MAX } from './messages.ts';
 import type { Batch, ChannelMessage, ChannelPart, ChannelRelay } from './messages.ts';

@@ -1,9 +1,9 @@
 /** Timers and events of channels, and their calls to the node. */
 import type { Codec, Peer } from '../../core/index.ts';
-import type { MemberOutdated, MembershipEnv } from '../../membership/env.ts';
+import type { MemberOutdated, MembershipEnv } from '../../membership/contract/env.ts';
 import type { Gate } from '../../membership/identity/gate.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 import type { ChannelCodec } from './codec.ts';
 import type { ChannelMessage } from './messages.ts';
 

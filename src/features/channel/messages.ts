@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/index.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 
 /** Messages that open a channel and carry the messages of other features. */
 export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay | ChannelPart;

@@ -1,6 +1,6 @@
 /** A message as bytes inside other messages. With identities it is signed for its receiver. */
 import { ByteReader, ByteWriter, type Peer } from '../../core/index.ts';
-import type { BaseMessage, Message } from '../../membership/messages.ts';
+import type { BaseMessage, Message } from '../../membership/wire/messages.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
 import { MESSAGE_BYTES_MAX } from './messages.ts';
 

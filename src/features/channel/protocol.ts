@@ -11,10 +11,10 @@
  * If two members do not reach each other, a third one relays their batches (`way.ts`).
  */
 import { isLive, type NodeId, type Peer, type ResourceUsage } from '../../core/index.ts';
-import type { FeatureHandOver, MembershipEnv } from '../../membership/env.ts';
-import type { Member } from '../../membership/events.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { FeatureHandOver, MembershipEnv } from '../../membership/contract/env.ts';
+import type { Member } from '../../membership/contract/events.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 import { WINDOW_BYTES, type CarriedMessage } from './channel.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
 import type { ChannelMessage } from './messages.ts';

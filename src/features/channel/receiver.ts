@@ -1,6 +1,6 @@
 /** The receiving side of all channels. It learns what a member reads, and which way works. */
 import { coverageMark, type Peer } from '../../core/index.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 import { OVERHEAD_BYTES, WINDOW_BYTES } from './channel.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
 import type { Batch, ChannelMessage, ChannelPart } from './messages.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { callers } from '../../../test/support/channel-callers.ts';
 import type { Fault } from '../../entries/sim.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 
 const CUTS: Record<string, Fault> = {
   drops: { type: 'pair-cut', pairs: [['n1', 'n2']] },

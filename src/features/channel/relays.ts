@@ -3,7 +3,7 @@
  * channels of that member, which may drop them: their own channel retransmits them.
  */
 import { coverageMark } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { WINDOW_BYTES } from './channel.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
 import type { Batch, ChannelRelay } from './messages.ts';

@@ -1,9 +1,9 @@
 /** The instances that this node has channels with. */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import { Alarm, type NodeId, type Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { Channel, type ChannelTotals } from './channel.ts';
 import type { ChannelCodec } from './codec.ts';
 import { Timer, type ChannelNode } from './env.ts';

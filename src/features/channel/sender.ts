@@ -4,7 +4,7 @@
  * others of a turn of the event loop leave together.
  */
 import { Alarm, coverageMark, ROUNDING_MS } from '../../core/index.ts';
-import { HELLO_SEQ } from '../../membership/messages.ts';
+import { HELLO_SEQ } from '../../membership/wire/messages.ts';
 import { OVERHEAD_BYTES, WINDOW_BYTES, withRemainingTime, type CarriedMessage } from './channel.ts';
 import { Timer, type ChannelEnv, type ChannelNode } from './env.ts';
 import { FRAGMENT_TYPE } from './messages.ts';

@@ -1,5 +1,5 @@
 import type { Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { Channels } from './protocol.ts';
 
 /** Measures whether the items that a feature sends to one member are worth a connection. */

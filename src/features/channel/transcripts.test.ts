@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { callers } from '../../../test/support/channel-callers.ts';
 import type { Fault } from '../../entries/sim.ts';
-import type { Message } from '../../membership/messages.ts';
+import type { Message } from '../../membership/wire/messages.ts';
 
 const HEAL: Fault = { type: 'heal' };
 /** A number is a time in seconds. */

@@ -3,7 +3,7 @@
  * urgent. The others leave together when the turn ends.
  */
 import type { Alarm } from '../../core/index.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 
 export class Turn {
   readonly #end: Alarm;

@@ -6,7 +6,7 @@ import type {
   NodeEvent,
   NodeHandle,
 } from '../../membership/api/node-handle.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { EnvOf, EventOf, Feature, FeatureDescriptor } from './feature.ts';
 
 export interface FeatureNode extends NodeHandle {

@@ -1,10 +1,14 @@
 /** What a feature is made of. `cluster/protocol/features.ts` lists all of them. */
 import type { Env, Peer } from '../../core/index.ts';
-import type { FeatureHandOver, FeatureHooks, MembershipEnv } from '../../membership/env.ts';
+import type {
+  FeatureHandOver,
+  FeatureHooks,
+  MembershipEnv,
+} from '../../membership/contract/env.ts';
 import type { ProofOf } from '../../membership/identity/statements.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { Message } from '../../membership/messages.ts';
-import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { Message } from '../../membership/wire/messages.ts';
+import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import type { Channels } from '../channel/protocol.ts';
 

@@ -38,7 +38,7 @@ export function decodePayload(encoded: Uint8Array): Content | undefined {
 /** Payloads are dropped within minutes. */
 const pool = new BytePool();
 
-export { ADAPTER_PREFIX, OWN_PREFIX } from '../../membership/identity/rights.ts';
+export { ADAPTER_PREFIX, OWN_PREFIX } from '../../membership/trust/rights.ts';
 export const NO_VALUE: Uint8Array = new Uint8Array();
 /** The index is the first byte of a payload, so never change the order. */
 const PAYLOAD_KINDS = ['bytes', 'json'] as const;

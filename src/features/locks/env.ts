@@ -1,6 +1,6 @@
 /** What locks need from the node, and their timers and events. */
 import type { Book, Env, NodeId, Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { Use } from '../channel/protocol.ts';
 import type { CallMessage, JobResult, ReportedLock } from './messages.ts';
 import type { VoterMessage } from './voters/messages.ts';

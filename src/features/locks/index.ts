@@ -1,6 +1,6 @@
-import { isPermitted } from '../../membership/identity/node-identity.ts';
+import { isPermitted } from '../../membership/node-identity.ts';
 import { isGuest, isObserver } from '../../membership/members/guest.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { FeatureDescriptor } from '../kit/feature.ts';
 import { callCodec } from './codec.ts';

@@ -1,7 +1,7 @@
 /** What one node knows of the leader. Its roles as caller, leader and voter share this. */
 import { ROUNDING_MS, type Peer } from '../../core/index.ts';
 import type { Use } from '../channel/protocol.ts';
-import { untilBeat } from '../../membership/probing/beat.ts';
+import { untilBeat } from '../../membership/contract/beat.ts';
 import { callCodec } from './codec.ts';
 import { type LockEnv, type LockMembers, type LockMessage, Timer } from './env.ts';
 import type { Leader } from './leader/leader.ts';

@@ -12,8 +12,8 @@ import {
   type ResourceUsage,
   type SendFailure,
 } from '../../core/index.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
-import type { Member } from '../../membership/events.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import type { Feature } from '../kit/feature.ts';
 import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
 import { Client } from './caller/client.ts';

@@ -1,7 +1,7 @@
 /** Watches the ports of missing processes, and warns of those that stay missing. */
 import { portOf, type Address } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
-import { isLasting, type MissingProcess } from '../../membership/members/missing-process.ts';
+import { isLasting, type MissingProcess } from '../../membership/list/missing-process.ts';
 import type { FeatureHandle } from '../kit/feature-handle.ts';
 import type { MissingFeature } from './protocol.ts';
 

@@ -1,5 +1,5 @@
 /** Timers and events of the list of missing processes. */
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 
 export type MissingEnv = MembershipEnv<never, MissingEvent>;
 

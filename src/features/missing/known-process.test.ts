@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Member } from '../../membership/events.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import { KnownProcess } from './known-process.ts';
 
 const row = (version: number) => {

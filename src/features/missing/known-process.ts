@@ -1,8 +1,8 @@
 /** What this node knows of one process that discovery has listed. */
 import { isLive, withoutStream, type Address, type NodeId } from '../../core/index.ts';
-import type { Member } from '../../membership/events.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import type { MissingProcess } from '../../membership/members/missing-process.ts';
+import type { MissingProcess } from '../../membership/list/missing-process.ts';
 
 /** What a source of discovery says of a process. Guests are left out. */
 export interface ListedProcess {

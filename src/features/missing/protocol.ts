@@ -7,9 +7,9 @@
  */
 import { Alarm, ANYONE, withoutStream, type Address, type NodeId } from '../../core/index.ts';
 import { BoundedMap, type Peer } from '../../core/index.ts';
-import type { Member } from '../../membership/events.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { MissingList, MissingProcess } from '../../membership/members/missing-process.ts';
+import type { Member } from '../../membership/contract/events.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { MissingList, MissingProcess } from '../../membership/list/missing-process.ts';
 import type { Feature } from '../kit/feature.ts';
 import { Timer, type MissingEnv } from './env.ts';
 import { ExpiredEntries } from './expired-entries.ts';

@@ -1,5 +1,5 @@
 /** Timers and events of queries. */
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { QueryId, QueryMessage, Refusal } from './messages.ts';
 
 export type QueryEnv = MembershipEnv<QueryMessage, QueryEvent>;

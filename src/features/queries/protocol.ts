@@ -9,8 +9,8 @@
  */
 import { isLive, UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
 import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
-import type { Member } from '../../membership/events.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Member } from '../../membership/contract/events.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';
 import { isLarge } from './large.ts';

@@ -7,7 +7,7 @@
 import { hasTags, type MemberInfo } from '../../membership/members/member-info.ts';
 import { coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { isLarge, LargeSends, refusalOf } from './large.ts';
 import { isWithin, pickDelegate, splitRange } from '../kit/fan-out-tree.ts';

@@ -6,7 +6,7 @@
  */
 import { Alarm, coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { isLarge, LargeSends, refusalOf } from './large.ts';
 import { NO_VALUE } from '../kit/payload.ts';

@@ -2,7 +2,7 @@
 import type { ItemStatement, ProofOf } from '../../membership/identity/statements.ts';
 import { writeTags } from '../../membership/wire/tags.ts';
 import type { Query, QueryMessage } from './messages.ts';
-import { permits } from '../../membership/identity/rights.ts';
+import { permits } from '../../membership/trust/rights.ts';
 
 export function queryStatement({ asker, id, name, payload, proof, where }: Query): ItemStatement {
   return {

@@ -1,6 +1,6 @@
 import type { Tags } from '../../membership/members/member-info.ts';
 import { Rendezvous } from '../../membership/members/rendezvous.ts';
-import { checkTags } from '../../membership/config.ts';
+import { checkTags } from '../../membership/contract/config.ts';
 import { checkCount, checkName, checkOptionNames, checkText } from '../../core/arguments.ts';
 import { Subscriptions } from '../../membership/api/live-members.ts';
 import type { LiveMembers, MembersChange } from '../../membership/api/live-members.ts';

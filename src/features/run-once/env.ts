@@ -1,5 +1,5 @@
 /** Timers and events of jobs. */
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { VoteMessage } from './messages.ts';
 
 export type RunOnceEnv = MembershipEnv<VoteMessage, JobDecided>;

@@ -8,16 +8,16 @@ import type { MemberInfo } from '../../membership/members/member-info.ts';
 import { Rendezvous } from '../../membership/members/rendezvous.ts';
 import { coverageMark, HearsayError, UsageError, nodeId } from '../../core/index.ts';
 import type { LogRecord, Peer, ResourceUsage } from '../../core/index.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import { type RunOnceEnv, type JobOutcome, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { VOTE_MS } from './messages.ts';
 import type { Ticket, VoteMessage, VoteReply, VoteRequest } from './messages.ts';
 import type { Channels, Use } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
 import { Candidate, type JobSpec } from './candidate.ts';
 import { Voter, VOTES_MAX } from './voter.ts';
-import { acceptsSender, isPermitted } from '../../membership/identity/node-identity.ts';
+import { acceptsSender, isPermitted } from '../../membership/node-identity.ts';
 
 export class RunOnceFeature implements Feature {
   readonly voter: Voter;

@@ -7,7 +7,7 @@
  */
 import { coverageMark, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
 import type { RunOnceEnv } from './env.ts';
-import type { LocalMember } from '../../membership/members/local-member.ts';
+import type { LocalMember } from '../../membership/list/local-member.ts';
 import { readVote, writeVote } from './codec.ts';
 import { JOB_KEY_BYTES_MAX, VOTE_MS } from './messages.ts';
 import type { Vote, VoteReply, VoteRequest } from './messages.ts';

@@ -1,5 +1,5 @@
 /** Timers and events of messages to one member. */
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { Fragment, ReplyKind } from './messages.ts';
 
 export type SendEnv = MembershipEnv<Fragment, DirectEvent>;

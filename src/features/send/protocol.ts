@@ -5,10 +5,10 @@
  */
 import { isLive, Alarm, coverageMark, HearsayError } from '../../core/index.ts';
 import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
-import type { Member } from '../../membership/events.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { FRAGMENT_TYPE } from '../channel/messages.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
@@ -23,7 +23,7 @@ import {
 } from './messages.ts';
 import { hasShare, OpenRequests, type OpenRequest } from './open-requests.ts';
 import { INCOMPLETE_BYTES_MAX, Reassembly } from './reassembly.ts';
-import { acceptsSender } from '../../membership/identity/node-identity.ts';
+import { acceptsSender } from '../../membership/node-identity.ts';
 
 export interface DirectRequest {
   /** Unique among the requests of this instance. `NO_REPLY_ID` if it wants no reply. */

@@ -5,7 +5,7 @@
 import { isObject } from '../../core/arguments.ts';
 import { ipOf, type Random, withoutStream } from '../../core/index.ts';
 import type { Member } from '../../membership/api/member.ts';
-import { ADAPTER_PREFIX } from '../../membership/identity/rights.ts';
+import { ADAPTER_PREFIX } from '../../membership/trust/rights.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 
 /** One address at which a service is offered. It is frozen, because all callers share it. */

@@ -17,7 +17,7 @@
  * | runs | numbers of obsolete and of current versions in turn, from version 1 on, in base 36    |
  */
 import { coverageMark, type NodeId } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { Entry, StateEntry } from './entry.ts';
 import type { EntryRow, EntryTable } from './entry-table.ts';
 import type { StateEnv } from './env.ts';

@@ -8,8 +8,8 @@
  */
 import { isLive, type NodeId } from '../../core/index.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
-import type { Member } from '../../membership/events.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import type { Entry } from './entry.ts';
 import { memoryOf, ROW_BYTES, type EntryTable } from './entry-table.ts';
 import type { LargeValues } from './large-values/large-values.ts';

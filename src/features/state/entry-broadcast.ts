@@ -7,12 +7,12 @@
  * gossip cannot say that its key may have been deleted.
  */
 import { FairShare } from './fair-share.ts';
-import { TransmitQueue } from '../../membership/dissemination/transmit-queue.ts';
+import { TransmitQueue } from '../../membership/broadcasts/transmit-queue.ts';
 import { Alarm, coverageMark, type ResourceUsage } from '../../core/index.ts';
 import { STATE_MESSAGE_BYTES } from './codec.ts';
-import { transmitLimit } from '../../membership/dissemination/broadcast-queue.ts';
+import { transmitLimit } from '../../membership/broadcasts/broadcast-queue.ts';
 import { type StateEnv, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { MapCompleteness } from './map/map-completeness.ts';
 import { entryWithAge, type EntryRow } from './entry-table.ts';
 

@@ -4,7 +4,7 @@ import type { Entry, MapEntry, StateEntry } from './entry.ts';
 import { ReconciliationSet, entryDigest } from './reconcile/reconciliation-set.ts';
 import { type Crypto, type HeldEntry, type NodeId, ByteWriter } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
-import type { SharedConfig } from '../../membership/process-shared-data.ts';
+import type { SharedConfig } from '../../membership/contract/process-shared-data.ts';
 import { TombstoneList } from './tombstone-list.ts';
 import { entryBytes, writeEntry } from './codec.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { Xoshiro128 } from '../../core/index.ts';
 import { compareEntries, type Entry } from './entry.ts';
 import { compareStamps, HybridClock } from './map/hybrid-clock.ts';
-import { SyncInterval } from '../../membership/members/sync-interval.ts';
+import { SyncInterval } from '../../membership/contract/sync-interval.ts';
 import type { Value } from './value.ts';
 
 const A = '000000000000000a';

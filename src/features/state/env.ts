@@ -1,6 +1,6 @@
 /** Timers and events of the own state and the shared map. */
 import type { Address } from '../../core/index.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { BatchMessage, ChunkMessage } from './large-values/messages.ts';
 import type { MailMessage } from './mail/messages.ts';
 import type { Stamp } from './map/hybrid-clock.ts';

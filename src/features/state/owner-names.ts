@@ -1,8 +1,8 @@
 /** Maps nodeIds of known instances to member names, because entries name their owner by nodeId. */
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { NodeId } from '../../core/index.ts';
-import type { Member } from '../../membership/events.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Member } from '../../membership/contract/events.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 
 export class OwnerNames {
   readonly #view: MembershipView;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { InlineValue, Value } from './value.ts';
 import { startStateCluster, nodeAt, type StateCluster } from '../../../test/state/state-cluster.ts';
 import { addressOf } from '../../sim/simulation.ts';
-import { hearsayConfig } from '../../membership/config.ts';
+import { hearsayConfig } from '../../membership/contract/config.ts';
 
 function value(text: string): InlineValue {
   return { kind: 'bytes', bytes: Uint8Array.from(text, (letter) => letter.charCodeAt(0)) };

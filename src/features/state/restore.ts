@@ -5,7 +5,7 @@
  * aside, see `EntryLog`. Limits do not apply to what a node has saved.
  */
 import type { Content, LogRecord } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { Entry, MapEntry } from './entry.ts';
 import type { StateEnv } from './env.ts';
 import { referenceOf } from './large-values/available-values.ts';
@@ -13,7 +13,7 @@ import { contentKey } from './large-values/content.ts';
 import { encodeDropped, loadState, type SavedState } from './saved-entries.ts';
 import { restoredEntry, revalidatedEntry, signedEntry } from './signed-entries.ts';
 import type { StateReplica } from './state-replica.ts';
-import { isPermitted } from '../../membership/identity/node-identity.ts';
+import { isPermitted } from '../../membership/node-identity.ts';
 
 interface RestoredNode {
   readonly view: MembershipView;

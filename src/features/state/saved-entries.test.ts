@@ -5,7 +5,7 @@ import { bytesOf, type HeldValue, type InlineValue } from './value.ts';
 import { isContent, type LogRecord } from '../../core/index.ts';
 import { Simulation } from '../../entries/sim.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
-import { hearsayConfig } from '../../membership/config.ts';
+import { hearsayConfig } from '../../membership/contract/config.ts';
 
 const BYTES = new Uint8Array(130_000).map((_, i) => (i * 31 + (i >> 8)) & 255);
 

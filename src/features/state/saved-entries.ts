@@ -18,7 +18,7 @@ import {
 import { BytePool } from '../../core/bytes/byte-pool.ts';
 import { readEntry, writeEntry } from './codec.ts';
 import type { MapStatus } from './messages.ts';
-import { readProof, writeProof } from '../../membership/identity/identity-codec.ts';
+import { readProof, writeProof } from '../../membership/wire/identity-codec.ts';
 
 /** @param deletedMs wall clock time of the deletion; ignored for a value */
 export function encodeEntry(entry: Entry, deletedMs: number): Uint8Array {

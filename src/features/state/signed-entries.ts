@@ -1,17 +1,17 @@
 /** Proofs of entries, which members pass on for the writer. Without an identity there are none. */
 import { equalBytes, type NodeId } from '../../core/index.ts';
-import { decodePresented } from '../../membership/identity/certificate.ts';
-import type { IdentityFault } from '../../membership/identity/identity-faults.ts';
+import { decodePresented } from '../../membership/trust/certificate.ts';
+import type { IdentityFault } from '../../membership/trust/identity-faults.ts';
 import type { Signer } from '../../membership/identity/signer.ts';
 import { ownsNodeId } from '../../membership/identity/statements.ts';
 import type { ItemStatement, ProofOf } from '../../membership/identity/statements.ts';
-import { endFault } from '../../membership/identity/trust.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import { endFault } from '../../membership/trust/trust.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { writeEntry } from './codec.ts';
 import type { Entry, MapEntry } from './entry.ts';
 import type { AnyStateMessage } from './env.ts';
 import { STAMP_AHEAD_MS_MAX } from './map/hybrid-clock.ts';
-import { permits } from '../../membership/identity/rights.ts';
+import { permits } from '../../membership/trust/rights.ts';
 
 export function entryStatement(entry: Entry): ItemStatement {
   return {

@@ -11,7 +11,7 @@ import {
   type Hop,
   type PublishedEvent,
 } from './published-event.ts';
-import { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import type { LinkNote, EventRun, TopicMessage } from './messages.ts';
 
 const book = new RouteBook({ permanent: true });

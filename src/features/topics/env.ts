@@ -1,6 +1,6 @@
 /** Timers and events of topics. */
 import type { NodeId } from '../../core/index.ts';
-import type { MembershipEnv } from '../../membership/env.ts';
+import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { TopicMessage } from './messages.ts';
 import type { Format, Origin, PublishedEvent } from './published-event.ts';
 

@@ -4,14 +4,14 @@
  * members fetch from it, because it may be the last one with the replay.
  */
 import type { Peer } from '../../core/index.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { TopicEnv } from './env.ts';
-import type { Undelivered } from '../../membership/events.ts';
+import type { Undelivered } from '../../membership/contract/events.ts';
 import type { EventAntiEntropy } from './repair/event-anti-entropy.ts';
 import { RANGES_MAX, type FetchResponder } from './repair/fetch-responder.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { TopicContext } from './topic-context.ts';
-import { LEAVE_TIMEOUT_MS } from '../../membership/config.ts';
+import { LEAVE_TIMEOUT_MS } from '../../membership/contract/config.ts';
 
 export class EventHandOver implements FeatureHandOver {
   readonly #topics: TopicContext;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { numberedEvents, publish, TopicCluster } from '../../../test/topics/topic-cluster.ts';
 import type { Node } from '../../../test/topics/topic-cluster.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { DIRECT_MEMBERS_MAX } from './event-mesh.ts';
 
 /** A cluster whose first member has published long enough to reach everyone directly. */

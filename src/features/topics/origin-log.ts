@@ -9,7 +9,7 @@ import {
   PublisherEventLog,
   type PlaceholderFactory,
 } from './publisher-event-log.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { EventTimeline } from './event-timeline.ts';
 import { BroadcastTree } from './overlay/broadcast-tree.ts';
 import { eventCount, sliceOf } from './event-pack.ts';

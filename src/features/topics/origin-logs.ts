@@ -12,7 +12,7 @@ import { Alarm, BoundedMap, coverageMark, mix32, type NodeId } from '../../core/
 import { BodyStore } from './body-store.ts';
 import { EventBudget } from './event-budget.ts';
 import { Timer, type TopicEnv, type TopicEvent } from './env.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
 import { unpack } from './event-pack.ts';

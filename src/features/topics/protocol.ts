@@ -26,10 +26,10 @@ import {
   type Peer,
   type SendFailure,
 } from '../../core/index.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import { type TopicEnv, type TopicEvent, Timer } from './env.ts';
-import type { Member } from '../../membership/events.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { Member } from '../../membership/contract/events.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import { checkBody, checkKey, checkTopic, streamedBytesMax } from './published-event.ts';
 import type { TopicFlow, TopicMessage } from './messages.ts';
 import { decodeTraceQuestion, encodeTraceReport } from './trace/trace-report.ts';

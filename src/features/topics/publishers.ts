@@ -1,5 +1,5 @@
 import { BoundedMap, isLive, type NodeId, type Peer } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { TopicEnv } from './env.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { Origin } from './published-event.ts';

@@ -5,7 +5,7 @@ import type { ItemStatement, ProofOf } from '../../membership/identity/statement
 import type { EventRun, TopicMessage } from './messages.ts';
 import { makePublishedEvent, supersededRange } from './published-event.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
-import { permits } from '../../membership/identity/rights.ts';
+import { permits } from '../../membership/trust/rights.ts';
 
 export function eventStatement(event: PublishedEvent, origin: Origin): ItemStatement {
   const { body, format, key, proof, seq, topic } = event;

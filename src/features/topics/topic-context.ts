@@ -1,7 +1,7 @@
 import type { Peer } from '../../core/index.ts';
 import { ReportLimit } from '../../core/limits/report-limit.ts';
 import type { ReceiverLags, TopicEnv } from './env.ts';
-import type { MembershipView } from '../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../membership/swim/membership-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { OriginLog } from './origin-log.ts';
 import { OriginLogs } from './origin-logs.ts';

@@ -5,7 +5,7 @@
 import type { HeldEntry, NodeId, Peer } from '../../core/index.ts';
 import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import { SERVICE_PREFIX } from '../../features/services/instance.ts';
-import type { Undelivered } from '../../membership/events.ts';
+import type { Undelivered } from '../../membership/contract/events.ts';
 import type { Checker, Observed, Report } from '../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';

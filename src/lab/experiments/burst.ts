@@ -1,6 +1,6 @@
 /** Time and traffic until all lists agree again after many members have changed. */
 import { parseNumber } from '../../core/setting-text.ts';
-import { PRESETS } from '../../membership/config.ts';
+import { PRESETS } from '../../membership/contract/config.ts';
 import { BURST_DEFAULTS, CHANGE_NAMES, completeBurst, RATES } from '../burst/burst-setting.ts';
 import { SEEDS, type BurstSetting } from '../burst/burst-setting.ts';
 import { burst as simulate, type BurstResult } from '../burst/burst.ts';

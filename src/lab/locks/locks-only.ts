@@ -7,7 +7,7 @@ import { isCallMessage } from '../../features/locks/local-node.ts';
 import type { LockFeature } from '../../features/locks/protocol.ts';
 import type { RefereeOutcome } from '../../features/locks/referee/keeper.ts';
 import { voterCodec } from '../../features/locks/voters/codec.ts';
-import type { FeatureHandOver } from '../../membership/env.ts';
+import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 

@@ -1,5 +1,5 @@
 import type { Peer } from '../../core/index.ts';
-import type { Member, ProbePath } from '../../membership/events.ts';
+import type { Member, ProbePath } from '../../membership/contract/events.ts';
 
 /** A change of a member's status in the list of one node. */
 export interface StatusChange {

@@ -4,12 +4,12 @@ import type { Book, Proof, Status } from '../../core/index.ts';
 import { withProofs } from '../../cluster/protocol/feature-set.ts';
 import { Signer } from '../../membership/identity/signer.ts';
 import { bindNodeId, type ItemStatement } from '../../membership/identity/statements.ts';
-import { encodeCertificate, FULL_ROLE, type Role } from '../../membership/identity/certificate.ts';
+import { encodeCertificate, FULL_ROLE, type Role } from '../../membership/trust/certificate.ts';
 import { NO_RANGE } from '../../features/kit/fan-out-tree.ts';
-import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
+import { simulatedIdentity } from '../../membership/trust/simulated-identity.ts';
 import type { HearsayEnv, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
-import type { Member } from '../../membership/events.ts';
+import type { Member } from '../../membership/contract/events.ts';
 import { makePublishedEvent } from '../../features/topics/published-event.ts';
 import { pureCrypto } from '../../sim/sha256.ts';
 

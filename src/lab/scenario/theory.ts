@@ -3,8 +3,8 @@
  * one crash. For any other scenario there are none, because a wrong expectation would mislead.
  */
 import { ln, log10 } from '../../core/index.ts';
-import { hearsayConfig } from '../../membership/config.ts';
-import { STREAM_AFTER } from '../../membership/probing/ping-request-handler.ts';
+import { hearsayConfig } from '../../membership/contract/config.ts';
+import { STREAM_AFTER } from '../../membership/swim/ping-request-handler.ts';
 import { heartbeatConfig, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';

@@ -1,6 +1,6 @@
 /** Opinions of all nodes about one member over time. They show why a member flapped. */
 import { UsageError } from '../../core/index.ts';
-import type { ProbePath } from '../../membership/events.ts';
+import type { ProbePath } from '../../membership/contract/events.ts';
 import { runScenario } from '../../sim/scenario/run-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { statusChangeOf, type DesignEvent, type Verdict } from '../membership/status-change.ts';

@@ -3,7 +3,7 @@ import { withCode } from '../../../test/support/with-code.ts';
 import { parseScenario, runScenario, type Scenario } from '../../entries/sim.ts';
 import { MAIL_MEMBERS_MAX } from '../../features/state/mail/entry-mail.ts';
 import { MESH_MAX } from '../../features/topics/overlay/active-view-policy.ts';
-import { WATCH_ALL_MAX } from '../../membership/probing/watched-members.ts';
+import { WATCH_ALL_MAX } from '../../membership/crash-evidence/watched-members.ts';
 import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
 import { SearchCoverage } from './search-coverage.ts';
 import { randomScenario } from './random-scenario.ts';

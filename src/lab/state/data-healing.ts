@@ -5,7 +5,7 @@
  */
 import { ENVELOPE_BYTES, Xoshiro128 } from '../../core/index.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
-import type { HearsayConfig } from '../../membership/config.ts';
+import type { HearsayConfig } from '../../membership/contract/config.ts';
 import { addressOf, Simulation } from '../../sim/simulation.ts';
 import { hearsayAdapter } from '../systems/hearsay.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';

@@ -4,7 +4,7 @@
  */
 import { Xoshiro128 } from '../../core/index.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
-import { hearsayConfig } from '../../membership/config.ts';
+import { hearsayConfig } from '../../membership/contract/config.ts';
 import { addressOf, Simulation } from '../../sim/simulation.ts';
 import { largeBytes } from './large-bytes.ts';
 import { milliseconds, quantile, sorted } from '../statistics.ts';

@@ -5,7 +5,7 @@ import type { AkkaConfig } from '../../systems/akka/config.ts';
 import type { CassandraConfig } from '../../systems/cassandra/config.ts';
 import type { DynamoConfig } from '../../systems/dynamo/config.ts';
 import type { FabricConfig } from '../../systems/fabric/config.ts';
-import type { HearsayConfig } from '../../membership/config.ts';
+import type { HearsayConfig } from '../../membership/contract/config.ts';
 import type { HeartbeatConfig, HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import type { RedisClusterConfig } from '../../systems/redis-cluster/config.ts';
 import type { SerfConfig } from '../../systems/serf/config.ts';

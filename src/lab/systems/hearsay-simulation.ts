@@ -1,7 +1,7 @@
-import type { HearsayConfig } from '../../membership/config.ts';
+import type { HearsayConfig } from '../../membership/contract/config.ts';
 import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
-import type { ProcessSharedData } from '../../membership/process-shared-data.ts';
+import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import type { Simulation } from '../../sim/simulation.ts';
 
 /** A simulation of the hearsay design. */

@@ -2,10 +2,15 @@ import type { InlineValue } from '../../features/state/value.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
 import { checkedConfig } from '../../core/check-config.ts';
 import { UsageError } from '../../core/index.ts';
-import { checkTags, hearsayConfig, PRESETS, zoneProblem } from '../../membership/config.ts';
-import type { HearsayConfig } from '../../membership/config.ts';
+import {
+  checkTags,
+  hearsayConfig,
+  PRESETS,
+  zoneProblem,
+} from '../../membership/contract/config.ts';
+import type { HearsayConfig } from '../../membership/contract/config.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
-import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
+import { simulatedIdentity } from '../../membership/trust/simulated-identity.ts';
 import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
 import type { GivenConfig } from '../../sim/scenario/scenario-nodes.ts';
 import { auditCaches } from '../audits/cache-audit.ts';

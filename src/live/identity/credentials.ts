@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
-import { checkIdentity, type Identity } from '../../membership/identity/trust.ts';
-import type { Grant } from '../../membership/identity/certificate.ts';
+import { checkIdentity, type Identity } from '../../membership/trust/trust.ts';
+import type { Grant } from '../../membership/trust/certificate.ts';
 import { ed25519 } from '../net/ed25519.ts';
 import { StreamTls, type TlsTexts } from '../net/stream-tls.ts';
 import { readCertificate, readPrivateKey } from './key-files.ts';

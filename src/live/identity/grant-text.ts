@@ -1,7 +1,7 @@
 /** Describes the grants of identities, for errors, logs and JSON. */
 import { UsageError } from '../../core/index.ts';
-import { faultText, periodFault, type TrustChange } from '../../membership/identity/trust.ts';
-import { type Grant, NO_EXPIRY_MS, type Role } from '../../membership/identity/certificate.ts';
+import { faultText, periodFault, type TrustChange } from '../../membership/trust/trust.ts';
+import { type Grant, NO_EXPIRY_MS, type Role } from '../../membership/trust/certificate.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import type { Member } from '../../membership/api/member.ts';
 import { printable } from '../../core/printable.ts';

@@ -1,8 +1,8 @@
 /** Keys and certificates of signed identities as text. Readers throw BAD_IDENTITY or BAD_OPTION. */
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { UsageError } from '../../core/index.ts';
-import { decodeCertificate, encodeCertificate } from '../../membership/identity/certificate.ts';
-import type { Certificate } from '../../membership/identity/certificate.ts';
+import { decodeCertificate, encodeCertificate } from '../../membership/trust/certificate.ts';
+import type { Certificate } from '../../membership/trust/certificate.ts';
 import { placeOf, readPem } from './pem-file.ts';
 
 /** Returns a new private key in PEM, as `openssl genpkey -algorithm ed25519` does. */

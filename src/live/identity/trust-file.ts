@@ -7,14 +7,14 @@ import {
   settingsObject,
 } from '../../cluster/options/setting-schema.ts';
 import { UsageError } from '../../core/index.ts';
-import type { Role } from '../../membership/identity/certificate.ts';
-import type { Trust, TrustedKey } from '../../membership/identity/trust.ts';
+import type { Role } from '../../membership/trust/certificate.ts';
+import type { Trust, TrustedKey } from '../../membership/trust/trust.ts';
 import { contentOf, pemKindOf, placeOf } from './pem-file.ts';
 import { parseSettings } from '../files/settings-file.ts';
 import { withoutComments } from '../files/text-file.ts';
 import { YamlFile } from '../files/yaml-file.ts';
 import { parsePublicKey, PUBLIC_KEY_ADVICE } from './key-files.ts';
-import { isBlank } from '../../membership/identity/trust.ts';
+import { isBlank } from '../../membership/trust/trust.ts';
 
 export const ROLE_DEFAULT = 'member';
 

@@ -2,7 +2,7 @@ import { counterName } from '../../cluster/counter-names.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCounters } from '../../cluster/node-instance.ts';
 import type { ResourceUsage, Status } from '../../core/index.ts';
-import type { ProtocolCounters } from '../../membership/counters.ts';
+import type { ProtocolCounters } from '../../membership/contract/counters.ts';
 import { samplesOf, metrics, type Sample } from './metric.ts';
 
 /** A cluster that this node has joined, with its counters. */

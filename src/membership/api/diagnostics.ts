@@ -1,6 +1,6 @@
 /** What the calls of a program report to its platform, for traces and metrics. */
 import { newDurationCounts, type DurationCounts } from '../../core/index.ts';
-import { ADAPTER_PREFIX, OWN_PREFIX } from '../identity/rights.ts';
+import { ADAPTER_PREFIX, OWN_PREFIX } from '../trust/rights.ts';
 
 /**
  * What the subscribers of each tracing channel of `node:diagnostics_channel` get. `node` is the

@@ -1,5 +1,5 @@
-import type { Member as Snapshot } from '../events.ts';
-import type { ProbeRecord } from '../probing/probe-records.ts';
+import type { Member as Snapshot } from '../contract/events.ts';
+import type { ProbeRecord } from '../swim/probe-records.ts';
 
 /** A process as the cluster lists it. It is a snapshot, so read it again for current values. */
 export interface Member extends Omit<Snapshot, 'peer'> {

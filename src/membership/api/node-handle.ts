@@ -1,7 +1,7 @@
 /** The local node, as the classes of the API see it. It outlasts the instances of the node. */
 import { withStackOf, type HostEvent } from '../../core/index.ts';
 import type { TextLogger } from '../../core/logger.ts';
-import type { IdentityEvent, MembershipEvent } from '../events.ts';
+import type { IdentityEvent, MembershipEvent } from '../contract/events.ts';
 import type { CallCounts, Tracing } from './diagnostics.ts';
 import type { Member } from './member.ts';
 

@@ -1,7 +1,7 @@
 /** Each rule for bursts by itself. `test/membership/bursts.long.test.ts` has whole clusters. */
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import type { HearsayConfig } from '../config.ts';
+import type { HearsayConfig } from '../contract/config.ts';
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../wire/announcement.ts';
 
 const CALM = { probeIntervalMs: 1e6, reconnectIntervalMs: 8e7, exchangeIntervalMs: 8e7 };

@@ -6,9 +6,9 @@
  * checksums of buckets. That also makes each step fit a packet, for members that TCP can't reach.
  */
 import { BoundedMap, coverageMark, type Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { MemberList } from '../members/member-list.ts';
-import type { BaseMessage } from '../messages.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { MemberList } from '../list/member-list.ts';
+import type { BaseMessage } from '../wire/messages.ts';
 import { BURSTS_LEVEL } from '../wire/announcement.ts';
 import { DIGEST_HASHES_MAX, hashesPerPacket } from '../wire/digest-codec.ts';
 import type { BucketChecksums, BucketDigest, DigestStep } from '../wire/digest-codec.ts';

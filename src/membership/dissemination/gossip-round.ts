@@ -1,6 +1,6 @@
 import type { Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { MemberList } from '../members/member-list.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { MemberList } from '../list/member-list.ts';
 
 /**
  * Sends queued updates to a few members. Returns false if there are none.

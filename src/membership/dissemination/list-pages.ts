@@ -1,9 +1,9 @@
 /** Sends entries of the member list as pages. */
 import { ENVELOPE_BYTES, STREAM_BYTES_MAX, type Peer } from '../../core/index.ts';
-import { MESSAGE_BYTES } from '../codec.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { MemberList } from '../members/member-list.ts';
-import type { BaseMessage, PushPullState } from '../messages.ts';
+import { MESSAGE_BYTES } from '../wire/codec.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { MemberList } from '../list/member-list.ts';
+import type { BaseMessage, PushPullState } from '../wire/messages.ts';
 import { updateBytes } from '../wire/member-codec.ts';
 import { ListPages, type Pages } from '../wire/pages.ts';
 

@@ -14,11 +14,11 @@
  * Equal checksums never end a plan early, because two nodes may lack the same updates.
  */
 import { coverageMark, hashText, NOBODY, ROUNDING_MS, type Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { MemberList } from '../members/member-list.ts';
-import { sizeFactor } from '../members/sync-interval.ts';
-import { maySlowDown } from '../members/timer-lag.ts';
-import { Timer } from '../timers.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { MemberList } from '../list/member-list.ts';
+import { sizeFactor } from '../contract/sync-interval.ts';
+import { maySlowDown } from '../contract/pace.ts';
+import { Timer } from '../contract/timers.ts';
 import type { PushPull } from './push-pull.ts';
 
 interface Plan {

@@ -6,13 +6,13 @@
  * compared by hashes instead, see `digest-exchange.ts`.
  */
 import { RateLimit, coverageMark, type Peer } from '../../core/index.ts';
-import type { ProtocolCounters } from '../counters.ts';
-import type { MembershipEnv } from '../env.ts';
+import type { ProtocolCounters } from '../contract/counters.ts';
+import type { MembershipEnv } from '../contract/env.ts';
 import type { MemberUpdate } from '../members/member-info.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 import { compareUpdates } from '../members/merge-order.ts';
-import { sizeFactor } from '../members/sync-interval.ts';
-import type { BaseMessage, PushPullState, PushPullRequest } from '../messages.ts';
+import { sizeFactor } from '../contract/sync-interval.ts';
+import type { BaseMessage, PushPullState, PushPullRequest } from '../wire/messages.ts';
 import { DIGEST_HASHES_MAX, type DigestStep } from '../wire/digest-codec.ts';
 import { DigestExchange } from './digest-exchange.ts';
 import { sendEntries, sendEntriesByPacket, sendList, sendSample } from './list-pages.ts';

@@ -1,7 +1,7 @@
 /** Proofs of member updates. */
 import { proofBytes, type Proof, type Status } from '../../core/index.ts';
 import { aliveUpdate, type MemberInfo } from '../members/member-info.ts';
-import type { BaseMessage } from '../messages.ts';
+import type { BaseMessage } from '../wire/messages.ts';
 import { writeUpdate } from '../wire/member-codec.ts';
 import { ownsNodeId, type ItemStatement, type ProofOf } from './statements.ts';
 

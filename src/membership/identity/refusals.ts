@@ -1,8 +1,8 @@
 /** Counts and reports refused identities on both sides. Nodes without an identity use it, too. */
 import { RateLimit, ReportLimit, coverageMark } from '../../core/index.ts';
 import type { Address, Book, Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../env.ts';
-import { rejectionReason, type IdentityFault } from './identity-faults.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import { rejectionReason, type IdentityFault } from '../trust/identity-faults.ts';
 
 interface RefusingNode {
   readonly book: Book;

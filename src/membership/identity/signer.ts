@@ -2,14 +2,20 @@
 import { BoundedMap, ByteWriter } from '../../core/index.ts';
 import type { Proof, ResourceUsage, Status } from '../../core/index.ts';
 import type { MemberInfo } from '../members/member-info.ts';
-import type { ProcessSharedData } from '../process-shared-data.ts';
-import { checkIdentity, grantOf, identityError, periodFault, type Identity } from './trust.ts';
-import { CERTIFICATE_BYTES_MAX, decodePresented, encodeCertificate } from './certificate.ts';
-import type { Grant } from './certificate.ts';
-import type { IdentityFault } from './identity-faults.ts';
+import type { ProcessSharedData } from '../contract/process-shared-data.ts';
+import {
+  checkIdentity,
+  grantOf,
+  identityError,
+  periodFault,
+  type Identity,
+} from '../trust/trust.ts';
+import { CERTIFICATE_BYTES_MAX, decodePresented, encodeCertificate } from '../trust/certificate.ts';
+import type { Grant } from '../trust/certificate.ts';
+import type { IdentityFault } from '../trust/identity-faults.ts';
 import { infoWithProof, memberStatement } from './member-statements.ts';
 import { type ItemStatement, type Statement } from './statements.ts';
-import { checkRole, type Right } from './rights.ts';
+import { checkRole, type Right } from '../trust/rights.ts';
 
 /** A trusted key. All stored proofs of the author share its `certificate`. */
 export interface Author extends Grant {

@@ -2,8 +2,8 @@
 import { hashText, nodeId, writeNodeId } from '../../core/index.ts';
 import type { Book, ByteWriter, NodeId, Proof } from '../../core/index.ts';
 import type { MemberTable } from '../members/member-table.ts';
-import type { Grant } from './certificate.ts';
-import type { IdentityFault } from './identity-faults.ts';
+import type { Grant } from '../trust/certificate.ts';
+import type { IdentityFault } from '../trust/identity-faults.ts';
 
 export interface Statement {
   /** Signed before the data, so that no statement passes for one of another kind. */

@@ -7,11 +7,11 @@
  */
 import { ROUNDING_MS } from '../../core/index.ts';
 import type { MemberInfo } from '../members/member-info.ts';
-import type { FeatureHandOver, MembershipEnv } from '../env.ts';
-import type { Undelivered } from '../events.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import type { FeatureHandOver, MembershipEnv } from '../contract/env.ts';
+import type { Undelivered } from '../contract/events.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 import { isGuest } from '../members/guest.ts';
-import { Timer } from '../timers.ts';
+import { Timer } from '../contract/timers.ts';
 
 export class HandOver {
   readonly #view: MembershipView;

@@ -3,7 +3,7 @@ import { GENERATION_MAX } from '../members/member-info.ts';
 import type { Peer } from '../../core/index.ts';
 import { IsolatedNode, timersSet } from '../../../test/support/isolated-node.ts';
 import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joining-node.ts';
-import { encodeAddress, encodeGeneration, loadSaved } from '../saved-records.ts';
+import { encodeAddress, encodeGeneration, loadSaved } from '../contract/saved-records.ts';
 
 function silent(world: IsolatedNode): boolean {
   return world.sent.every(({ message }) => message.type === 'join');

@@ -6,17 +6,17 @@
  */
 import { ANYONE, invariantBroken, coverageMark, ROUNDING_MS } from '../../core/index.ts';
 import type { Address, Peer, SendFailure } from '../../core/index.ts';
-import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
-import type { JoinReply, PushPullState } from '../messages.ts';
-import type { MembershipEnv } from '../env.ts';
-import { sample } from '../saved-records.ts';
-import { Timer } from '../timers.ts';
+import { AHEAD_MS_MAX } from '../list/cluster-clock.ts';
+import type { JoinReply, PushPullState } from '../wire/messages.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import { sample } from '../contract/saved-records.ts';
+import { Timer } from '../contract/timers.ts';
 import type { Referral } from '../wire/digest-codec.ts';
 import { ReferralFollower } from './referral-follower.ts';
 import { SeedPings } from './seed-pings.ts';
 import { OPEN_REQUESTS_MAX, SeedQueue } from './seed-queue.ts';
 import { type JoinProgress, SeedReplies } from './seed-replies.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 
 export class JoinClient {
   readonly #view: MembershipView;

@@ -6,13 +6,13 @@
  */
 import { coverageMark, NOBODY, type Peer, type SendFailure } from '../../core/index.ts';
 import type { Streams } from '../members/member-info.ts';
-import type { PingSender } from '../probing/ping-sender.ts';
+import type { PingSender } from '../swim/ping-sender.ts';
 import { ListServer } from './list-server.ts';
-import { AHEAD_MS_MAX } from '../clock/cluster-clock.ts';
-import type { JoinReply, Join } from '../messages.ts';
-import type { MembershipEnv } from '../env.ts';
-import { Timer } from '../timers.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import { AHEAD_MS_MAX } from '../list/cluster-clock.ts';
+import type { JoinReply, Join } from '../wire/messages.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import { Timer } from '../contract/timers.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 
 export class JoinServer {
   readonly #view: MembershipView;

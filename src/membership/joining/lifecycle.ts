@@ -1,19 +1,19 @@
 /** Lifecycle of the local node: join, rejoin after a long absence, change address, leave. */
 import { coverageMark, NOBODY, type Address, type Peer } from '../../core/index.ts';
-import type { AbsenceDetector } from '../clock/absence-detector.ts';
-import { FalseClockDetector } from '../clock/false-clock-detector.ts';
+import type { AbsenceDetector } from '../local-condition/absence-detector.ts';
+import { FalseClockDetector } from './false-clock-detector.ts';
 import { HandOver } from './hand-over.ts';
 import { sendOwnEntry } from '../dissemination/list-pages.ts';
 import type { PushPullScheduler } from '../dissemination/push-pull-scheduler.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
-import type { Prober } from '../probing/prober.ts';
-import type { MembershipEnv } from '../env.ts';
+import type { Prober } from '../swim/prober.ts';
+import type { MembershipEnv } from '../contract/env.ts';
 import type { Reconnector } from './reconnector.ts';
 import type { PeerSnapshot } from './peer-snapshot.ts';
-import { firstLagFactor } from '../members/timer-lag.ts';
-import { Timer } from '../timers.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import { firstLagFactor } from '../contract/pace.ts';
+import { Timer } from '../contract/timers.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 
 interface LifecycleParts {
   readonly view: MembershipView;

@@ -8,11 +8,11 @@
 import { BoundedMap, coverageMark } from '../../core/index.ts';
 import type { Address, NodeId, Peer } from '../../core/index.ts';
 import { sendEntries } from '../dissemination/list-pages.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { MemberList } from '../members/member-list.ts';
-import { maySlowDown } from '../members/timer-lag.ts';
-import type { PushPullState } from '../messages.ts';
-import { Timer } from '../timers.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { MemberList } from '../list/member-list.ts';
+import { maySlowDown } from '../contract/pace.ts';
+import type { PushPullState } from '../wire/messages.ts';
+import { Timer } from '../contract/timers.ts';
 
 /** Has no `Peer`, because its route is not kept. */
 interface Newcomer {

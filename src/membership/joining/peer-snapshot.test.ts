@@ -1,7 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { encodeAddress, encodeTime, encodeGeneration, loadSaved } from '../saved-records.ts';
+import {
+  encodeAddress,
+  encodeTime,
+  encodeGeneration,
+  loadSaved,
+} from '../contract/saved-records.ts';
 
 const CALM = { probeIntervalMs: 1_000_000, exchangeIntervalMs: 86_400_000 } as const;
 const HOUR_MS = 3_600_000;

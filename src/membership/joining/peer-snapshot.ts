@@ -6,11 +6,11 @@
  */
 import { coverageMark, type Address } from '../../core/index.ts';
 import type { JoinClient } from './join-client.ts';
-import type { MembershipEnv } from '../env.ts';
-import { encodeTime, SAVED_ADDRESSES_MAX, encodeSaved, sample } from '../saved-records.ts';
-import type { SavedMembership } from '../saved-records.ts';
-import type { MembershipView } from '../members/membership-view.ts';
-import { Timer } from '../timers.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import { encodeTime, SAVED_ADDRESSES_MAX, encodeSaved, sample } from '../contract/saved-records.ts';
+import type { SavedMembership } from '../contract/saved-records.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
+import { Timer } from '../contract/timers.ts';
 
 export class PeerSnapshot {
   readonly #view: MembershipView;

@@ -5,9 +5,9 @@
 import { ANYONE, coverageMark, type Address, type Peer } from '../../core/index.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
-import type { MembershipEnv } from '../env.ts';
-import { Timer } from '../timers.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import { Timer } from '../contract/timers.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 
 export class Reconnector {
   readonly #view: MembershipView;

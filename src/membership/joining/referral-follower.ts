@@ -1,10 +1,10 @@
 /** A new node that a busy seed has referred to another member, see `list-server.ts`. */
 import { coverageMark, RateLimit, ROUNDING_MS, type Peer } from '../../core/index.ts';
 import { hashesOf } from '../dissemination/digest.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { MemberList } from '../members/member-list.ts';
-import type { PushPullState } from '../messages.ts';
-import { Timer } from '../timers.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { MemberList } from '../list/member-list.ts';
+import type { PushPullState } from '../wire/messages.ts';
+import { Timer } from '../contract/timers.ts';
 import { DIGEST_HASHES_MAX, type Referral } from '../wire/digest-codec.ts';
 
 interface Download {

@@ -1,7 +1,7 @@
 /** Pings seeds, to tell a blocked TCP port from no seed, and to find a live one in a long list. */
 import { ANYONE, coverageMark, type Address, type NodeId, type Peer } from '../../core/index.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 
 export class SeedPings {
   readonly #view: MembershipView;

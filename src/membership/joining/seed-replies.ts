@@ -1,6 +1,6 @@
 /** Which seeds have replied to a joining node, including those that reply after it has joined. */
 import type { Address, NodeId, Peer } from '../../core/index.ts';
-import type { MembershipView } from '../members/membership-view.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 
 /** What the first sync needs to know about the join. */
 export interface JoinProgress {

@@ -4,7 +4,7 @@ import { withCode } from '../../../test/support/with-code.ts';
 import { TAGS_BYTES_MAX } from '../members/member-info.ts';
 import { addressOf, Simulation } from '../../entries/sim.ts';
 import { hearsay } from '../../cluster/protocol/index.ts';
-import { hearsayConfig } from '../config.ts';
+import { hearsayConfig } from '../contract/config.ts';
 import { decodeTags, encodeTags, tagsBytes, inlineTags } from './tags.ts';
 
 test('tags come back as they were; the smallest travel with the fact, as far as they fit', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { LargeCluster } from '../../../test/membership/large-cluster.ts';
 import { Rendezvous } from '../members/rendezvous.ts';
-import { hearsayConfig } from '../config.ts';
+import { hearsayConfig } from '../contract/config.ts';
 
 function zoned(nodes: number, zoneSize: number) {
   const cluster = new LargeCluster(nodes, { zoneSize, config: { zones: true } });

@@ -9,8 +9,8 @@ import { BoundedMap, coverageMark, type Random } from '../../core/index.ts';
 import { isGuest } from '../members/guest.ts';
 import { zoneOf, type MemberInfo } from '../members/member-info.ts';
 import type { MemberTable } from '../members/member-table.ts';
-import type { MembershipEnv } from '../env.ts';
-import type { LocalMember } from '../members/local-member.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { LocalMember } from '../list/local-member.ts';
 import { Zone } from './zone.ts';
 
 /** A zone with live members. Members without the tag `zone` share the empty name. */

@@ -10,9 +10,9 @@ import { settingsObject } from '../../cluster/options/setting-schema.ts';
 import { isObject } from '../../core/arguments.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { UsageError, parseHostPort, type HostPort } from '../../core/index.ts';
-import { hearsayConfig, type HearsayConfig } from '../../membership/config.ts';
-import { simulatedIdentity } from '../../membership/identity/simulated-identity.ts';
-import type { Role } from '../../membership/identity/certificate.ts';
+import { hearsayConfig, type HearsayConfig } from '../../membership/contract/config.ts';
+import { simulatedIdentity } from '../../membership/trust/simulated-identity.ts';
+import type { Role } from '../../membership/trust/certificate.ts';
 import { DISCOVERED_SEED } from './process-lists.ts';
 
 /** Options of a node in a simulated world. `dns` and `transport` have no effect there. */

@@ -10,7 +10,7 @@ import { normalizeOptions, parseRole, type RoleOption } from './node-options.ts'
 import { MachineClock, type WorldClock } from './machine-clock.ts';
 import { ProgramRun } from './program-run.ts';
 import { SimulatedPlatform, type WorldNames } from './simulated-platform.ts';
-import type { Role } from '../../membership/identity/certificate.ts';
+import type { Role } from '../../membership/trust/certificate.ts';
 
 /** A program on its own simulated machine, from `world.start`. */
 export interface Process {

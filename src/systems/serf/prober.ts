@@ -1,6 +1,6 @@
 /** Failure detection of memberlist: SWIM with Lifeguard's local health and nacks. */
-import type { LocalHealth } from '../../membership/probing/local-health.ts';
-import { ProbeOrder } from '../../membership/probing/probe-order.ts';
+import type { LocalHealth } from '../../membership/swim/local-health.ts';
+import { ProbeOrder } from '../../membership/swim/probe-order.ts';
 import type { Peer } from '../../core/index.ts';
 import type { SerfConfig } from './config.ts';
 import { Timer, type SerfEnv } from './env.ts';

@@ -1,5 +1,5 @@
-import { LocalHealth } from '../../membership/probing/local-health.ts';
-import { TransmitQueue } from '../../membership/dissemination/transmit-queue.ts';
+import { LocalHealth } from '../../membership/swim/local-health.ts';
+import { TransmitQueue } from '../../membership/broadcasts/transmit-queue.ts';
 import { ANYONE, NOBODY } from '../../core/index.ts';
 import type {
   Address,

@@ -7,7 +7,7 @@ import { reloadCertificates, type Cluster } from '../../../src/entries/hearsay.t
 import { createStore } from '../../../src/entries/rate-limit.ts';
 import { createAdapter } from '../../../src/entries/socket.io.ts';
 import { drawPrivateKey } from '../../../src/live/identity/key-files.ts';
-import { RIGHTS, type Right } from '../../../src/membership/identity/rights.ts';
+import { RIGHTS, type Right } from '../../../src/membership/trust/rights.ts';
 import { Agents } from '../../agent/agents.ts';
 import { listAllNodes } from '../../support/list-all-nodes.ts';
 import { withCode } from '../../support/with-code.ts';

@@ -7,7 +7,7 @@ import { hearsayCodec } from '../../../src/cluster/protocol/codec.ts';
 import type { HearsayMessage } from '../../../src/cluster/protocol/features.ts';
 import * as core from '../../../src/core/index.ts';
 import { RouteBook } from '../../../src/core/transport/route-book.ts';
-import { ProcessSharedData } from '../../../src/membership/process-shared-data.ts';
+import { ProcessSharedData } from '../../../src/membership/contract/process-shared-data.ts';
 import { ListPages } from '../../../src/membership/wire/pages.ts';
 import { pureCrypto } from '../../../src/sim/sha256.ts';
 import type { CrowdMember } from './member.ts';

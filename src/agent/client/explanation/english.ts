@@ -1,4 +1,4 @@
-import type { ProbePath } from '../../../membership/events.ts';
+import type { ProbePath } from '../../../membership/contract/events.ts';
 import type { DisablingTrouble } from '../../../membership/members/quality.ts';
 import { TROUBLES } from '../../../cluster/trouble-causes.ts';
 

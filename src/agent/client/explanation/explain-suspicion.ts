@@ -5,7 +5,7 @@
  */
 import type { Member } from '../../../membership/api/member.ts';
 import type { Accusation } from '../../../membership/members/accusation.ts';
-import type { ProbePath } from '../../../membership/events.ts';
+import type { ProbePath } from '../../../membership/contract/events.ts';
 import { statusChanges } from '../../../cluster/events/history-entry.ts';
 import type { Expiry, HistoryEntry, RecordedView } from '../../../cluster/events/history-entry.ts';
 import type { MemberDetails } from '../messages.ts';

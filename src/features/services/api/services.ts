@@ -1,7 +1,7 @@
 import { badArgument, checkFunction, checkOptionNames } from '../../../core/arguments.ts';
 import { notRunningError, Xoshiro128 } from '../../../core/index.ts';
 import type { NodeHandle } from '../../../membership/api/node-handle.ts';
-import { checkTags } from '../../../membership/config.ts';
+import { checkTags } from '../../../membership/contract/config.ts';
 import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import { healthChanges, SERVICE_EVENTS, type ServiceEvent } from '../health-changes.ts';

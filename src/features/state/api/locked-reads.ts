@@ -3,7 +3,7 @@
  * with Redis. Here, the lock can reach its next holder before the write does.
  */
 import type { NodeHandle } from '../../../membership/api/node-handle.ts';
-import { ADAPTER_PREFIX } from '../../../membership/identity/rights.ts';
+import { ADAPTER_PREFIX } from '../../../membership/trust/rights.ts';
 
 /** Returns the call of `lock` inside whose function the present code runs. */
 export type EnclosingLock = () => object | undefined;

@@ -10,7 +10,7 @@ import {
   pendingBytes,
 } from '../../../../test/state/state-cluster.ts';
 import { addressOf } from '../../../sim/simulation.ts';
-import { hearsayConfig } from '../../../membership/config.ts';
+import { hearsayConfig } from '../../../membership/contract/config.ts';
 
 function large(length: number, salt: number): Uint8Array {
   return new Uint8Array(length).map((_, i) => (i * 7 + (i >> 9) + salt) & 0xff);

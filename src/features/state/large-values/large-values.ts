@@ -16,7 +16,7 @@ import type {
   ResourceUsage,
 } from '../../../core/index.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { ANSWER_MS } from '../../channel/way.ts';
 import { MAILED_BYTES_MAX } from '../value.ts';

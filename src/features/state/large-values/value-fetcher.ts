@@ -11,7 +11,7 @@ import { coverageMark } from '../../../core/index.ts';
 import type { Content, ContentReference, Crypto, Peer } from '../../../core/index.ts';
 import type { ContentStore } from './content-store.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { Chunk, ChunkUnavailable } from './messages.ts';
 import { MissingValues, type MissingValue } from './missing-values.ts';
 

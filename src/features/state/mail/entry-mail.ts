@@ -18,8 +18,8 @@ import {
   type Peer,
   type ResourceUsage,
 } from '../../../core/index.ts';
-import type { Member } from '../../../membership/events.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { Member } from '../../../membership/contract/events.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { Turn } from '../../channel/turn.ts';
 import { RELAY_MS } from '../../channel/way.ts';

@@ -6,8 +6,8 @@ import type { MapEntry } from '../entry.ts';
 import { RateLimit, ReportLimit, type Peer } from '../../../core/index.ts';
 import { AGE_MS_MAX } from '../../../membership/members/member-info.ts';
 import type { StateEnv } from '../env.ts';
-import type { ProcessSharedData } from '../../../membership/process-shared-data.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { ProcessSharedData } from '../../../membership/contract/process-shared-data.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { OwnerNames } from '../owner-names.ts';
 
 export class ClockSkewReports {

@@ -6,7 +6,7 @@
  * moves the time on by a millisecond.
  */
 import type { NodeId } from '../../../core/index.ts';
-import { SKEW_MS_MAX } from '../../../membership/clock/cluster-clock.ts';
+import { SKEW_MS_MAX } from '../../../membership/list/cluster-clock.ts';
 
 /** Time and writer of an entry in the shared map. */
 export interface Stamp {

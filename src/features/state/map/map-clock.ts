@@ -8,7 +8,7 @@
 import { HybridClock, STAMP_AHEAD_MS_MAX, type Stamp } from './hybrid-clock.ts';
 import type { MapEntry } from '../entry.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { EntryRow } from '../entry-table.ts';
 
 export class MapClock {

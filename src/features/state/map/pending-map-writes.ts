@@ -8,7 +8,7 @@
 import type { Value } from '../value.ts';
 import { coverageMark, UsageError } from '../../../core/index.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import type { StateReplica } from '../state-replica.ts';
 

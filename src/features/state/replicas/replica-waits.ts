@@ -9,7 +9,7 @@ import { compareEntries, type Entry } from '../entry.ts';
 import { Alarm, type NodeId, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { Channels, Use } from '../../channel/protocol.ts';
 import type { EntryMail } from '../mail/entry-mail.ts';
 import type { StateParcel } from '../mail/messages.ts';

@@ -4,7 +4,7 @@
  * `SyncInterval` decides when. `SyncInitiator` and `SyncResponder` are the two sides of a sync.
  */
 import { compareEntries } from '../entry.ts';
-import { SyncInterval } from '../../../membership/members/sync-interval.ts';
+import { SyncInterval } from '../../../membership/contract/sync-interval.ts';
 import type { ResourceUsage, Peer } from '../../../core/index.ts';
 import type {
   StateChecksum,
@@ -14,7 +14,7 @@ import type {
   StateSymbols,
 } from '../messages.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import { PACKETS_MAX, SyncResponder, RESPONDER_SESSIONS_MAX } from './sync-responder.ts';
 import { removeOldSessions } from './sync-responder.ts';
 import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';

@@ -18,7 +18,7 @@
  */
 import type { Address, NodeId, Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { StateChecksum, StateMessage } from '../messages.ts';
 import type { StateReplica } from '../state-replica.ts';

@@ -1,6 +1,6 @@
 /** Sends the requests of the first sync, and repeats them with backoff in case they are lost. */
 import type { Peer } from '../../../core/index.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { StateEnv } from '../env.ts';
 import type { StateMessage } from '../messages.ts';
 import { isSameChecksum } from '../reconcile/reconciliation-set.ts';

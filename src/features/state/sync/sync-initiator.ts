@@ -15,7 +15,7 @@ import type {
   MapStatus,
 } from '../messages.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import { removeOldSessions, type SyncResponder } from './sync-responder.ts';
 import type { StateReplica } from '../state-replica.ts';
 import type { EntryRow } from '../entry-table.ts';

@@ -12,7 +12,7 @@ import { ListPages } from '../../../membership/wire/pages.ts';
 import { entryBytes, STATE_MESSAGE_BYTES, stateCodec } from '../codec.ts';
 import type { StateRequest, StateChecksum, StateEntries, StateSymbols } from '../messages.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import type { StateReplica } from '../state-replica.ts';
 import type { SymbolPreparation } from './symbol-preparation.ts';
 import { entryWithAge, type EntryRow } from '../entry-table.ts';

@@ -8,7 +8,7 @@ import type { NodeId, Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
 import type { MemberInfo } from '../../../membership/members/member-info.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 
 export type SyncPlan =
   | { readonly type: 'waiting' }

@@ -14,7 +14,7 @@ import {
   shouldBridge,
 } from './active-view-policy.ts';
 import { type TopicEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import { OverlayLink } from './overlay-link.ts';
 import type { LinkStep, TopicLink } from '../messages.ts';
 import { LINK_CHECK_MS } from '../times.ts';

@@ -5,7 +5,7 @@
 import { coverageMark } from '../../../core/index.ts';
 import type { NodeId, Peer } from '../../../core/index.ts';
 import { type TopicEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import { LIST_BYTES, EVENT_RANGE_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
 import type { EventFetcher } from './event-fetcher.ts';

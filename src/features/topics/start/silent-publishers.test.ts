@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
-import type { MissingList } from '../../../membership/members/missing-process.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { MissingList } from '../../../membership/list/missing-process.ts';
 import { MEETING_MS, SilentPublishers } from './silent-publishers.ts';
 
 function setUp() {

@@ -18,8 +18,8 @@ import {
   type Peer,
   type Random,
 } from '../../../core/index.ts';
-import type { Member } from '../../../membership/events.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { Member } from '../../../membership/contract/events.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 
 export class SilentPublishers {
   readonly #view: MembershipView;

@@ -17,7 +17,7 @@
  * `start-search.ts` has the table of states, and `transcripts/` shows what listeners receive.
  */
 import { Alarm, BoundedMap, coverageMark, type Peer } from '../../../core/index.ts';
-import type { Member } from '../../../membership/events.ts';
+import type { Member } from '../../../membership/contract/events.ts';
 import { type TopicEnv, Timer } from '../env.ts';
 import type { EventRange, LogStart, TopicStarts } from '../messages.ts';
 import type { OriginLog } from '../origin-log.ts';

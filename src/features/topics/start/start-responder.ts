@@ -4,7 +4,7 @@
  * Own events from after this node met the member are never old, however late the question comes.
  */
 import { BoundedMap, isLive, type NodeId, type Peer } from '../../../core/index.ts';
-import type { Member } from '../../../membership/events.ts';
+import type { Member } from '../../../membership/contract/events.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
 import { LIST_BYTES, LOG_START_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
 import type { TopicEnv } from '../env.ts';

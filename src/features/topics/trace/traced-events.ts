@@ -1,6 +1,6 @@
 /** The latest traced events: when each arrived, and from which member. */
 import { BoundedMap, type NodeId } from '../../../core/index.ts';
-import type { MembershipView } from '../../../membership/members/membership-view.ts';
+import type { MembershipView } from '../../../membership/swim/membership-view.ts';
 import { HOPS_MAX, makePublishedEvent } from '../published-event.ts';
 import type { EventPath, Hop, Origin, PublishedEvent } from '../published-event.ts';
 import type { TopicEnv } from '../env.ts';

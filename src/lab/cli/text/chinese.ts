@@ -1,4 +1,4 @@
-import type { ProbePath } from '../../../membership/events.ts';
+import type { ProbePath } from '../../../membership/contract/events.ts';
 import { chineseDuration, percentText } from '../../../cli/text/quantities.ts';
 import type { Formula } from '../../scenario/theory.ts';
 import { systemTitle } from '../../systems/system-names.ts';

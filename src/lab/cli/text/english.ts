@@ -1,5 +1,5 @@
 import { probeText } from '../../../cluster/events/log-event.ts';
-import type { ProbePath } from '../../../membership/events.ts';
+import type { ProbePath } from '../../../membership/contract/events.ts';
 import type { ChangeKind } from '../../scenario/spread-tracker.ts';
 import type { Formula } from '../../scenario/theory.ts';
 import type { Opinion } from '../../scenario/timeline.ts';

@@ -1,7 +1,7 @@
 /** The answer of each step in words and as a chart, from the results of its experiment. */
 import { log2, UsageError } from '../../../core/index.ts';
-import { sizeFactor } from '../../../membership/members/sync-interval.ts';
-import { PRESETS } from '../../../membership/config.ts';
+import { sizeFactor } from '../../../membership/contract/sync-interval.ts';
+import { PRESETS } from '../../../membership/contract/config.ts';
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
 import { mean } from '../../statistics.ts';
 import { count } from '../answer-text.ts';

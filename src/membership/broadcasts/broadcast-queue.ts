@@ -1,0 +1,247 @@
+/**
+ * Queue of membership updates to broadcast. Updates are piggybacked on every packet and sent in
+ * gossip rounds. The gossip timer stops while the queue is empty.
+ *
+ * Urgent updates go first. When routine ones pile up in a large cluster, they are dropped and left
+ * to push-pull, which sends each about once instead of a dozen times.
+ *
+ * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec
+ * et al. 2003). Later rounds come slowly, so that pings and acks carry the remaining copies.
+ */
+import type { MemberUpdate } from '../members/member-info.ts';
+import { TransmitQueue } from './transmit-queue.ts';
+import { coverageMark } from '../../core/index.ts';
+import { ln } from '../../core/logarithm.ts';
+import { trimAccusers, updateListBytes, updateBytes } from '../wire/member-codec.ts';
+import { MESSAGE_BYTES } from '../wire/codec.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { SharedConfig } from '../contract/process-shared-data.ts';
+import { Timer } from '../contract/timers.ts';
+import { maySlowDown, nextLagFactor } from '../contract/pace.ts';
+
+export class BroadcastQueue {
+  readonly #config: SharedConfig;
+  readonly #urgent = new TransmitQueue<MemberUpdate>();
+  readonly #routine = new TransmitQueue<MemberUpdate>();
+  #overflowMs = -Infinity;
+  /** Rounds for which routine updates wait, in case the queue overflows again. */
+  #heldRounds = 0;
+  isGossiping = false;
+  /** Factor for intervals and timeouts: above 1 while timers are late. */
+  lagFactor = 1;
+  /** Number of updates queued since the queue was empty. */
+  #queuedSinceIdle = 0;
+  #nextRoundMs = 0;
+  /** Number of the gossip timer that counts. A new update replaces the timer of a slow round. */
+  timerNumber = 0;
+  #roundsSinceUpdate = 0;
+  /** Number of rounds that the next timer sends at once. */
+  roundsAtOnce = 1;
+  #nextHurryMs = 0;
+  #isSlow = false;
+  #dueMs = 0;
+  gossipRounds = 0;
+  queuedTotal = 0;
+  sentTotal = 0;
+
+  constructor(config: SharedConfig) {
+    this.#config = config;
+  }
+
+  get size(): number {
+    return this.#urgent.size + this.#routine.size;
+  }
+
+  /** Number of packets that the queued updates would fill. */
+  get packets(): number {
+    return (this.#urgent.bytes + this.#routine.bytes) / this.#config.packetBytesMax;
+  }
+
+  /** True if so many updates came at once that they competed for packets. */
+  get isCrowded(): boolean {
+    return this.#queuedSinceIdle >= CROWDED_MIN;
+  }
+
+  hasUrgent(slot: number): boolean {
+    return this.#urgent.has(slot);
+  }
+
+  /** Queues an urgent update in place of the previous one about this member. */
+  push(env: MembershipEnv, slot: number, update: MemberUpdate, skipped = 0): void {
+    this.#routine.delete(slot);
+    this.#enqueue(env, this.#urgent, slot, update, skipped);
+  }
+
+  /** Queues a routine update. Returns false if the queue overflows, and drops all of those. */
+  offer(env: MembershipEnv, slot: number, update: MemberUpdate, live: number): boolean {
+    if (this.hasUrgent(slot)) {
+      this.push(env, slot, update); // It has to catch up with the update that it replaces.
+      return true;
+    }
+    if (env.now === this.#overflowMs) return false; // The rest of the same message.
+    this.#enqueue(env, this.#routine, slot, update, 0);
+    if (this.packets <= 1 || !maySlowDown(this.#config, live)) return true;
+    // Other queues may overflow even if this one doesn't, so it counts as crowded.
+    this.#queuedSinceIdle = CROWDED_MIN;
+    if (this.packets <= PACKETS_QUEUED_MAX) return true;
+    coverageMark('queue-overflow');
+    this.dropRoutine();
+    this.#overflowMs = env.now;
+    this.#heldRounds = HELD_ROUNDS;
+    return false;
+  }
+
+  /** Queues an update with just enough copies for most of the `reachable` members to get it. */
+  pushToMost(
+    env: MembershipEnv,
+    slot: number,
+    update: MemberUpdate,
+    live: number,
+    reachable: number,
+  ): void {
+    const copies = Math.round((COPIES_FOR_MOST * live) / Math.max(1, reachable));
+    const limit = transmitLimit(this.#config.transmitLambda, live);
+    this.push(env, slot, update, Math.max(0, limit - copies));
+  }
+
+  /**
+   * Sends enough rounds for all members now, instead of one in each interval. The number of copies
+   * stays the same. Call it after `push`. It works once in an interval.
+   */
+  hurry(env: MembershipEnv, live: number): void {
+    if (env.now < this.#nextHurryMs || this.lagFactor > 1) return;
+    const { gossipFanout, gossipIntervalMs } = this.#config;
+    this.#nextHurryMs = env.now + gossipIntervalMs;
+    this.roundsAtOnce = Math.ceil(Math.min(live - 1, ln(live) + SPARE_COPIES) / gossipFanout);
+    this.#cancelTimer();
+    this.#setTimer(env, 0);
+  }
+
+  noteLag(lateMs: number, live: number): void {
+    this.lagFactor = nextLagFactor(this.lagFactor, lateMs, live, this.#config);
+  }
+
+  delete(slot: number): void {
+    this.#urgent.delete(slot);
+    this.#routine.delete(slot);
+  }
+
+  dropRoutine(): void {
+    this.#routine.clear();
+  }
+
+  clear(): void {
+    this.#urgent.clear();
+    this.#routine.clear();
+  }
+
+  /** Starts a gossip round. Returns false, and stops the timer, if the queue is empty. */
+  startRound(env: MembershipEnv, live: number, isLeaving = false): boolean {
+    const isUrgent = isLeaving || this.roundsAtOnce > 1;
+    this.#roundsSinceUpdate += this.roundsAtOnce;
+    this.roundsAtOnce = 1;
+    if (this.#heldRounds > 0) {
+      this.#heldRounds--;
+      this.#roundsSinceUpdate = 0;
+    }
+    this.isGossiping = this.size > 0 || this.#heldRounds > 0;
+    if (!this.isGossiping) return false;
+    this.gossipRounds++;
+    const { gossipFanout, gossipIntervalMs } = this.#config;
+    const copies = this.#roundsSinceUpdate * gossipFanout;
+    const mayBeSlow = !isUrgent && !this.isCrowded && maySlowDown(this.#config, live);
+    this.#isSlow = mayBeSlow && copies >= ln(live) + SPARE_COPIES && this.packets < 1;
+    this.noteLag(env.now - this.#dueMs, live);
+    const pauseMs = gossipIntervalMs * (isLeaving ? 1 : this.lagFactor);
+    this.#nextRoundMs = env.now + pauseMs;
+    this.#setTimer(env, this.#isSlow ? gossipIntervalMs * SLOW_FACTOR : pauseMs);
+    return true;
+  }
+
+  /** Returns `bytes`, or more if the next update needs it. */
+  roomFor(bytes: number): number {
+    const listBytes = updateListBytes([]);
+    const next = this.#urgent.size > 0 ? this.#urgent : this.#routine;
+    return listBytes + next.roomFor(bytes - listBytes);
+  }
+
+  /**
+   * Takes the updates that fit, and counts them as sent `times` times.
+   *
+   * @param urgent comes first, even if it does not fit
+   */
+  take(
+    bytesMax: number,
+    live: number,
+    times: number,
+    urgent: readonly MemberUpdate[],
+  ): readonly MemberUpdate[] {
+    const room = bytesMax - updateListBytes(urgent);
+    const limit = transmitLimit(this.#config.transmitLambda, live);
+    let taken = this.#urgent.take(room, times, limit);
+    if (this.#routine.size > 0 && this.#heldRounds === 0) {
+      const routine = this.#routine.take(room - updateListBytes(taken), times, limit);
+      taken = taken.length === 0 ? routine : [...taken, ...routine];
+    }
+    this.sentTotal += taken.length * times;
+    if (urgent.length === 0) return taken;
+    return [...urgent, ...taken.filter((update) => !urgent.includes(update))];
+  }
+
+  #enqueue(
+    env: MembershipEnv,
+    queue: TransmitQueue<MemberUpdate>,
+    slot: number,
+    update: MemberUpdate,
+    skipped: number,
+  ): void {
+    const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
+    queue.push(slot, trimmed, updateBytes(trimmed), skipped);
+    this.queuedTotal++;
+    this.#queuedSinceIdle = this.isGossiping && !this.#isSlow ? this.#queuedSinceIdle + 1 : 1;
+    this.#roundsSinceUpdate = 0;
+    if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
+  }
+
+  #startGossip(env: MembershipEnv): void {
+    if (this.#isSlow) this.#cancelTimer();
+    this.#isSlow = false;
+    this.isGossiping = true;
+    // The first round comes soon, but at least one interval after the previous round. A short delay
+    // gathers updates that arrive together.
+    const waitMs = Math.max(0, this.#nextRoundMs - env.now);
+    const gatherMs = env.random.float() * this.#config.gossipIntervalMs * GATHER_SHARE;
+    this.#setTimer(env, waitMs + gatherMs);
+  }
+
+  #cancelTimer(): void {
+    this.timerNumber = (this.timerNumber + 1) & 0xffff;
+  }
+
+  #setTimer(env: MembershipEnv, delayMs: number): void {
+    this.#dueMs = env.now + delayMs;
+    env.after(delayMs, Timer.Gossip, this.timerNumber);
+  }
+}
+
+/** λ · ⌈log10(N + 1)⌉ */
+export function transmitLimit(lambda: number, live: number): number {
+  let digits = 0;
+  for (let power = 1; power < live + 1; power *= 10) digits++;
+  return lambda * digits;
+}
+
+/** With more, an update would get a turn in fewer than half of the rounds. */
+const PACKETS_QUEUED_MAX = 2;
+/** Covers two push-pulls, which fill the queue again if the burst goes on. */
+const HELD_ROUNDS = 4;
+/** A tenth of the interval: 20 ms by default. */
+const GATHER_SHARE = 0.1;
+/** Fewer updates fit into each packet, so they do not compete. */
+const CROWDED_MIN = 16;
+/** c: with whole rounds, about one update in 50 needs the slow copies. */
+const SPARE_COPIES = 3;
+/** Two seconds by default: pings and acks carry four copies meanwhile. */
+const SLOW_FACTOR = 10;
+/** If this many copies from each node arrive, about 70 % of the nodes get the update. */
+const COPIES_FOR_MOST = 1.7;

@@ -1,0 +1,285 @@
+import { zoneOf, type Streams, type Tags } from '../members/member-info.ts';
+import { UNSOUND_TAG } from '../members/quality.ts';
+import { checkConfig } from '../../core/check-config.ts';
+import { definedOnly } from '../../core/defined-only.ts';
+import {
+  ADDRESS_BYTES,
+  ENVELOPE_BYTES,
+  PACKET_BYTES_MAX,
+  UDP_HEADER_BYTES,
+  UsageError,
+  type Address,
+} from '../../core/index.ts';
+import { inlineTags, LARGE_TAGS_BYTES_MAX, tagsBytes } from '../wire/tags.ts';
+import type { Identity } from '../trust/trust.ts';
+
+/** Set of timers: `lan` for one data centre, `wan` for several, `local` for one machine. */
+export type Preset = 'lan' | 'wan' | 'local';
+
+/** One option of the protocol. Presets that are left out have the value of `lan`. */
+interface OptionValues {
+  readonly lan: number | boolean;
+  readonly wan?: number;
+  readonly local?: number;
+  /** Lowest and highest valid value. */
+  readonly range?: readonly [number, number];
+}
+
+/** Each link of IPv6 carries so many bytes without fragments (RFC 8200). Tunnels keep to it. */
+const MTU_MIN = 1280;
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+
+/** The only declaration of these options: type, presets, checks and docs derive from it. */
+const OPTIONS = {
+  /** Largest message in a UDP packet, in bytes. Larger ones use TCP. */
+  packetBytesMax: {
+    lan: MTU_MIN - UDP_HEADER_BYTES - ENVELOPE_BYTES - ADDRESS_BYTES,
+    range: [1024, PACKET_BYTES_MAX],
+  },
+
+  /** Interval between probes of one member each (SWIM's protocol period). */
+  probeIntervalMs: { lan: 1000, wan: 5000, range: [10, HOUR_MS] },
+  /** Time for the reply to a ping, before helpers are asked. */
+  probeTimeoutMs: { lan: 500, wan: 3000, local: 200, range: [1, HOUR_MS] },
+  /** Members asked for an indirect ping (k of SWIM). */
+  helpers: { lan: 3, local: 1, range: [0, 16] },
+
+  /** α: a suspicion lasts at least Min = α · max(1, log10 live) · interval. */
+  suspicionAlpha: { lan: 4, wan: 6, local: 3, range: [0.1, 1000] },
+  /** β: a suspicion lasts at most β · Min. */
+  suspicionBeta: { lan: 6, range: [1, 1000] },
+  /** K: further accusers that shorten a suspicion from its maximum to Min. */
+  confirmations: { lan: 3, range: [0, 16] },
+
+  /** Interval between gossip rounds while there are updates to broadcast. */
+  gossipIntervalMs: { lan: 200, wan: 500, local: 100, range: [1, HOUR_MS] },
+  /** Number of members that each gossip round reaches. */
+  gossipFanout: { lan: 3, wan: 4, range: [1, 64] },
+  /** λ: an update is sent at most λ · ⌈log10(N + 1)⌉ times. */
+  transmitLambda: { lan: 4, range: [1, 64] },
+  /** Interval between push-pulls with a random member. */
+  exchangeIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
+  /** Interval between attempts to reach a dead member, or a seed without a live member. */
+  reconnectIntervalMs: { lan: 10_000, range: [100, DAY_MS] },
+  /** Time for which dead, left and evicted members are remembered (tombstones). */
+  tombstoneMs: { lan: DAY_MS, range: [1000, 31 * DAY_MS] },
+  /** Maximum number of tombstones. */
+  tombstonesMax: { lan: 16_384, range: [1, 1_000_000] },
+  /** @deprecated Use `tombstoneMs`. */
+  certificateMs: { lan: DAY_MS },
+  /** @deprecated Use `tombstonesMax`. */
+  certificatesMax: { lan: 16_384 },
+
+  /** Keeps probes and most gossip among the members with the same tag `zone`. */
+  zones: { lan: false },
+  /** Members of each zone that gossip with other zones. */
+  zoneRelays: { lan: 3, range: [1, 16] },
+  /** Marks this node as unsound if many members suspect it again and again. */
+  quality: { lan: true },
+
+  /** Interval between comparisons of the state with a random member, while nothing differs. */
+  compareIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
+  /** Adapts sync and gossip intervals to size and activity, and skips checks in partitions. */
+  adaptivePace: { lan: true },
+  /** Maximum number of keys in the state of one node. As many deleted ones are remembered. */
+  stateEntriesMax: { lan: 4096, range: [0, 1_000_000] },
+  /** Maximum size of the state of one node, in bytes, without large values. */
+  stateBytesMax: { lan: 2 ** 20, range: [0, 2 ** 30] },
+  /** Time for which the state of a departed member is kept, if it is below `tombstoneMs`. */
+  departedStateMs: { lan: 31 * DAY_MS, range: [1000, 31 * DAY_MS] },
+  /** Maximum number of keys in the shared map. As many deleted ones are remembered. */
+  mapEntriesMax: { lan: 65_536, range: [0, 1_000_000] },
+  /** Maximum memory for the map and the state of other nodes, in bytes, without large values. */
+  dataBytesMax: { lan: 2 ** 30, range: [0, 2 ** 32] },
+  /** Largest value, in bytes. Use the same on all nodes. */
+  valueBytesMax: { lan: 16 * 2 ** 20, range: [1, 64 * 2 ** 20] },
+  /** Maximum size of all large values on this node, in bytes. */
+  valuesBytesMax: { lan: 256 * 2 ** 20, range: [0, 2 ** 32] },
+  /** Maximum memory for kept events, in bytes. In a container: at most a twelfth of its limit. */
+  eventBytesMax: { lan: 160 * 2 ** 20, range: [0, 2 ** 32] },
+
+  /** Raises probe interval and timeout while this node misses replies (Lifeguard). */
+  localHealth: { lan: true },
+  /** Lets helpers report a failed ping (Lifeguard). */
+  nacks: { lan: true },
+  /** Shortens a suspicion with each accuser (Lifeguard). */
+  dynamicSuspicion: { lan: true },
+  /** Informs a suspected member with the next packet, so that it refutes at once (Lifeguard). */
+  tellSuspect: { lan: true },
+  /** Probes by TCP, too, if a ping got no reply. Packets use TCP where UDP is blocked. */
+  streamProbe: { lan: true },
+  /** Takes a refused connection as evidence of a crash. */
+  refusal: { lan: true },
+  /** Sends a final probe before a member is declared dead. */
+  lastQuestion: { lan: true },
+  /** Probes again instead of declaring a death, if this node was paused. */
+  pauseGuard: { lan: true },
+  /** Treats a reported death as a suspicion, if the reporter or the report is unreliable. */
+  doubt: { lan: true },
+  /** Ignores refused connections while more than 10 % of the members refuse (a firewall). */
+  massRefusal: { lan: false },
+  /** Sends events, writes and votes over TCP to members that can read them there. */
+  channels: { lan: true },
+  /** Members from which rare events use a fan-out tree. With fewer, a flood costs little. */
+  fanOutMembersMin: { lan: 128, range: [2, 1_000_000] },
+  /** Accusers needed to declare a death; all other live members, if there are fewer. */
+  accusers: { lan: 1, range: [1, 16] },
+} satisfies Record<string, OptionValues>;
+
+const RANGES = Object.fromEntries(
+  Object.entries<OptionValues>(OPTIONS).flatMap(([name, { range }]) =>
+    range === undefined ? [] : [[name, range]],
+  ),
+);
+
+type ProtocolOptions = {
+  readonly [Name in keyof typeof OPTIONS]: (typeof OPTIONS)[Name]['lan'] extends boolean
+    ? boolean
+    : number;
+};
+
+/** Configuration of one node. Times are in milliseconds. */
+export interface HearsayConfig extends ProtocolOptions {
+  /** 1 to 128 bytes. */
+  readonly name: string;
+  readonly tags: Tags;
+  readonly seeds: readonly Address[];
+  /** True if there are seeds without a known address yet. The node waits for them. */
+  readonly awaitsSeeds: boolean;
+  /** Members that the previous instance knew. Asked a few times, like those in the log. */
+  readonly knownAddresses: readonly Address[];
+  /** `no` if the TCP port of this node is known to be closed to others. */
+  readonly streams: Streams;
+  /** Signs all that this node sends, and demands the same of others. Default: no signatures. */
+  readonly identity?: Identity | undefined;
+}
+
+/** Half of the time that `docker stop` gives a container. */
+export const LEAVE_TIMEOUT_MS = 5000;
+
+/** `lan`: the defaults. `wan` and `local` follow the presets of memberlist. */
+export const PRESETS: Readonly<Record<Preset, Omit<HearsayConfig, 'name'>>> = {
+  lan: presetOf('lan'),
+  wan: presetOf('wan'),
+  local: presetOf('local'),
+};
+
+function presetOf(preset: Preset): Omit<HearsayConfig, 'name'> {
+  const options = Object.entries<OptionValues>(OPTIONS).map(([name, values]) => [
+    name,
+    values[preset] ?? values.lan,
+  ]);
+  return {
+    tags: {},
+    seeds: [],
+    awaitsSeeds: false,
+    knownAddresses: [],
+    streams: 'unknown',
+    ...(Object.fromEntries(options) as ProtocolOptions),
+  };
+}
+
+/**
+ * Completes options with a preset, and checks them. An option that is undefined has its default.
+ *
+ * @throws UsageError BAD_OPTION or TAGS_TOO_LARGE
+ */
+export function hearsayConfig(
+  given: Partial<HearsayConfig> & { readonly name: string },
+  preset: Preset = 'lan',
+): HearsayConfig {
+  const defaults = PRESETS[preset];
+  const config = {
+    ...defaults,
+    ...definedOnly(given),
+    ...tombstoneOptions(given, defaults),
+  } as HearsayConfig;
+  checkConfig(config, RANGES);
+  checkText('name', config.name);
+  checkTags(config.tags);
+  checkZone(config, config.tags);
+  const { probeIntervalMs, probeTimeoutMs } = config;
+  if (probeTimeoutMs >= probeIntervalMs) {
+    const text = `${probeTimeoutMs} must be below probeIntervalMs, ${probeIntervalMs}`;
+    throw new UsageError('BAD_OPTION', `probeTimeoutMs: ${text}`);
+  }
+  // Copies share one hidden class in V8. Without that, each simulated node takes 1.2 kB more.
+  return { ...config };
+}
+
+type TombstoneOptions = Pick<
+  HearsayConfig,
+  'tombstoneMs' | 'tombstonesMax' | 'certificateMs' | 'certificatesMax'
+>;
+
+/** The same values under the new and the old names. Both names may be given. */
+function tombstoneOptions(
+  given: Partial<TombstoneOptions>,
+  defaults: TombstoneOptions,
+): TombstoneOptions {
+  const valueOf = (name: keyof TombstoneOptions, oldName: keyof TombstoneOptions): number => {
+    // A default counts as not given, because programs may spread a preset.
+    const [value = defaults[name], other = value] = [given[name], given[oldName]].filter(
+      (each) => each !== undefined && each !== defaults[name],
+    );
+    if (Object.is(value, other)) return value;
+    const conflict = `its old name ${oldName} has another value (${other}, not ${value})`;
+    throw new UsageError('BAD_OPTION', `${name}: ${conflict}: set only ${name}`);
+  };
+  const tombstoneMs = valueOf('tombstoneMs', 'certificateMs');
+  const tombstonesMax = valueOf('tombstonesMax', 'certificatesMax');
+  return { tombstoneMs, tombstonesMax, certificateMs: tombstoneMs, certificatesMax: tombstonesMax };
+}
+
+/** @throws UsageError TAGS_TOO_LARGE, or BAD_OPTION for another type, such as a Map */
+export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX, what = 'tags'): void {
+  if (Object.prototype.toString.call(tags) !== '[object Object]') {
+    throw new UsageError('BAD_OPTION', `${what}: expected an object such as { role: 'db' }`);
+  }
+  for (const [key, value] of Object.entries(tags)) {
+    if (typeof value !== 'string') {
+      throw new UsageError(
+        'BAD_OPTION',
+        `${what}.${key}: expected a string, not a ${typeof value}`,
+      );
+    }
+    if (key === '__proto__')
+      throw new UsageError('BAD_OPTION', `${what}: __proto__ cannot be a key`);
+    if (key === UNSOUND_TAG)
+      throw new UsageError('BAD_OPTION', `${what}: ${key} is reserved: use another key`);
+    checkText(what, key + value);
+  }
+  const bytes = tagsBytes(tags);
+  if (bytes > bytesMax) {
+    throw new UsageError(
+      'TAGS_TOO_LARGE',
+      `${what}: ${bytes} bytes, with 2 for each pair, exceed the limit of ${bytesMax}`,
+    );
+  }
+}
+
+/** @throws UsageError BAD_OPTION if the option `zones` is on and the tags name no usable zone */
+export function checkZone({ zones }: Pick<HearsayConfig, 'zones'>, tags: Tags): void {
+  const problem = zones ? zoneProblem(tags) : undefined;
+  if (problem !== undefined) throw new UsageError('BAD_OPTION', `tags: ${problem}`);
+}
+
+/** Says why the tag `zone` does not suit the option `zones`. Undefined if it does. */
+export function zoneProblem(tags: Tags): string | undefined {
+  const zone = zoneOf({ tags });
+  if (zone === '')
+    return 'the option zones is on, but there is no zone: add a tag such as zone=eu-1';
+  if (/^\s|\s$|[\p{Cc}\p{Cf}\u2028\u2029]/u.test(zone)) {
+    return 'the zone has a space at one end, or a control character: remove it';
+  }
+  if (zoneOf({ tags: inlineTags(tags, 'unsound') }) === zone) return undefined;
+  return 'the zone and all shorter tags exceed 502 bytes: shorten them';
+}
+
+/** Refuses half a surrogate pair, because UTF-8 cannot encode it. */
+function checkText(option: string, text: string): void {
+  if (!/\p{Surrogate}/u.test(text)) return;
+  throw new UsageError('BAD_OPTION', `${option}: contains half a surrogate pair: give valid text`);
+}

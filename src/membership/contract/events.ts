@@ -1,0 +1,207 @@
+/** Events that membership sends to the application. */
+import type { Accusation, ProbeFailure } from '../members/accusation.ts';
+import type { DisablingTrouble, Quality } from '../members/quality.ts';
+import type { Streams, Tags } from '../members/member-info.ts';
+import type { Address, NodeId, Peer, Status } from '../../core/index.ts';
+import type { IdentityFault } from '../trust/identity-faults.ts';
+
+/** Snapshot of a member for the application. */
+export interface Member {
+  /** Name, unique in the cluster. */
+  readonly name: string;
+  /** IP address and port at which the other members reach it. */
+  readonly address: Address;
+  /** Random ID, which changes at each start of the member. */
+  readonly nodeId: NodeId;
+  readonly peer: Peer;
+  /** `alive` or `suspect` for a live member; otherwise `dead`, `left` or `evicted`. */
+  readonly status: Status;
+  /**
+   * `unsound` if the member runs, but others often fail to reach it or it cannot work. Otherwise
+   * `sound`. It is always set, except by agents of release 0.1.
+   */
+  readonly quality?: Quality;
+  /** Why the member cannot work, if that is what makes it `unsound`. */
+  readonly trouble?: DisablingTrouble;
+  /** Labels that the member has set with the option `tags` or with `setTags`. */
+  readonly tags: Tags;
+  /**
+   * Whether others can open TCP connections to it: `yes`, `no`, or `unknown` before the first try.
+   */
+  readonly streams: Streams;
+  /**
+   * Start time in ms since 1970, by its own clock. It is raised if necessary, so that a restarted
+   * member has a greater value than before.
+   */
+  readonly start: number;
+  /** Incarnation number. The member raises it to refute a suspicion or to change its tags. */
+  readonly counter: number;
+}
+
+/** Details of a failed probe by this node. */
+export interface ProbePath {
+  /** Time from the ping to the suspicion, in ms. */
+  readonly tookMs: number;
+  /** Result of the ping over TCP. `open` means that it had neither an answer nor a failure yet. */
+  readonly stream: ProbeFailure | 'open' | 'untried';
+  /** The members that were asked to ping it, too. */
+  readonly helpers: readonly AskedHelper[];
+  /** Smoothed round-trip time of earlier pings to this member in ms, if known. */
+  readonly rttMs: number | undefined;
+  /** Local health score at that time: 0 is good, 8 the worst. */
+  readonly health: number;
+}
+
+/** A member that this node asked to ping a silent member, and its answer. */
+export interface AskedHelper {
+  /** Name of the helper. */
+  readonly name: string;
+  /** How its ping failed. Undefined if the helper itself did not answer. */
+  readonly met: ProbeFailure | undefined;
+  /** Time from the request to the helper's first answer, in ms. */
+  readonly tookMs: number | undefined;
+}
+
+/** The events that programs get as they are. `M` is the form of a member. */
+export type CommonEvent<M> =
+  /** A member with a new name has joined. */
+  | { readonly type: 'member-joined'; readonly member: M }
+  /** A member was declared dead. */
+  | {
+      readonly type: 'member-failed';
+      /** The member as it is now. */
+      readonly member: M;
+      /** The members whose probes have failed, and how. */
+      readonly accusers: readonly Accusation[];
+      /** True if this node declared it dead; false if another member did. */
+      readonly own: boolean;
+      /** Duration of the suspicion on this node, in ms; 0 if it was not suspected here. */
+      readonly afterMs: number;
+    }
+  /** A member has left with `leave()`. */
+  | { readonly type: 'member-left'; readonly member: M }
+  /** A member was evicted by an operator. If it is this node, the node stops. */
+  | { readonly type: 'member-evicted'; readonly member: M }
+  /** Many members suspect this member again and again, or it cannot work. It can be this node. */
+  | { readonly type: 'member-unsound'; readonly member: M }
+  /** An unsound member has recovered, or has restarted. */
+  | { readonly type: 'member-sound'; readonly member: M }
+  /** The last live member of a zone has failed. Only with `tuning.zones`. */
+  | { readonly type: 'zone-lost'; readonly zone: string }
+  /** A lost zone has a live member again. */
+  | { readonly type: 'zone-returned'; readonly zone: string }
+  /** Other members suspected this node or declared it dead. It has refuted that. */
+  | {
+      readonly type: 'accused';
+      /** What the other members took this node for. */
+      readonly status: 'suspect' | 'dead';
+      /** The members whose probes have failed, and how. */
+      readonly accusers: readonly Accusation[];
+      /** `cluster.health` at that moment. */
+      readonly health: number;
+    }
+  /** Another live node has the same name. If `yields`, this node stops. */
+  | { readonly type: 'name-conflict'; readonly name: string; readonly yields: boolean }
+  /**
+   * TCP reaches the member at `address`, and UDP does not: packets to such members use TCP.
+   * Reported for the first of them, and with `blocked: false` when none is left.
+   */
+  | { readonly type: 'packets-blocked'; readonly blocked: boolean; readonly address: Address }
+  /** This node knows no other live member. */
+  | { readonly type: 'isolated' }
+  /**
+   * This node was suspended or offline for `forMs`, longer than dead members are remembered, or had
+   * adopted a wrong cluster time (`forMs` is 0). It has removed all other members (`forgotten` live
+   * ones) and joins again. Then it reports the live members as joined.
+   */
+  | { readonly type: 'slept'; readonly forMs: number; readonly forgotten: number }
+  /** This node has joined the cluster. `members` is the number of live members. */
+  | { readonly type: 'joined'; readonly members: number };
+
+export type MembershipEvent =
+  | CommonEvent<Member>
+  /** Other members cannot open TCP connections to this node, or can again. */
+  | { readonly type: 'streams-blocked'; readonly blocked: boolean; readonly direction: 'in' }
+  /** A known member restarted, or is alive again after it was dead or had left. */
+  | { readonly type: 'member-rejoined'; readonly member: Member; readonly before: Member }
+  /** A member did not answer. */
+  | {
+      readonly type: 'member-suspected';
+      readonly member: Member;
+      readonly accusers: readonly Accusation[];
+      /** The failed probe, if this node itself suspects the member. */
+      readonly path: ProbePath | undefined;
+      /** True if the member was suspected before, and accusers were added. */
+      readonly again: boolean;
+    }
+  /** A suspected member has refuted the suspicion. */
+  | {
+      readonly type: 'member-refuted';
+      readonly member: Member;
+      readonly before: Member;
+      /** Duration of the suspicion at this node. */
+      readonly afterMs: number;
+    }
+  /** Tags, address or `streams` changed. */
+  | { readonly type: 'member-updated'; readonly member: Member; readonly before: Member }
+  /**
+   * Updates were rejected because their generation is more than a day in the future. Either that
+   * member's clock or this node's clock is wrong, or the updates are forged.
+   */
+  | {
+      readonly type: 'start-refused';
+      readonly name: string;
+      readonly start: number;
+      /** Sender of the last one. */
+      readonly from: Address;
+      /** Number since the last such event. */
+      readonly count: number;
+    }
+  /** A joining node was ignored, because it advertises the address of this node. */
+  | { readonly type: 'own-address-claimed'; readonly name: string }
+  /** A seed has not accepted this node. It keeps trying unless `final`. */
+  | {
+      readonly type: 'join-failed';
+      readonly code: 'NAME_TAKEN' | 'STREAM_BLOCKED' | 'UNREACHABLE';
+      readonly seed: Address;
+      readonly final: boolean;
+    }
+  /** This node has left and stops. `unsynced`: members that were still copying its data. */
+  | {
+      readonly type: 'departed';
+      readonly undelivered?: Undelivered;
+      readonly unsynced?: readonly string[];
+    };
+
+/** Data of a node that no other member was known to have when the node left. */
+export interface Undelivered {
+  /** Number of published events. */
+  readonly events: number;
+  /** True if its tags were too large to spread by gossip, and no member has fetched them. */
+  readonly tags: boolean;
+  /** Keys of its own state. */
+  readonly state: readonly string[];
+  /** Keys of the shared map that it wrote last, or of which only it has an earlier value. */
+  readonly map: readonly string[];
+}
+
+/** Events of identities. A fault is reported at most once a minute. */
+export type IdentityEvent =
+  /** A certificate or the trust has changed, so a member may have another role. */
+  | { readonly type: 'roles-changed' }
+  /** This node has rejected input. `isSender`: a whole message, not an item in it. */
+  | {
+      readonly type: 'identity-rejected';
+      readonly fault: IdentityFault;
+      readonly from: Address;
+      readonly nodeId: NodeId;
+      readonly isSender: boolean;
+      readonly count: number;
+    }
+  /** Another node refuses this one. Without `by`: the own certificate is not valid at this time. */
+  | {
+      readonly type: 'identity-refused';
+      readonly fault: IdentityFault;
+      readonly by: Address | undefined;
+      readonly nodeId: NodeId;
+    };

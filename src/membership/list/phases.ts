@@ -1,0 +1,101 @@
+/**
+ * The protocol level and lifecycle phase of this node, and of the members it talks to.
+ *
+ * Announcements are exchanged in a join, and sent to those who need to know of a change. They are
+ * not gossiped and may be lost, so whoever waits for one must `ask`. No lock depends on them.
+ */
+import { BoundedMap, type Book, type NodeId, type Peer } from '../../core/index.ts';
+import type { FeatureHooks, MembershipEnv } from '../contract/env.ts';
+import type { Ack } from '../wire/messages.ts';
+import { ANNOUNCEMENT_SEQ, decodeAnnouncement, encodeAnnouncement } from '../wire/announcement.ts';
+import { PHASES, PROTOCOL_LEVEL, type Announcement } from '../wire/announcement.ts';
+
+interface PhasedNode {
+  readonly book: Book;
+  readonly features: FeatureHooks | undefined;
+  readonly self: { readonly firstJoinedMs: number | undefined };
+}
+
+export class Phases {
+  /** True while the first sync of this node is running. */
+  isSyncing = false;
+  isLeaving = false;
+  /** Grows whenever a member announces something new. */
+  version = 0;
+  readonly #node: PhasedNode;
+  /** By instance, so a restarted member starts as unknown. Created on first use. */
+  #known: BoundedMap<NodeId, Announcement> | undefined;
+
+  constructor(node: PhasedNode) {
+    this.#node = node;
+  }
+
+  get own(): Announcement {
+    const hasData = this.#node.self.firstJoinedMs !== undefined && !this.isSyncing;
+    const phase = this.isLeaving ? 'leaving' : hasData ? 'ready' : 'syncing';
+    return { level: PROTOCOL_LEVEL, phase, hasData };
+  }
+
+  /** Undefined if the member has announced nothing to this node. */
+  of(peer: Peer): Announcement | undefined {
+    return this.#known?.get(this.#node.book.nodeIdOf(peer));
+  }
+
+  levelOf(peer: Peer): number {
+    return this.of(peer)?.level ?? 0;
+  }
+
+  /** Sends this node's announcement to a member. */
+  tell(env: MembershipEnv, to: Peer): void {
+    env.send(to, this.message());
+  }
+
+  /** Like `tell`, and the member replies with its own. */
+  ask(env: MembershipEnv, to: Peer): void {
+    env.send(to, this.message(true));
+  }
+
+  /** Returns false for an ordinary ack. */
+  handleAck(env: MembershipEnv, from: Peer, seq: number): boolean {
+    const announcement =
+      seq >= ANNOUNCEMENT_SEQ && decodeAnnouncement((seq - ANNOUNCEMENT_SEQ) >> 1);
+    if (!announcement) return false;
+    this.apply(env, from, announcement);
+    if (seq % 2 === 1) this.tell(env, from);
+    return true;
+  }
+
+  /** Ignores a late or repeated announcement. */
+  apply(env: MembershipEnv, from: Peer, announcement: Announcement): void {
+    const before = this.of(from);
+    const after = before === undefined ? announcement : latest(before, announcement);
+    if (before !== undefined && encodeAnnouncement(before) === encodeAnnouncement(after)) return;
+    (this.#known ??= new BoundedMap(KNOWN_MAX)).setNewest(this.#node.book.nodeIdOf(from), after);
+    this.version++;
+    // Two members that leave together must not count on each other to keep their data.
+    if (this.isLeaving && after.phase === 'leaving' && before?.phase !== 'leaving')
+      this.tell(env, from);
+    this.#node.features?.handlePhaseChange(env, from, after);
+  }
+
+  forget(nodeId: NodeId): void {
+    this.#known?.delete(nodeId);
+  }
+
+  /** The ack that carries this node's announcement. */
+  message(wantsReply = false): Ack {
+    const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(this.own) + Number(wantsReply);
+    return { type: 'ack', seq, updates: [] };
+  }
+}
+
+function latest(a: Announcement, b: Announcement): Announcement {
+  return {
+    level: Math.max(a.level, b.level),
+    phase: PHASES.indexOf(a.phase) > PHASES.indexOf(b.phase) ? a.phase : b.phase,
+    hasData: a.hasData || b.hasData,
+  };
+}
+
+/** The largest burst of joins. A member that is dropped counts as unknown again. */
+const KNOWN_MAX = 4096;

@@ -1,0 +1,63 @@
+/**
+ * Keeps the merge of a large cluster cheap.
+ *
+ * When a partition heals, each side reports everyone on the other side as dead. Treating all those
+ * reports as suspicions would flood both sides. Instead, each node ignores them for a moment and
+ * pings a member that has returned. The ack tells it of its own supposed death, which it refutes.
+ */
+import { coverageMark, type Peer } from '../../core/index.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import { isCrash } from '../list/member-events.ts';
+import type { MemberUpdate } from '../members/member-info.ts';
+import type { MemberList } from '../list/member-list.ts';
+import { maySlowDown } from '../contract/pace.ts';
+
+export class Merge {
+  readonly #list: MemberList;
+  /** Slots of members that have come back from the dead, and when. Oldest first. */
+  readonly #returnedAtMs = new Map<number, number>();
+  #nextPingMs = -Infinity;
+
+  constructor(list: MemberList) {
+    this.#list = list;
+  }
+
+  /** Call it when a dead member turns out to be alive, as the same instance. */
+  noteReturn(env: MembershipEnv, slot: number): void {
+    const { broadcasts, config, roster } = this.#list;
+    if (!maySlowDown(config, roster.live)) return;
+    for (const other of this.#returnedAtMs.keys()) {
+      if (this.#hasJustReturned(other, env.now)) break;
+      this.#returnedAtMs.delete(other);
+    }
+    this.#returnedAtMs.delete(slot);
+    this.#returnedAtMs.set(slot, env.now);
+    if (env.now < this.#nextPingMs) return;
+    this.#nextPingMs = env.now + config.probeIntervalMs * broadcasts.lagFactor;
+    env.send(roster.info(slot)!.peer, { type: 'ping', seq: this.#list.nextSeq(), updates: [] });
+  }
+
+  /**
+   * True if a reported death only reflects the view from behind a partition: the reporter was just
+   * listed as dead itself, has no evidence of a crash, and nobody here suspects the member.
+   */
+  ignoresDeath(now: number, slot: number, death: MemberUpdate, from: Peer): boolean {
+    const { config, roster } = this.#list;
+    if (!maySlowDown(config, roster.live) || isCrash(death)) return false;
+    if (roster.info(slot)?.nodeId !== death.info.nodeId || roster.status(slot) !== 'alive')
+      return false;
+    const reporter = roster.slotOfPeer(from);
+    const wasCutOff = roster.status(reporter) === 'dead' || this.#hasJustReturned(reporter, now);
+    if (wasCutOff) coverageMark('merge-report-ignored');
+    return wasCutOff;
+  }
+
+  #hasJustReturned(slot: number, now: number): boolean {
+    const { broadcasts, config } = this.#list;
+    const sinceMs = now - (this.#returnedAtMs.get(slot) ?? -Infinity);
+    return sinceMs < MERGE_INTERVALS * config.gossipIntervalMs * broadcasts.lagFactor;
+  }
+}
+
+/** Gossip intervals in which thousands of refutations reach everyone: 6 s by default. */
+const MERGE_INTERVALS = 30;

@@ -1,0 +1,99 @@
+import type { ProbeFailure } from '../members/accusation.ts';
+import type { MemberUpdate, Streams, MemberInfo } from '../members/member-info.ts';
+import type { Peer } from '../../core/index.ts';
+import type { MemberDigestMessage } from './digest-codec.ts';
+import type { IdentityMessage } from './identity-messages.ts';
+import type { Announcement } from './announcement.ts';
+
+/** Any message, also one of a feature. */
+export interface Message {
+  readonly type: string;
+}
+
+/** The messages that a node without features understands. */
+export type BaseMessage = MembershipMessage | MemberDigestMessage | IdentityMessage;
+
+export type MembershipMessage = PacketMessage | StreamMessage;
+
+/** Sent by `send`: one packet, filled up with member updates. */
+export type PacketMessage = Ping | Ack | PingRequest | Nack | Gossip | PushPullRequest;
+
+/** Sent by `sendReliably`. The `ack` to a stream ping uses the same connection. */
+export type StreamMessage = StreamPing | Ack | Join | JoinReply | PushPullState;
+
+/** A `ping` with this `seq` asks if the receiver has channels. No probe has this number. */
+export const HELLO_SEQ = 0;
+
+/** Asks if the receiver is there. */
+export interface Ping {
+  readonly type: 'ping';
+  readonly seq: number;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Reply to `ping`, `probe` and `ping-request`, with the same `seq`. */
+export interface Ack {
+  readonly type: 'ack';
+  readonly seq: number;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Asks a helper to ping `target`. Answered by `ack` if it answers, otherwise by `nack`. */
+export interface PingRequest {
+  readonly type: 'ping-request';
+  readonly seq: number;
+  readonly target: Peer;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Reply of a helper: the ping to `target` failed. */
+export interface Nack {
+  readonly type: 'nack';
+  readonly seq: number;
+  readonly failure: ProbeFailure;
+  readonly updates: readonly MemberUpdate[];
+}
+/** Member updates without another message. */
+export interface Gossip {
+  readonly type: 'gossip';
+  readonly updates: readonly MemberUpdate[];
+}
+/** Ping over a stream. */
+export interface StreamPing {
+  readonly type: 'probe';
+  readonly seq: number;
+  readonly updates: readonly MemberUpdate[];
+}
+/** First message of a joining node to a seed. Answered by `admit`, then by `page`s. */
+export interface Join {
+  readonly type: 'join';
+  readonly info: MemberInfo;
+  readonly announcement?: Announcement;
+}
+/** Reply of the seed to `join`. */
+export interface JoinReply {
+  readonly type: 'admit';
+  /** `name-taken`: a live member has the name. No pages follow. */
+  readonly outcome: 'welcome' | 'name-taken';
+  /** Latest known generation of another instance of this name; 0 if there is none. */
+  readonly generation: number;
+  /** `yes` if the seed could open a stream to the joining node. */
+  readonly streams: Streams;
+  /** Cluster time in ms since 1970; 0 if the seed has not joined itself. */
+  readonly wallMs: number;
+  /** Only for a node that has announced a level itself. */
+  readonly announcement?: Announcement;
+}
+/** Compares member lists. If they differ, answered by `page`s or a digest. */
+export interface PushPullRequest {
+  readonly type: 'sync';
+  readonly checksum: number;
+}
+/** Part of a member list, at most 64 kB. `wantsReply`: return the updates missing in the list. */
+export interface PushPullState {
+  readonly type: 'page';
+  readonly updates: readonly MemberUpdate[];
+  readonly last: boolean;
+  readonly wantsReply: boolean;
+}
+
+export function isHello(message: BaseMessage): message is (Ping | Ack) & { readonly seq: 0 } {
+  return (message.type === 'ping' || message.type === 'ack') && message.seq === HELLO_SEQ;
+}
