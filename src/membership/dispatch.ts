@@ -4,13 +4,11 @@ import type { Peer, SendFailure } from '../core/index.ts';
 import type { MembershipEnv } from './contract/env.ts';
 import { EXPIRY_INTERVAL_MS } from './joining/lifecycle.ts';
 import { isIntroduction } from './joining/newcomers.ts';
-import type { BaseMessage, JoinReply, PushPullState } from './wire/messages.ts';
-import { ROLL_CALL_SEQ } from './local-condition/roll-call.ts';
+import type { BaseMessage, JoinReply, Ping, PushPullState, StreamPing } from './wire/messages.ts';
 import type { Parts } from './parts.ts';
-import { isHello } from './wire/messages.ts';
+import { purposeOf } from './wire/sequence-numbers.ts';
 import { sendGossip } from './dissemination/gossip-round.ts';
 import { Timer } from './contract/timers.ts';
-import { UDP_CHECK_SEQ } from './fallback/udp-fallback.ts';
 
 export function handleMessage(
   parts: Parts,
@@ -23,21 +21,10 @@ export function handleMessage(
   parts.view.messagesReceived++;
   parts.view.lastSender = from;
   informWatchers(parts, env);
-  if (isHello(message) && (message.type === 'ack' || parts.view.config.channels)) {
-    applyAndRefute(parts, env, from, message.updates);
-    return parts.useFeatures().handleHello(env, from, message.type);
-  }
   switch (message.type) {
     case 'ping':
-    case 'probe': {
-      if (message.seq === UDP_CHECK_SEQ) return parts.udpFallback.handlePing(env, from);
-      if (message.seq === ROLL_CALL_SEQ) return parts.pingSender.sendBareAck(env, from, message);
-      const needsRefutation = applyUpdates(parts, env, from, message.updates);
-      parts.scheduler.notePing(env, from);
-      // The sender of a probe may have missed the ack of a ping.
-      if (message.type === 'probe') parts.udpFallback.handleLostPing(env, from);
-      return parts.pingSender.sendAck(env, from, message, needsRefutation);
-    }
+    case 'probe':
+      return handlePing(parts, env, from, message);
     case 'ack':
       applyAndRefute(parts, env, from, message.updates);
       return handleAck(parts, env, from, message.seq);
@@ -88,10 +75,11 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
     case Timer.ProbePeriod:
       return handlePeriod(parts, env);
     case Timer.PingTimeout:
-      return parts.prober.startIndirectProbe(env, arg);
+      return parts.prober.askHelpers(env, arg);
     case Timer.RefusalTimeout:
-      return parts.prober.handleRefusalTimeout(env, arg);
+      return parts.crashes.handleRefusalTimeout(env, arg);
     case Timer.StreamPing:
+      if (parts.pingRequests.has(arg)) return parts.pingRequests.sendStreamPing(env, arg);
       return parts.prober.sendStreamPing(env, arg);
     case Timer.Nack:
       return parts.pingRequests.sendNack(env, arg);
@@ -100,13 +88,13 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
     case Timer.UdpCheck:
       return parts.udpFallback.handleTimer(env);
     case Timer.RollCall:
-      return parts.view.quality.handleRollCallTimer(env);
+      return parts.condition.quality.handleRollCallTimer(env);
     case Timer.Gossip:
       return handleGossipTimer(parts, env, arg);
     case Timer.FinalProbe:
-      return parts.suspicionTimeouts.handleFinalProbe(env, arg);
+      return parts.finalProbe.handleTimer(env, arg);
     case Timer.SuspicionTimeout:
-      return parts.suspicionTimeouts.handleSuspicionTimeout(env, arg);
+      return parts.view.suspicions.handleTimeout(env, arg);
     case Timer.PushPull:
       return parts.scheduler.handlePeriodicTimer(env);
     case Timer.ExtraPushPull:
@@ -158,7 +146,7 @@ export function handleSendFailure(
   parts.view.features?.handleSendFailure(env, peer, token, why);
   parts.view.streamSender.handleSendFailure(env, peer, token);
   if (token === 0) {
-    parts.prober.handleSendFailure(env, peer, token, why);
+    parts.crashes.handleSendFailure(env, peer, token, why);
     parts.joinServer.handleSendFailure(env, peer, token, why);
     if (why === 'gone' && parts.joinClient.hasJoined)
       parts.reconnector.handleReplacedInstance(env, peer);
@@ -167,7 +155,7 @@ export function handleSendFailure(
   parts.pushPull.digests?.handleStreamFailure(env, peer);
   parts.joinClient.referrals?.handleSendFailure(env, peer);
   parts.joinClient.replies?.handleSendFailure(parts.view.book.addressOf(peer));
-  if (parts.prober.handleSendFailure(env, peer, token, why)) return;
+  if (parts.crashes.handleSendFailure(env, peer, token, why)) return;
   if (parts.joinServer.handleSendFailure(env, peer, token, why)) return;
   parts.joinClient.handleSendFailure(env, token, why);
 }
@@ -199,17 +187,17 @@ function applyAndRefute(
 function handlePeriod(parts: Parts, env: MembershipEnv): void {
   checkSilence(parts, env);
   parts.lifecycle.changeAddress(env);
-  parts.view.handlePeriod(env);
+  parts.condition.handlePeriod(env);
+  parts.view.syncWithNewRelay(env);
   parts.udpFallback.handlePeriod(env);
   parts.streamCheck.handlePeriod(env);
   parts.watchedMembers.handlePeriod(env);
-  parts.prober.startPeriod(env);
+  parts.prober.handlePeriod(env);
 }
 
 function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): void {
   if (number !== parts.view.broadcasts.timerNumber) return;
-  parts.view.suspicions.updateDeadlines(env);
-  parts.prober.sweep(env);
+  parts.massFailure.handleGossipRound(env);
   // In a burst, few but the seed know a new member, so nobody else would tell it of a crash.
   const isCrashInBurst = parts.view.broadcasts.roundsAtOnce > 1 && parts.scheduler.isInBurst;
   const newcomers = isCrashInBurst ? parts.joinServer.lists?.newcomers.peers(env.now) : undefined;
@@ -218,16 +206,40 @@ function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): vo
   parts.lifecycle.handleEmptyQueue(env);
 }
 
-function handleAck(parts: Parts, env: MembershipEnv, from: Peer, seq: number): void {
-  if (parts.prober.handleAck(env, from, seq)) return;
-  if (parts.view.phases.handleAck(env, from, seq)) {
-    parts.pushPull.digests?.handleAnnouncement(env, from);
-    return parts.lifecycle.checkHandOver(env);
+function handlePing(parts: Parts, env: MembershipEnv, from: Peer, ping: Ping | StreamPing): void {
+  const purpose = purposeOf(ping.seq);
+  if (purpose === 'udp-check') return parts.udpFallback.handlePing(env, from);
+  if (purpose === 'roll-call') return parts.pingSender.sendBareAck(env, from, ping);
+  if (purpose === 'hello' && ping.type === 'ping' && parts.view.config.channels) {
+    applyAndRefute(parts, env, from, ping.updates);
+    return parts.useFeatures().handleHello(env, from, 'ping');
   }
-  if (seq === ROLL_CALL_SEQ) return parts.view.quality.handleRollCallAck(from);
-  if (parts.udpFallback.handleAck(env, from, seq)) return;
-  if (parts.joinServer.handleAck(env, seq)) return;
-  parts.joinClient.handleAck(env, from, seq);
+  const needsRefutation = applyUpdates(parts, env, from, ping.updates);
+  parts.scheduler.notePing(env, from);
+  // The sender of a stream ping may have missed the ack of its UDP ping.
+  if (ping.type === 'probe') parts.udpFallback.handleLostPing(env, from);
+  parts.pingSender.sendAck(env, from, ping, needsRefutation);
+}
+
+function handleAck(parts: Parts, env: MembershipEnv, from: Peer, seq: number): void {
+  switch (purposeOf(seq)) {
+    case 'ordinary':
+      if (parts.prober.handleAck(env, from, seq) || parts.pingRequests.handleAck(env, seq)) return;
+      if (parts.joinServer.handleAck(env, seq)) return;
+      return parts.joinClient.handleAck(env, from, seq);
+    case 'hello':
+      return parts.useFeatures().handleHello(env, from, 'ack');
+    case 'announcement':
+      parts.view.phases.handleAck(env, from, seq);
+      parts.pushPull.digests?.handleAnnouncement(env, from);
+      return parts.lifecycle.checkHandOver(env);
+    case 'roll-call':
+      return parts.condition.quality.handleRollCallAck(from);
+    case 'udp-check':
+      return parts.udpFallback.handleUdpAck(env, from);
+    case 'stream-check':
+      return parts.udpFallback.handleStreamAck(env, from);
+  }
 }
 
 function handleJoinReply(parts: Parts, env: MembershipEnv, from: Peer, reply: JoinReply): void {

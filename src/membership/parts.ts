@@ -12,16 +12,20 @@ import type { SavedMembership } from './contract/saved-records.ts';
 import { PingRequestHandler } from './swim/ping-request-handler.ts';
 import { PingSender } from './swim/ping-sender.ts';
 import { Prober } from './swim/prober.ts';
-import { SuspicionTimeoutHandler } from './swim/final-probe.ts';
+import { FinalProbe } from './swim/final-probe.ts';
 import { WatchedMembers } from './crash-evidence/watched-members.ts';
 import { StreamCheck } from './fallback/stream-check.ts';
 import { UdpFallback } from './fallback/udp-fallback.ts';
+import { CrashDetector } from './crash-evidence/crash-detector.ts';
+import { ConditionMonitor } from './local-condition/condition-monitor.ts';
+import { MassFailureDetector } from './mass-failure/mass-failure-detector.ts';
 
 /** Creates the parts of the membership protocol, and connects them with each other. */
 export class Parts {
   // The fields that every event reads come first, so that they share a cache line.
   readonly view: MembershipView;
   readonly prober: Prober;
+  readonly condition: ConditionMonitor;
   readonly watchedMembers: WatchedMembers;
   readonly streamCheck: StreamCheck;
   readonly absenceDetector: AbsenceDetector;
@@ -29,7 +33,9 @@ export class Parts {
   readonly pingSender: PingSender;
   readonly udpFallback: UdpFallback;
   readonly pingRequests: PingRequestHandler;
-  readonly suspicionTimeouts: SuspicionTimeoutHandler;
+  readonly finalProbe: FinalProbe;
+  readonly crashes: CrashDetector;
+  readonly massFailure: MassFailureDetector;
   readonly pushPull: PushPull;
   readonly scheduler: PushPullScheduler;
   readonly joinClient: JoinClient;
@@ -46,11 +52,15 @@ export class Parts {
     this.udpFallback = new UdpFallback(view, this.pingSender);
     view.packetChecks = this.udpFallback;
     this.pingRequests = new PingRequestHandler(view, this.pingSender);
-    this.prober = new Prober(view, this.pingSender, this.pingRequests);
+    this.prober = new Prober(view, this.pingSender);
+    this.finalProbe = new FinalProbe(view, this.pingSender);
+    this.condition = new ConditionMonitor(view, this.pingSender, this.finalProbe);
+    this.crashes = new CrashDetector(view, this.prober, this.pingRequests);
+    this.massFailure = new MassFailureDetector(view, this.prober);
+    view.consult(this);
     this.watchedMembers = new WatchedMembers(view);
     this.streamCheck = new StreamCheck(view);
-    this.absenceDetector = new AbsenceDetector(view);
-    this.suspicionTimeouts = new SuspicionTimeoutHandler(view, this.pingSender);
+    this.absenceDetector = new AbsenceDetector(view, this.condition);
     this.pushPull = new PushPull(view);
     this.scheduler = new PushPullScheduler(view, this.pushPull);
     view.bursts = this.scheduler;

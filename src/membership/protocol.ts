@@ -103,7 +103,7 @@ export abstract class MembershipProtocol<M extends Message> {
   disconnected(env: MembershipEnv, peer: Peer, how: Disconnection): void {
     const wasWatched = this.#parts.watchedMembers.handleDisconnection(env.now, peer);
     if (!wasWatched || how === 'failed' || this.#parts.lifecycle.isLeaving) return;
-    this.#parts.prober.probeDisconnected(this.wrapEnv(env), peer, how === 'closed');
+    this.#parts.crashes.handleDisconnection(this.wrapEnv(env), peer, how === 'closed');
   }
 
   get awaitsConnection(): boolean {
@@ -332,7 +332,7 @@ export abstract class MembershipProtocol<M extends Message> {
     const { deaths, held, refutations, suspicions, updatesApplied: applied } = counters;
     const { queuedTotal: queued, sentTotal: sent } = broadcasts;
     return {
-      probes: this.#parts.prober.counts,
+      probes: this.#parts.prober.stats.counts,
       relays: this.#parts.pingRequests.counts,
       exchanges: this.#parts.pushPull.counts,
       suspicions: { ...suspicions },
@@ -346,13 +346,13 @@ export abstract class MembershipProtocol<M extends Message> {
 
   /** Lets `lastProbeOf` return records. Large simulations run without. */
   enableProbeRecords(): void {
-    this.#parts.prober.enableRecords(new ProbeRecords());
+    this.#parts.prober.stats.records ??= new ProbeRecords();
   }
 
   lastProbeOf(name: string): ProbeRecord | undefined {
     const slot = this.view.roster.slot(name);
     const info = this.view.roster.info(slot);
-    return info && this.#parts.prober.recordFor(slot, info.peer);
+    return info && this.#parts.prober.stats.records?.get(slot, info.peer);
   }
 
   get suspectCount(): number {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { HELLO_SEQ } from '../../membership/wire/messages.ts';
+import { HELLO_SEQ } from '../../membership/wire/sequence-numbers.ts';
 
 /** Sends to some of 47 members whose channels never reply. Counts the hellos to them in 3 s. */
 function hellos(silent: number, lagFactor: number): number {
   const names = Array.from({ length: 47 }, (_, i) => `m${i}`);
   const isolated = new IsolatedNode().startAmong(...names);
   const targets = names.slice(0, silent);
-  isolated.node['view'].broadcasts.lagFactor = lagFactor;
+  Object.assign(isolated.node['view'].condition, { lagFactor });
   for (const [i, to] of targets.entries()) {
     isolated.responsive.delete(to);
     const request = { id: 1 + i, to, name: 'n', payload: new Uint8Array(1), timeoutMs: 5000 };

@@ -4,7 +4,7 @@
  * others of a turn of the event loop leave together.
  */
 import { Alarm, coverageMark, ROUNDING_MS } from '../../core/index.ts';
-import { HELLO_SEQ } from '../../membership/wire/messages.ts';
+import { HELLO_SEQ } from '../../membership/wire/sequence-numbers.ts';
 import { OVERHEAD_BYTES, WINDOW_BYTES, withRemainingTime, type CarriedMessage } from './channel.ts';
 import { Timer, type ChannelEnv, type ChannelNode } from './env.ts';
 import { FRAGMENT_TYPE } from './messages.ts';
@@ -226,7 +226,7 @@ export class Sender {
    * and asking them all would keep it overloaded. A few silent ones are asked at the usual rate.
    */
   #backoff(now: number): number {
-    const { lagFactor } = this.#node.view.broadcasts;
+    const { lagFactor } = this.#node.view.condition;
     if (lagFactor === 1) return 1;
     const silent = [...this.#active].filter((one) => one.silentMs(now) >= one.patienceMs);
     return Math.min(lagFactor, Math.max(1, silent.length / PROMPT_CHANNELS));

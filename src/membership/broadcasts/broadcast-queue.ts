@@ -17,18 +17,17 @@ import { MESSAGE_BYTES } from '../wire/codec.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { SharedConfig } from '../contract/process-shared-data.ts';
 import { Timer } from '../contract/timers.ts';
-import { maySlowDown, nextLagFactor } from '../contract/pace.ts';
+import { maySlowDown, type Pace } from '../contract/pace.ts';
 
 export class BroadcastQueue {
   readonly #config: SharedConfig;
+  readonly #node: { readonly condition: Pace };
   readonly #urgent = new TransmitQueue<MemberUpdate>();
   readonly #routine = new TransmitQueue<MemberUpdate>();
   #overflowMs = -Infinity;
   /** Rounds for which routine updates wait, in case the queue overflows again. */
   #heldRounds = 0;
   isGossiping = false;
-  /** Factor for intervals and timeouts: above 1 while timers are late. */
-  lagFactor = 1;
   /** Number of updates queued since the queue was empty. */
   #queuedSinceIdle = 0;
   #nextRoundMs = 0;
@@ -44,7 +43,8 @@ export class BroadcastQueue {
   queuedTotal = 0;
   sentTotal = 0;
 
-  constructor(config: SharedConfig) {
+  constructor(config: SharedConfig, node: { readonly condition: Pace }) {
+    this.#node = node;
     this.#config = config;
   }
 
@@ -109,16 +109,12 @@ export class BroadcastQueue {
    * stays the same. Call it after `push`. It works once in an interval.
    */
   hurry(env: MembershipEnv, live: number): void {
-    if (env.now < this.#nextHurryMs || this.lagFactor > 1) return;
+    if (env.now < this.#nextHurryMs || this.#node.condition.lagFactor > 1) return;
     const { gossipFanout, gossipIntervalMs } = this.#config;
     this.#nextHurryMs = env.now + gossipIntervalMs;
     this.roundsAtOnce = Math.ceil(Math.min(live - 1, ln(live) + SPARE_COPIES) / gossipFanout);
     this.#cancelTimer();
     this.#setTimer(env, 0);
-  }
-
-  noteLag(lateMs: number, live: number): void {
-    this.lagFactor = nextLagFactor(this.lagFactor, lateMs, live, this.#config);
   }
 
   delete(slot: number): void {
@@ -151,8 +147,8 @@ export class BroadcastQueue {
     const copies = this.#roundsSinceUpdate * gossipFanout;
     const mayBeSlow = !isUrgent && !this.isCrowded && maySlowDown(this.#config, live);
     this.#isSlow = mayBeSlow && copies >= ln(live) + SPARE_COPIES && this.packets < 1;
-    this.noteLag(env.now - this.#dueMs, live);
-    const pauseMs = gossipIntervalMs * (isLeaving ? 1 : this.lagFactor);
+    this.#node.condition.noteLag(env.now - this.#dueMs);
+    const pauseMs = gossipIntervalMs * (isLeaving ? 1 : this.#node.condition.lagFactor);
     this.#nextRoundMs = env.now + pauseMs;
     this.#setTimer(env, this.#isSlow ? gossipIntervalMs * SLOW_FACTOR : pauseMs);
     return true;

@@ -1,8 +1,16 @@
 /** Decides how a change of another member spreads. */
 import type { Status } from '../../core/index.ts';
-import type { MembershipEnv } from '../contract/env.ts';
+import type { Bursts, MembershipEnv } from '../contract/env.ts';
 import type { MemberUpdate } from '../members/member-info.ts';
-import type { MemberList } from '../list/member-list.ts';
+import type { MemberTable } from '../members/member-table.ts';
+import type { BroadcastQueue } from './broadcast-queue.ts';
+
+interface GossipingList {
+  readonly roster: MemberTable;
+  readonly broadcasts: BroadcastQueue;
+  readonly bursts: Bursts | undefined;
+  updateFor(slot: number, now: number): MemberUpdate | undefined;
+}
 
 /**
  * Passes a change on: by gossip if it's urgent or there is room, otherwise by push-pull.
@@ -11,7 +19,7 @@ import type { MemberList } from '../list/member-list.ts';
  */
 export function spread(
   env: MembershipEnv,
-  list: MemberList,
+  list: GossipingList,
   slot: number,
   update: MemberUpdate,
   before: Status | undefined,
@@ -26,7 +34,7 @@ export function spread(
  */
 export function repeatDeparture(
   env: MembershipEnv,
-  list: MemberList,
+  list: GossipingList,
   slot: number,
   reported: Status,
 ): void {

@@ -1,38 +1,42 @@
 import type { Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import type { MemberList } from '../list/member-list.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 
 /**
  * Sends queued updates to a few members. Returns false if there are none.
  *
  * @param extra further receivers of the first packet, which holds the most urgent updates
  */
-export function sendGossip(env: MembershipEnv, list: MemberList, extra?: readonly Peer[]): boolean {
-  const { roundsAtOnce } = list.broadcasts;
-  if (!list.broadcasts.startRound(env, list.roster.live, list.self.currentUpdate.status === 'left'))
+export function sendGossip(
+  env: MembershipEnv,
+  view: MembershipView,
+  extra?: readonly Peer[],
+): boolean {
+  const { roundsAtOnce } = view.broadcasts;
+  if (!view.broadcasts.startRound(env, view.roster.live, view.self.currentUpdate.status === 'left'))
     return false;
   // After a mass failure, one packet in each round would need many seconds for all updates.
   let packets = Math.min(
     GOSSIP_PACKETS_MAX,
-    Math.max(roundsAtOnce, list.broadcasts.packets / ROUNDS_PER_TURN),
+    Math.max(roundsAtOnce, view.broadcasts.packets / ROUNDS_PER_TURN),
   );
-  sendPacket(env, list, extra);
-  while (--packets >= 1 && list.broadcasts.size > 0) sendPacket(env, list);
+  sendPacket(env, view, extra);
+  while (--packets >= 1 && view.broadcasts.size > 0) sendPacket(env, view);
   return true;
 }
 
-function sendPacket(env: MembershipEnv, list: MemberList, extra: readonly Peer[] = []): void {
-  const slots = list.pickNear(list.config.gossipFanout, env.random);
+function sendPacket(env: MembershipEnv, view: MembershipView, extra: readonly Peer[] = []): void {
+  const slots = view.pickNear(view.config.gossipFanout, env.random);
   // If most members have crashed, random ones would rarely include another survivor.
-  if (slots.every((slot) => list.roster.status(slot) === 'suspect')) {
-    list.includeLastSender(slots);
+  if (slots.every((slot) => view.roster.status(slot) === 'suspect')) {
+    view.includeLastSender(slots);
   }
-  const updates = list.takeBroadcasts('gossip', Math.max(1, slots.length));
+  const updates = view.takeBroadcasts('gossip', Math.max(1, slots.length));
   // Copies that a partition would drop still count, so this side doesn't get twice as many.
-  const reachable = slots.filter((slot) => !list.suspicions.isPartitioned(slot));
+  const reachable = slots.filter((slot) => !view.massFailure.isPartitioned(slot));
   if (updates.length === 0) return;
   const message = { type: 'gossip', updates } as const;
-  list.gossipTo(env, reachable, message);
+  view.gossipTo(env, reachable, message);
   for (const peer of extra) env.send(peer, message);
 }
 

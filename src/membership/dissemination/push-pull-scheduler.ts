@@ -15,7 +15,7 @@
  */
 import { coverageMark, hashText, NOBODY, ROUNDING_MS, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import type { MemberList } from '../list/member-list.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 import { sizeFactor } from '../contract/sync-interval.ts';
 import { maySlowDown } from '../contract/pace.ts';
 import { Timer } from '../contract/timers.ts';
@@ -32,7 +32,7 @@ interface Plan {
 }
 
 export class PushPullScheduler {
-  readonly #list: MemberList;
+  readonly #view: MembershipView;
   readonly #pushPull: PushPull;
   #intervals = 0;
   #plan: Plan | undefined;
@@ -45,8 +45,8 @@ export class PushPullScheduler {
   /** The first ping from an unknown member since the member list last changed. */
   #unknownPing: { readonly atMs: number; readonly version: number } | undefined;
 
-  constructor(list: MemberList, pushPull: PushPull) {
-    this.#list = list;
+  constructor(view: MembershipView, pushPull: PushPull) {
+    this.#view = view;
     this.#pushPull = pushPull;
   }
 
@@ -55,7 +55,7 @@ export class PushPullScheduler {
   }
 
   start(env: MembershipEnv): void {
-    env.after(this.#list.config.exchangeIntervalMs * env.random.float(), Timer.PushPull);
+    env.after(this.#view.config.exchangeIntervalMs * env.random.float(), Timer.PushPull);
   }
 
   noteBurst(env: MembershipEnv): void {
@@ -69,14 +69,14 @@ export class PushPullScheduler {
   noteJoin(env: MembershipEnv): void {
     this.#plan = newPlan('join');
     this.#dataSyncsLeft = JOIN_PAUSES_MS.length;
-    const isSlow = this.#list.broadcasts.lagFactor > 1;
+    const isSlow = this.#view.condition.lagFactor > 1;
     this.#setTimer(env, isSlow ? SLOW_JOIN_PAUSE_MS : this.#pauseMs(this.#plan)!);
     this.#nextDataSyncMs = this.#dueMs;
   }
 
   /** Members gossip little to a suspect, and nothing to a dead member. */
   noteRefutation(env: MembershipEnv, status: 'suspect' | 'dead'): void {
-    if (!maySlowDown(this.#list.config, this.#list.roster.size)) return;
+    if (!maySlowDown(this.#view.config, this.#view.roster.size)) return;
     if (status === 'dead') return this.noteBurst(env);
     if (this.#plan !== undefined) return;
     this.#plan = newPlan('suspicion');
@@ -85,13 +85,13 @@ export class PushPullScheduler {
 
   /** Updates that have competed for room in packets may not have reached this node. */
   noteEmptyQueue(env: MembershipEnv): void {
-    if (this.#list.broadcasts.isCrowded && !this.isInBurst)
+    if (this.#view.broadcasts.isCrowded && !this.isInBurst)
       this.#pushPull.sendRequestToRandomMember(env);
   }
 
   /** Gossip has missed this node if unknown members keep pinging it, and no news arrives. */
   notePing(env: MembershipEnv, from: Peer): void {
-    const { roster, selfSlot } = this.#list;
+    const { roster, selfSlot } = this.#view;
     if (selfSlot < 0 || roster.slotOfPeer(from) >= 0) return;
     if (this.#unknownPing?.version !== roster.version) {
       this.#unknownPing = { atMs: env.now, version: roster.version };
@@ -103,7 +103,7 @@ export class PushPullScheduler {
 
   /** A large cluster skips some periodic rounds while there are no suspicions or repairs. */
   handlePeriodicTimer(env: MembershipEnv): void {
-    const { config, roster, self, suspicions } = this.#list;
+    const { config, roster, self, suspicions } = this.#view;
     const calmMs = env.now - Math.max(this.#pushPull.repairedAtMs, suspicions.latestMs);
     const isCalm = config.adaptivePace && calmMs > CALM_INTERVALS * config.exchangeIntervalMs;
     // The hash spreads the requests of nodes that became calm together.
@@ -131,13 +131,13 @@ export class PushPullScheduler {
 
   /** Each new partner costs a connection, so a long burst mostly reuses a few. */
   #pickPartner({ random }: MembershipEnv, { partners, rounds, step }: Plan): Peer {
-    const { roster } = this.#list;
+    const { roster } = this.#view;
     const turn = rounds % PARTNERS;
     const before = partners[turn] ?? -1;
     const isLong = rounds >= LONG_BURST_ROUNDS && step < FREQUENT_ROUNDS;
     const isAlive = roster.isLive(before) && roster.status(before) === 'alive';
     if (isLong && isAlive && random.float() >= NEW_PARTNER_SHARE) coverageMark('partner-reused');
-    else partners[turn] = this.#list.pickReachable(random);
+    else partners[turn] = this.#view.pickReachable(random);
     return roster.info(partners[turn]!)?.peer ?? NOBODY;
   }
 
@@ -145,20 +145,18 @@ export class PushPullScheduler {
     if (this.#dataSyncsLeft === 0 || env.now < this.#nextDataSyncMs - ROUNDING_MS) return;
     this.#dataSyncsLeft--;
     this.#nextDataSyncMs = this.#dueMs + JOIN_PAUSES_MS[0]!;
-    this.#list.features?.syncWith(env, partner, false);
+    this.#view.features?.syncWith(env, partner, false);
   }
 
   /** Returns undefined after the plan's last round. */
   #pauseMs({ cause, step }: Plan): number | undefined {
-    const { broadcasts, config } = this.#list;
-    if (cause === 'suspicion') return [config.probeIntervalMs * broadcasts.lagFactor][step];
+    const { condition, config } = this.#view;
+    if (cause === 'suspicion') return [config.probeIntervalMs * condition.lagFactor][step];
     if (cause === 'join') return JOIN_PAUSES_MS[step];
     if (step >= FREQUENT_ROUNDS + BACKOFF_ROUNDS) return undefined;
     const backoff = 1 << Math.max(0, step + 1 - FREQUENT_ROUNDS);
     return (
-      config.gossipIntervalMs *
-      BURST_INTERVALS *
-      Math.max(backoff, broadcasts.lagFactor * LAG_SHARE)
+      config.gossipIntervalMs * BURST_INTERVALS * Math.max(backoff, condition.lagFactor * LAG_SHARE)
     );
   }
 

@@ -9,14 +9,10 @@
  */
 import { coverageMark, isStreamed, NOBODY, type Peer } from '../../core/index.ts';
 import type { MembershipEnv, PacketChecks } from '../contract/env.ts';
-import { SEQ_MAX } from '../list/member-list.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import type { PingSender } from '../swim/ping-sender.ts';
 import { Timer } from '../contract/timers.ts';
-
-/** This ping and its ack always use UDP. */
-export const UDP_CHECK_SEQ = SEQ_MAX + 2;
-const STREAM_CHECK_SEQ = SEQ_MAX + 3;
+import { STREAM_CHECK_SEQ, UDP_CHECK_SEQ } from '../wire/sequence-numbers.ts';
 
 interface Check {
   /** Index in {@link STEPS}. */
@@ -79,13 +75,6 @@ export class UdpFallback implements PacketChecks {
     env.send(from, { type: 'ack', seq: UDP_CHECK_SEQ, updates: [] }, 'udp');
   }
 
-  /** Returns false if the ack belongs to no check. */
-  handleAck(env: MembershipEnv, from: Peer, seq: number): boolean {
-    if (seq === UDP_CHECK_SEQ) this.#handleUdpAck(env, from);
-    else if (seq === STREAM_CHECK_SEQ) this.#handleStreamAck(env, from);
-    return seq > SEQ_MAX;
-  }
-
   handleTimer(env: MembershipEnv): void {
     const checks = this.#checks!;
     for (const [peer, check] of checks) {
@@ -114,7 +103,7 @@ export class UdpFallback implements PacketChecks {
     if (other !== undefined && this.#mayUseUdp(env, other)) sendPing(env, other);
   }
 
-  #handleUdpAck(env: MembershipEnv, from: Peer): void {
+  handleUdpAck(env: MembershipEnv, from: Peer): void {
     if (this.#checks?.delete(from) === true) this.#passedMs = env.now;
     if (this.#blocked?.delete(from) === true) this.#recovered++;
     if (this.#blocked?.size !== 0) return;
@@ -123,7 +112,7 @@ export class UdpFallback implements PacketChecks {
     env.emit({ type: 'packets-blocked', blocked: false, address: this.#view.book.addressOf(from) });
   }
 
-  #handleStreamAck(env: MembershipEnv, from: Peer): void {
+  handleStreamAck(env: MembershipEnv, from: Peer): void {
     const check = this.#checks?.get(from);
     if (check === undefined || STEPS[check.step] !== 'stream') return;
     if (check.step < STEPS.length - 1) return this.#advance(env, from, check);

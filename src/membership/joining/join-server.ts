@@ -67,8 +67,8 @@ export class JoinServer {
       this.#pingSender.sendPing(env, holder.peer, pendingJoin.holderSeq);
       this.#pingSender.sendStreamPing(env, holder.peer, pendingJoin.holderSeq);
     }
-    const { broadcasts, config } = this.#view;
-    env.after(config.probeTimeoutMs * broadcasts.lagFactor, Timer.JoinReplyTimeout, dialSeq);
+    const { condition, config } = this.#view;
+    env.after(config.probeTimeoutMs * condition.lagFactor, Timer.JoinReplyTimeout, dialSeq);
     this.#replyWhenReady(env, pendingJoin);
   }
 

@@ -11,13 +11,14 @@ import type { Prober } from '../swim/prober.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { Reconnector } from './reconnector.ts';
 import type { PeerSnapshot } from './peer-snapshot.ts';
-import { firstLagFactor } from '../contract/pace.ts';
 import { Timer } from '../contract/timers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
+import type { ConditionMonitor } from '../local-condition/condition-monitor.ts';
 
 interface LifecycleParts {
   readonly view: MembershipView;
   readonly absenceDetector: AbsenceDetector;
+  readonly condition: ConditionMonitor;
   readonly prober: Prober;
   readonly pushPull: PushPull;
   readonly scheduler: PushPullScheduler;
@@ -88,8 +89,7 @@ export class Lifecycle {
     view.self.greeter = server;
     view.self.saveGeneration(env);
     peerSnapshot.saveTime(env);
-    const lagFactor = firstLagFactor(env.now - this.#joinSinceMs, view.roster.live, view.config);
-    view.broadcasts.lagFactor = lagFactor;
+    this.#parts.condition.noteJoin(env.now - this.#joinSinceMs);
     view.announce(env);
     env.emit({ type: 'joined', members: view.liveWithoutGuests });
     view.features?.handleJoined(env);
@@ -119,7 +119,7 @@ export class Lifecycle {
     absenceDetector.reset(env);
     const addresses = view.forgetAll(env);
     view.features?.forgetAll(env);
-    prober.cancelProbes();
+    prober.probes.clear();
     env.emit({ type: 'slept', forMs, forgotten: addresses.length });
     if (this.isLeaving) return;
     joinClient.restart(env, addresses);

@@ -90,10 +90,10 @@ export class Newcomers {
   }
 
   #setTimer(env: MembershipEnv): void {
-    const { broadcasts, config } = this.#list;
+    const { condition, config } = this.#list;
     this.#progressAtTimer = this.#progress;
     // When CPU time is short, there are gaps even between simultaneous joins.
-    env.after(config.gossipIntervalMs * Math.min(3, broadcasts.lagFactor), Timer.Newcomers);
+    env.after(config.gossipIntervalMs * Math.min(3, condition.lagFactor), Timer.Newcomers);
   }
 }
 
@@ -110,8 +110,8 @@ export function isIntroduction(
   return isNew && updates.every(({ status }) => status === 'alive');
 }
 
-function recentMs({ broadcasts, config }: MemberList): number {
-  return RECENT_INTERVALS * config.gossipIntervalMs * broadcasts.lagFactor;
+function recentMs({ condition, config }: MemberList): number {
+  return RECENT_INTERVALS * config.gossipIntervalMs * condition.lagFactor;
 }
 
 /** Gossip intervals in which a burst spreads the news of a member: 3 s by default. */

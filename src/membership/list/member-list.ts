@@ -1,4 +1,3 @@
-import { LocalHealth } from '../swim/local-health.ts';
 import { NOBODY } from '../../core/index.ts';
 import type { Address, Book, BoundedMap, NodeId, Peer, Random, Status } from '../../core/index.ts';
 import { MemberTable } from '../members/member-table.ts';
@@ -25,17 +24,17 @@ import { ClusterClock } from './cluster-clock.ts';
 import { newRareCounters, type RareCounters } from '../contract/counters.ts';
 import type { LocalMember } from './local-member.ts';
 import { memberSnapshot } from './member-events.ts';
-import { Suspicions } from '../swim/suspicions.ts';
 import { Tombstones } from './tombstones.ts';
 import { Zones } from '../zones/zones.ts';
-import { ANNOUNCEMENT_SEQ } from '../wire/announcement.ts';
 import { Phases } from './phases.ts';
+import { seqAfter } from '../wire/sequence-numbers.ts';
+import type { Pace } from '../contract/pace.ts';
 
 /** Packets that carry member updates. */
 type PacketType = Extract<PacketMessage, { readonly updates: readonly MemberUpdate[] }>['type'];
 
 /** Members that one node knows, itself included, and what it sends about them. */
-export class MemberList {
+export abstract class MemberList {
   /** Set if discovery tells which processes run. */
   missing: MissingList | undefined;
   // The fields that most messages need come first, so that they share a cache line.
@@ -55,8 +54,8 @@ export class MemberList {
   refusalsReceived = 0;
   /** Undefined without the option `zones`. */
   readonly zones: Zones | undefined;
-  readonly health: LocalHealth;
-  readonly suspicions: Suspicions;
+  abstract readonly suspicions: ReadonlyMap<number, { readonly update: MemberUpdate }>;
+  abstract readonly condition: Pace;
   readonly tombstones: Tombstones;
   readonly clusterClock: ClusterClock;
   readonly book: Book;
@@ -93,9 +92,7 @@ export class MemberList {
     this.interner = shared.interner;
     this.roster = new MemberTable(shared.interner);
     this.clusterClock = new ClusterClock(shared.book);
-    this.health = new LocalHealth(config.localHealth ? HEALTH_SCORE_MAX : 0);
-    this.broadcasts = new BroadcastQueue(this.config);
-    this.suspicions = new Suspicions(this.config, this.roster, shared.interner);
+    this.broadcasts = new BroadcastQueue(this.config, this);
     this.tombstones = new Tombstones(this.config);
     this.zones = config.zones ? new Zones(this.roster, self, config.zoneRelays) : undefined;
   }
@@ -310,8 +307,11 @@ export class MemberList {
     return ((this.#suspectedRoutes >>> (peer & ROUTES_MASK)) & 1) === 1;
   }
 
-  isPartitioned(peer: Peer): boolean {
-    return this.mayBeSuspected(peer) && this.suspicions.isPartitioned(this.roster.slotOfPeer(peer));
+  /** True if the member behind a route is listed, but not as alive. */
+  isSuspected(peer: Peer): boolean {
+    if (!this.mayBeSuspected(peer)) return false;
+    const slot = this.roster.slotOfPeer(peer);
+    return slot >= 0 && this.roster.status(slot) !== 'alive';
   }
 
   /** The slot of the member behind a route, also of a replaced instance; −1 if none is known. */
@@ -357,20 +357,10 @@ export class MemberList {
   }
 }
 
-/** The sequence number after this one; never 0, which means none. */
-export function seqAfter(seq: number): number {
-  return seq >= ANNOUNCEMENT_SEQ - 1 ? 1 : seq + 1;
-}
-
-/** The three higher numbers of 32 bits belong to `roll-call.ts` and `udp-fallback.ts`. */
-export const SEQ_MAX = 0xfffffffc;
-
 const NO_UPDATES: readonly MemberUpdate[] = [];
 /** With a quarter of the members suspected, one pick in 64 is suspected, too. */
 const PICK_RETRIES = 2;
 /** Number of bits, less one, in the bitmap of suspected routes. */
 const ROUTES_MASK = 31;
-/** S of Lifeguard. */
-export const HEALTH_SCORE_MAX = 8;
 /** Rank of a member that is neither a guest nor leaving. */
 const STAYING = 2;

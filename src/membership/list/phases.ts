@@ -7,7 +7,7 @@
 import { BoundedMap, type Book, type NodeId, type Peer } from '../../core/index.ts';
 import type { FeatureHooks, MembershipEnv } from '../contract/env.ts';
 import type { Ack } from '../wire/messages.ts';
-import { ANNOUNCEMENT_SEQ, decodeAnnouncement, encodeAnnouncement } from '../wire/announcement.ts';
+import { ANNOUNCEMENT_SEQ, announcementIn, encodeAnnouncement } from '../wire/announcement.ts';
 import { PHASES, PROTOCOL_LEVEL, type Announcement } from '../wire/announcement.ts';
 
 interface PhasedNode {
@@ -55,14 +55,10 @@ export class Phases {
     env.send(to, this.message(true));
   }
 
-  /** Returns false for an ordinary ack. */
-  handleAck(env: MembershipEnv, from: Peer, seq: number): boolean {
-    const announcement =
-      seq >= ANNOUNCEMENT_SEQ && decodeAnnouncement((seq - ANNOUNCEMENT_SEQ) >> 1);
-    if (!announcement) return false;
-    this.apply(env, from, announcement);
+  /** Handles an ack that carries an announcement. */
+  handleAck(env: MembershipEnv, from: Peer, seq: number): void {
+    this.apply(env, from, announcementIn(seq)!);
     if (seq % 2 === 1) this.tell(env, from);
-    return true;
   }
 
   /** Ignores a late or repeated announcement. */

@@ -2,7 +2,7 @@
  * Detects that this node was absent for longer than tombstones are kept. The other members have
  * then dropped their tombstones, so old entries of this node could resurrect dead members.
  *
- * - A paused process: a gap of the steady clock, checked at each event.
+ * - A paused process: a gap of the monotonic clock, checked at each event.
  * - A suspended machine: a jump of the wall clock, checked once a period.
  * - A long time without a message, once a period. Refused connections do not count as messages,
  *   because a firewall sends them, too.
@@ -11,11 +11,13 @@
  */
 import type { MembershipEnv } from '../contract/env.ts';
 import type { SharedConfig } from '../contract/process-shared-data.ts';
-import { HEALTH_SCORE_MAX } from '../list/member-list.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
+import { HEALTH_SCORE_MAX } from '../swim/local-health.ts';
+import type { ConditionMonitor } from './condition-monitor.ts';
 
 export class AbsenceDetector {
   readonly #view: MembershipView;
+  readonly #condition: ConditionMonitor;
   /** Time of the last event, in sixteenths of the limit. */
   #lastInterval = -1;
   /** Duration of an absence after which this node must rejoin; 0 without one. */
@@ -23,11 +25,12 @@ export class AbsenceDetector {
   /** Number of messages at the last change, and its time in seconds. */
   #messagesSeen = 0;
   #lastMessageAt = 0;
-  /** Wall clock minus steady clock, in seconds. */
+  /** Wall clock minus monotonic clock, in seconds. */
   #wallClockLead = 0;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, condition: ConditionMonitor) {
     this.#view = view;
+    this.#condition = condition;
   }
 
   start(env: MembershipEnv): void {
@@ -63,7 +66,7 @@ export class AbsenceDetector {
     }
     const silence = (now - this.#lastMessageAt) | 0;
     if (silence > 1 && silence * 1000 >= CUT_OFF_PERIODS * config.probeIntervalMs) {
-      this.#view.quality.noteSilence(env.now, silence * 1000);
+      this.#condition.quality.noteSilence(env.now, silence * 1000);
     }
     const absentMs = (Math.max(clockJump, silence) - 1) * 1000;
     return absentMs > config.tombstoneMs ? absentMs : 0;

@@ -15,10 +15,11 @@ import type { Probe } from '../swim/probe.ts';
 import { RollCall } from './roll-call.ts';
 import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import { HEALTH_SCORE_MAX, type MemberList } from '../list/member-list.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
+import { HEALTH_SCORE_MAX } from '../swim/local-health.ts';
 
 export class LocalQuality {
-  readonly #list: MemberList;
+  readonly #view: MembershipView;
   readonly #rollCall: RollCall;
   /** Timestamps all evidence: refutations, pauses, faults and outages. */
   readonly #evidenceClock = new EvidenceClock();
@@ -40,20 +41,20 @@ export class LocalQuality {
   /** End of the present or last time as an unsound member. */
   #unsoundUntilMs = -Infinity;
 
-  constructor(list: MemberList) {
-    this.#list = list;
-    this.#rollCall = new RollCall(list);
+  constructor(view: MembershipView) {
+    this.#view = view;
+    this.#rollCall = new RollCall(view);
   }
 
   /** Notes that this node runs, but has received nothing for this time. Call it each period. */
   noteSilence(now: number, forMs: number): void {
-    const periodMsMax = (HEALTH_SCORE_MAX + 1) * this.#list.config.probeIntervalMs;
+    const periodMsMax = (HEALTH_SCORE_MAX + 1) * this.#view.config.probeIntervalMs;
     this.#silence = { fromMs: now - forMs, untilMs: now + periodMsMax };
   }
 
   /** True while this node is unsound, unless a long silence shows that it may be alone. */
   isUnreliable(now: number): boolean {
-    const { config, self } = this.#list;
+    const { config, self } = this.#view;
     const { fromMs = now, untilMs = now } = this.#silence ?? {};
     const mayBeAlone = now <= untilMs && now - fromMs >= ALONE_PERIODS * config.probeIntervalMs;
     return qualityOf(self.info) === 'unsound' && !mayBeAlone;
@@ -61,7 +62,7 @@ export class LocalQuality {
 
   /** Starts a roll call. Call it if this node may be cut off. */
   checkReach(env: MembershipEnv): void {
-    const { config, roster, self } = this.#list;
+    const { config, roster, self } = this.#view;
     // Of two members, each one is half of the cluster.
     const mayBeMarked = config.quality && qualityOf(self.info) === 'sound' && roster.live > 2;
     if (mayBeMarked && !this.#rollCall.isOverloaded) this.#rollCall.start(env, roster.live);
@@ -70,7 +71,7 @@ export class LocalQuality {
   /** Starts a roll call, unless the replies of the helpers show that this node isn't cut off. */
   handleFailedProbe(env: MembershipEnv, { helpers, nackCount }: Probe): void {
     const sincePassMs = env.now - this.#rollCall.passedMs;
-    const hasJustPassed = sincePassMs < PASS_PERIODS * this.#list.config.probeIntervalMs;
+    const hasJustPassed = sincePassMs < PASS_PERIODS * this.#view.config.probeIntervalMs;
     if (nackCount <= (hasJustPassed ? 0 : helpers.length / 2)) this.checkReach(env);
   }
 
@@ -81,9 +82,9 @@ export class LocalQuality {
   handleRollCallTimer(env: MembershipEnv): void {
     const outage = this.#rollCall.handleTimer(env);
     if (outage === undefined) return;
-    if (qualityOf(this.#list.self.info) === 'unsound') return this.#startStableTime(env.now);
+    if (qualityOf(this.#view.self.info) === 'unsound') return this.#startStableTime(env.now);
     if (outage.live >= this.#clusterSize(env.now)) {
-      const untilMs = env.now + STABLE_PERIODS_MAX * this.#list.config.probeIntervalMs;
+      const untilMs = env.now + STABLE_PERIODS_MAX * this.#view.config.probeIntervalMs;
       this.#beforeOutage = { live: outage.live, untilMs };
     }
     // A group may be the smaller side of a single partition, so it gets a second chance.
@@ -94,8 +95,8 @@ export class LocalQuality {
 
   /** Call it before the refutation of this update is broadcast. */
   handleRefutation(env: MembershipEnv, update: MemberUpdate): void {
-    if (!this.#list.config.quality || !this.#isCredible(update)) return;
-    if (qualityOf(this.#list.self.info) === 'unsound') return this.#startStableTime(env.now);
+    if (!this.#view.config.quality || !this.#isCredible(update)) return;
+    if (qualityOf(this.#view.self.info) === 'unsound') return this.#startStableTime(env.now);
     const atMs = this.#evidenceClock.read(env.now);
     this.#refutations = [...this.#refutations, { atMs, update }].slice(-REFUTATIONS_KEPT);
     if (!this.#checkEvidence(env)) this.checkReach(env);
@@ -106,16 +107,16 @@ export class LocalQuality {
     const refuted = this.#refutations.findLast(
       ({ update }) => update.info.incarnation === info.incarnation,
     );
-    if (refuted === undefined || qualityOf(this.#list.self.info) === 'unsound') return;
+    if (refuted === undefined || qualityOf(this.#view.self.info) === 'unsound') return;
     const merged = mergeAccusations(refuted.update.accusers, accusers, ACCUSERS_MIN);
     if (merged === refuted.update.accusers) return;
     refuted.update = { ...refuted.update, accusers: merged };
-    if (this.#checkEvidence(env)) this.#list.announceChange(env);
+    if (this.#checkEvidence(env)) this.#view.announceChange(env);
   }
 
   /** Call it after this process has stood still. Its refutation comes first, or soon. */
   handlePause(env: MembershipEnv, forMs: number): void {
-    if (forMs >= this.#list.suspicions.minMs) {
+    if (forMs >= this.#view.suspicions.minMs) {
       this.#earlierPauseMs = this.#lastPauseMs;
       this.#lastPauseMs = this.#evidenceClock.read(env.now);
     }
@@ -124,7 +125,7 @@ export class LocalQuality {
 
   /** Makes this node sound after its stable time and a roll call, or if too many are unsound. */
   handlePeriod(env: MembershipEnv): void {
-    const { health, roster, self } = this.#list;
+    const { health, roster, self } = this.#view;
     this.#evidenceClock.setIsolated(env.now, roster.live <= 1);
     if (qualityOf(self.info) === 'sound' || self.currentUpdate.status === 'left') return;
     if (this.#rollCall.passedMs < this.#unsoundUntilMs && !this.#areTooMany(env.now)) {
@@ -140,27 +141,26 @@ export class LocalQuality {
     this.#cutOff = undefined;
     this.#beforeOutage = undefined;
     this.#setQuality(env, 'sound');
-    this.#list.announceChange(env);
+    this.#view.announceChange(env);
   }
 
   #handleOwnFault(env: MembershipEnv): void {
-    const { self } = this.#list;
+    const { self } = this.#view;
     this.#earlierFaultMs = this.#lastFaultMs;
     this.#lastFaultMs = this.#evidenceClock.read(env.now);
     if (qualityOf(self.info) === 'unsound' || self.currentUpdate.status === 'left') return;
-    if (this.#checkEvidence(env)) this.#list.announceChange(env);
+    if (this.#checkEvidence(env)) this.#view.announceChange(env);
   }
 
   /** Returns true if this sound node has become unsound. */
   #checkEvidence(env: MembershipEnv): boolean {
-    const periodMs = this.#list.config.probeIntervalMs;
+    const periodMs = this.#view.config.probeIntervalMs;
     const sinceMs = this.#evidenceClock.read(env.now) - WINDOW_PERIODS * periodMs;
     this.#refutations = this.#refutations.filter(
       ({ atMs, update }) => atMs >= sinceMs && this.#isCredible(update),
     );
     const { length } = this.#refutations;
-    const isToBlame =
-      this.#earlierFaultMs >= sinceMs || !this.#list.suspicions.areDoubtful(env.now);
+    const isToBlame = this.#earlierFaultMs >= sinceMs || !this.#view.refutations.castDoubt(env.now);
     const cutOff = this.#cutOff;
     const hasEvidence =
       (isToBlame && this.#isOftenSuspected(env.now)) ||
@@ -177,11 +177,11 @@ export class LocalQuality {
   }
 
   #startStableTime(now: number): void {
-    this.#unsoundUntilMs = now + this.#stablePeriods * this.#list.config.probeIntervalMs;
+    this.#unsoundUntilMs = now + this.#stablePeriods * this.#view.config.probeIntervalMs;
   }
 
   #setQuality(env: MembershipEnv, quality: Quality): void {
-    this.#list.changeQuality(env, (self) => self.setQuality(quality));
+    this.#view.changeQuality(env, (self) => self.setQuality(quality));
   }
 
   #isOftenSuspected(now: number): boolean {
@@ -192,7 +192,7 @@ export class LocalQuality {
       updates.some(({ status }) => status === 'dead') ||
       accusers.size >= Math.max(2, Math.min(ACCUSERS_MIN, live - 1));
     // Of two members, neither can know which one has the fault.
-    const canCompare = this.#list.roster.size > 2;
+    const canCompare = this.#view.roster.size > 2;
     return canCompare && isByMany && updates.length >= REFUTATIONS_MIN;
   }
 
@@ -202,15 +202,15 @@ export class LocalQuality {
   }
 
   #soundAccusers({ accusers }: MemberUpdate): string[] {
-    const { roster } = this.#list;
+    const { roster } = this.#view;
     return accusers.map(({ by }) => by).filter((name) => !roster.isUnsound(roster.slot(name)));
   }
 
   /** True if other unsound members and this node together exceed their share. */
   #areTooMany(now: number): boolean {
-    const { self } = this.#list;
+    const { self } = this.#view;
     let others = 0;
-    for (const info of this.#list.liveMembers()) {
+    for (const info of this.#view.liveMembers()) {
       if (info.name !== self.name && qualityOf(info) === 'unsound') others++;
     }
     return others > 0 && others + 1 > this.#clusterSize(now) * SHARE_MAX;
@@ -218,7 +218,7 @@ export class LocalQuality {
 
   #clusterSize(now: number): number {
     const { live = 0, untilMs = now } = this.#beforeOutage ?? {};
-    return Math.max(this.#list.roster.live, now < untilMs ? live : 0);
+    return Math.max(this.#view.roster.live, now < untilMs ? live : 0);
   }
 }
 

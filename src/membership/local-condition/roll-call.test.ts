@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { ROLL_CALL_SEQ } from './roll-call.ts';
+import { ROLL_CALL_SEQ } from '../wire/sequence-numbers.ts';
 
 /** A node that was just accused, among members of which only the first ones answer. */
 function accused(others: number, answering: number): IsolatedNode {

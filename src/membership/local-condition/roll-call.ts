@@ -1,5 +1,5 @@
 /**
- * Finds out if this node reaches a majority of the members.
+ * A roll call is a reachability check: it finds out if this node reaches a majority of the members.
  *
  * A broken path fails the probes of both its ends, so accusations cannot show which end has the
  * fault. A majority can: each healthy member reaches one, and no member of a cut-off minority does.
@@ -9,11 +9,10 @@
  */
 import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import { SEQ_MAX, type MemberList } from '../list/member-list.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 import { Timer } from '../contract/timers.ts';
+import { ROLL_CALL_SEQ } from '../wire/sequence-numbers.ts';
 
-/** This ping and its ack carry no updates, because copies to a broken member would be wasted. */
-export const ROLL_CALL_SEQ = SEQ_MAX + 1;
 const PING = { type: 'ping', seq: ROLL_CALL_SEQ, updates: [] } as const;
 
 /** Roll calls that have failed in a row. */
@@ -42,19 +41,19 @@ interface Call {
 }
 
 export class RollCall {
-  readonly #list: MemberList;
+  readonly #view: MembershipView;
   #call: Call | undefined;
   #restsUntilMs = -Infinity;
   /** Time at which a majority has last answered. */
   passedMs = -Infinity;
 
-  constructor(list: MemberList) {
-    this.#list = list;
+  constructor(view: MembershipView) {
+    this.#view = view;
   }
 
   /** True if timers are so late that missing acks prove nothing, and pings add to the load. */
   get isOverloaded(): boolean {
-    return this.#list.broadcasts.lagFactor > LAG_FACTOR_MAX;
+    return this.#view.condition.lagFactor > LAG_FACTOR_MAX;
   }
 
   /**
@@ -63,7 +62,7 @@ export class RollCall {
    * @param live number of live members, with those that this node may have lost in an outage
    */
   start(env: MembershipEnv, live: number): void {
-    const { config, roster, selfSlot, suspicions } = this.#list;
+    const { config, roster, selfSlot, suspicions } = this.#view;
     if (this.#call !== undefined || env.now < this.#restsUntilMs) return;
     coverageMark('roll-call');
     const slots = roster.pickSome(CALLED_MAX, env.random, selfSlot);
@@ -110,7 +109,7 @@ export class RollCall {
     call.rounds = 0;
     call.silent = new Set([...call.acks.keys()].filter((peer) => call.acks.get(peer) === 0));
     if (isLong) this.#rest(env.now, OUTAGE_REST_PERIODS);
-    else env.after(this.#list.config.probeIntervalMs, Timer.RollCall);
+    else env.after(this.#view.config.probeIntervalMs, Timer.RollCall);
     return {
       live: call.live,
       isLong,
@@ -120,11 +119,11 @@ export class RollCall {
 
   #sendSpotCheck(env: MembershipEnv, { acks }: Call): void {
     for (const peer of [...acks.keys()].slice(0, SPOT_CHECKED)) env.send(peer, PING);
-    env.after(this.#list.config.probeTimeoutMs, Timer.RollCall);
+    env.after(this.#view.config.probeTimeoutMs, Timer.RollCall);
   }
 
   #sendRound(env: MembershipEnv, call: Call): void {
-    const { config, roster } = this.#list;
+    const { config, roster } = this.#view;
     if (call.rounds++ === 0) for (const peer of call.acks.keys()) call.acks.set(peer, 0);
     for (const [peer, count] of call.acks) {
       // Across a partition, all further pings would be wasted.
@@ -139,7 +138,7 @@ export class RollCall {
 
   #rest(now: number, periods: number): void {
     this.#call = undefined;
-    this.#restsUntilMs = now + periods * this.#list.config.probeIntervalMs;
+    this.#restsUntilMs = now + periods * this.#view.config.probeIntervalMs;
   }
 }
 

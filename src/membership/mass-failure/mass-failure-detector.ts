@@ -1,74 +1,119 @@
-/** Recognizes network faults that make many members look failed at once. */
-import type { SharedConfig } from '../contract/process-shared-data.ts';
-import type { MemberTable } from '../members/member-table.ts';
+/**
+ * Answers "Did many members fail at once?". SWIM finds failures one by one and checks each of them
+ * thoroughly, which is too slow and too expensive when a zone is lost.
+ *
+ * - One failure starts a search for more (`extra-probes.ts`).
+ * - Suspicions get shorter when fewer members are left to confirm them.
+ * - Many timeouts together indicate a partition, and each suspect then gets fewer checks.
+ * - When the partition heals, the other side's reports of deaths are ignored (`merge.ts`).
+ */
+import type { MembershipEnv } from '../contract/env.ts';
+import { hasOnlyTimeouts } from '../members/accusation.ts';
+import type { MassFailure } from '../swim/advisers.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
+import type { Probe } from '../swim/probe.ts';
+import type { Prober } from '../swim/prober.ts';
+import { ExtraProbes } from './extra-probes.ts';
+import { Merge, PARTITION_MIN } from './merge.ts';
 
-/** Infers a partition from the number of open suspicions. */
-export class PartitionDetector {
-  readonly #config: SharedConfig;
-  /** Last time at which enough suspicions were open. */
-  #seenMs = -Infinity;
+export class MassFailureDetector implements MassFailure {
+  readonly #view: MembershipView;
+  readonly #prober: Prober;
+  readonly #extraProbes: ExtraProbes;
+  #merge: Merge | undefined;
+  /** Last time at which enough suspicions were open for a partition. */
+  #partitionMs = -Infinity;
   #comebackMs = -Infinity;
+  /** Most live members at the start of any suspicion, since the last time that none was open. */
+  #liveMax = 0;
 
-  constructor(config: SharedConfig) {
-    this.#config = config;
+  constructor(view: MembershipView, prober: Prober) {
+    this.#view = view;
+    this.#prober = prober;
+    this.#extraProbes = new ExtraProbes(view, prober);
   }
 
-  /** Call it when a suspicion starts. */
-  noteSuspects(now: number, suspects: number, live: number): void {
-    const { adaptivePace, probeIntervalMs } = this.#config;
-    const areMany = suspects >= Math.max(PARTITION_MIN, live * PARTITION_SHARE);
-    const isCalm = now - this.#comebackMs >= COMEBACK_PERIODS * probeIntervalMs;
-    if (adaptivePace && areMany && isCalm) this.#seenMs = now;
+  get merge(): Merge {
+    return (this.#merge ??= new Merge(this.#view));
   }
 
-  /**
-   * Call it when a member refutes its death or a confirmed suspicion. The partition has healed, or
-   * the suspects are only overloaded, so each needs a full check.
-   */
+  /** Gossip runs whenever there are new suspicions, so this needs no timer of its own. */
+  handleGossipRound(env: MembershipEnv): void {
+    this.#advanceDeadlines(env);
+    this.#extraProbes.sweep(env);
+  }
+
+  handleFailedProbe(env: MembershipEnv, probe: Probe): void {
+    this.#extraProbes.followUp(env, probe);
+  }
+
+  skipsHelpers(env: MembershipEnv, probe: Probe): boolean {
+    const { receivedCount, suspicions } = this.#view;
+    const { isExtra, kind, slot } = probe;
+    if (isExtra) this.#extraProbes.widenSearch(env, probe);
+    // A node that receives nothing at all doesn't bother others with its extra probes.
+    if (isExtra && probe.receivedBefore === receivedCount) return true;
+    const isSettled =
+      kind !== 'after-close' && this.isPartitioned(slot) && suspicions.isConfirmed(slot);
+    if (isSettled) this.#prober.probes.drop(probe);
+    return isSettled;
+  }
+
+  noteSuspicion(now: number): void {
+    const { config, roster, suspicions } = this.#view;
+    this.#liveMax = Math.max(suspicions.size === 1 ? 0 : this.#liveMax, roster.live);
+    const areMany = suspicions.size >= Math.max(PARTITION_MIN, roster.live * PARTITION_SHARE);
+    const isCalm = now - this.#comebackMs >= COMEBACK_PERIODS * config.probeIntervalMs;
+    if (config.adaptivePace && areMany && isCalm) this.#partitionMs = now;
+  }
+
+  /** The partition has healed, or the suspects are only overloaded, so each needs a full check. */
   noteComeback(now: number): void {
     this.#comebackMs = now;
-    this.#seenMs = -Infinity;
+    this.#partitionMs = -Infinity;
   }
 
-  wasSeenSince(sinceMs: number): boolean {
-    return this.#seenMs >= sinceMs;
+  isPartitioned(slot: number): boolean {
+    const suspicion = this.#view.suspicions.get(slot);
+    if (suspicion === undefined || this.#partitionMs < suspicion.sinceMs) return false;
+    const { accusers } = suspicion.update;
+    return accusers.length > 0 && hasOnlyTimeouts(accusers);
   }
 
-  /** Rounds a time up, so that the timers of many suspicions wake the process only once. */
-  batched(atMs: number): number {
-    const stepMs = this.#config.probeTimeoutMs;
-    return this.#seenMs + Math.ceil((atMs - this.#seenMs) / stepMs) * stepMs;
-  }
-}
-
-/**
- * The option `massRefusal`: if more than 10 % of the members refuse connections at once, a firewall
- * probably rejects them, so refusals count as timeouts.
- */
-export class RejectingFirewallDetector {
-  /** Time of the last refusal by slot, oldest first. */
-  readonly #refusedAtMs = new Map<number, number>();
-
-  noteRefusal(slot: number, now: number): void {
-    this.#refusedAtMs.delete(slot);
-    this.#refusedAtMs.set(slot, now);
+  /** Rounds up, so that the timers of many suspicions wake the process only once. */
+  alignDeadline(slot: number, deadlineMs: number): number {
+    if (!this.isPartitioned(slot)) return deadlineMs;
+    const stepMs = this.#view.config.probeTimeoutMs;
+    return this.#partitionMs + Math.ceil((deadlineMs - this.#partitionMs) / stepMs) * stepMs;
   }
 
-  isFirewallSuspected(now: number, roster: MemberTable): boolean {
-    let members = roster.live;
-    for (const [slot, atMs] of this.#refusedAtMs) {
-      if (now - atMs > WINDOW_MS) this.#refusedAtMs.delete(slot);
-      else if (!roster.isLive(slot)) members++; // It was declared dead because of the refusal.
+  /** In a partition, a few members probe each suspect, and the others wait for their verdict. */
+  finalProbeDelayMs({ random }: MembershipEnv, slot: number): number {
+    const { condition, suspicions } = this.#view;
+    if (!this.isPartitioned(slot) || random.below(suspicions.live) < PROBERS) return 0;
+    return (suspicions.minMs / 2) * condition.lagFactor;
+  }
+
+  /** Ignores small differences, because each change needs new timers. */
+  #advanceDeadlines(env: MembershipEnv): void {
+    const { suspicions } = this.#view;
+    if (suspicions.size < 2 || suspicions.live > this.#liveMax * UNCHANGED_SHARE) return;
+    for (const [slot, suspicion] of suspicions) {
+      const leftMs = suspicions.expiryMs(env.now, suspicion) - env.now;
+      const isMuchSooner = leftMs < (suspicion.deadlineMs - env.now) * SHORTENED_SHARE;
+      if (isMuchSooner && suspicion.deferredMs === 0)
+        suspicions.advanceDeadline(env, slot, suspicion);
     }
-    return this.#refusedAtMs.size > Math.max(1, members * REFUSED_SHARE);
   }
 }
 
-/** Number and share of suspected members that indicate a partition. Fewer are cheap to check. */
-export const PARTITION_MIN = 8;
+/** Share of suspected members that indicates a partition. Fewer are cheap to check. */
 const PARTITION_SHARE = 0.15;
 /** Two minutes by default, which outlasts a merge of hundreds of overloaded members. */
 const COMEBACK_PERIODS = 120;
-const REFUSED_SHARE = 0.1;
-/** All nodes notice a cut within this: their first probes across it end after 2 s. */
-const WINDOW_MS = 10_000;
+/** Expected number of members that send a final probe across a partition without waiting. */
+const PROBERS = 8;
+/** A suspicion is shortened a few times at most, even if hundreds of members fail at once. */
+const SHORTENED_SHARE = 0.75;
+/** With more of the members left, a suspicion would be at most a few percent shorter. */
+const UNCHANGED_SHARE = 0.95;

@@ -9,22 +9,23 @@ import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { isCrash } from '../list/member-events.ts';
 import type { MemberUpdate } from '../members/member-info.ts';
-import type { MemberList } from '../list/member-list.ts';
+import type { MembershipView } from '../swim/membership-view.ts';
 import { maySlowDown } from '../contract/pace.ts';
+import type { PartitionMerge } from '../swim/advisers.ts';
 
-export class Merge {
-  readonly #list: MemberList;
+export class Merge implements PartitionMerge {
+  readonly #view: MembershipView;
   /** Slots of members that have come back from the dead, and when. Oldest first. */
   readonly #returnedAtMs = new Map<number, number>();
   #nextPingMs = -Infinity;
 
-  constructor(list: MemberList) {
-    this.#list = list;
+  constructor(view: MembershipView) {
+    this.#view = view;
   }
 
   /** Call it when a dead member turns out to be alive, as the same instance. */
   noteReturn(env: MembershipEnv, slot: number): void {
-    const { broadcasts, config, roster } = this.#list;
+    const { condition, config, roster } = this.#view;
     if (!maySlowDown(config, roster.live)) return;
     for (const other of this.#returnedAtMs.keys()) {
       if (this.#hasJustReturned(other, env.now)) break;
@@ -33,8 +34,8 @@ export class Merge {
     this.#returnedAtMs.delete(slot);
     this.#returnedAtMs.set(slot, env.now);
     if (env.now < this.#nextPingMs) return;
-    this.#nextPingMs = env.now + config.probeIntervalMs * broadcasts.lagFactor;
-    env.send(roster.info(slot)!.peer, { type: 'ping', seq: this.#list.nextSeq(), updates: [] });
+    this.#nextPingMs = env.now + config.probeIntervalMs * condition.lagFactor;
+    env.send(roster.info(slot)!.peer, { type: 'ping', seq: this.#view.nextSeq(), updates: [] });
   }
 
   /**
@@ -42,7 +43,7 @@ export class Merge {
    * listed as dead itself, has no evidence of a crash, and nobody here suspects the member.
    */
   ignoresDeath(now: number, slot: number, death: MemberUpdate, from: Peer): boolean {
-    const { config, roster } = this.#list;
+    const { config, roster } = this.#view;
     if (!maySlowDown(config, roster.live) || isCrash(death)) return false;
     if (roster.info(slot)?.nodeId !== death.info.nodeId || roster.status(slot) !== 'alive')
       return false;
@@ -52,12 +53,22 @@ export class Merge {
     return wasCutOff;
   }
 
+  /** Many members are about to refute, so pinging them all would only slow down the merge. */
+  expectsRefutation(now: number, slot: number, from: Peer): boolean {
+    const { config, refutations, roster, suspicions } = this.#view;
+    if (!config.adaptivePace || suspicions.size < PARTITION_MIN) return false;
+    if (suspicions.get(slot)?.update.accusers.length !== 0) return false;
+    return this.#view.isSuspected(from) || refutations.includes(roster.slotOfPeer(from), now);
+  }
+
   #hasJustReturned(slot: number, now: number): boolean {
-    const { broadcasts, config } = this.#list;
+    const { condition, config } = this.#view;
     const sinceMs = now - (this.#returnedAtMs.get(slot) ?? -Infinity);
-    return sinceMs < MERGE_INTERVALS * config.gossipIntervalMs * broadcasts.lagFactor;
+    return sinceMs < MERGE_INTERVALS * config.gossipIntervalMs * condition.lagFactor;
   }
 }
 
 /** Gossip intervals in which thousands of refutations reach everyone: 6 s by default. */
 const MERGE_INTERVALS = 30;
+/** Number of suspects that can indicate a partition. Fewer are cheap to check. */
+export const PARTITION_MIN = 8;

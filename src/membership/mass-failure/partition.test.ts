@@ -1,7 +1,7 @@
 /** The work that one node skips when many members time out together. */
 import { describe, expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { ROLL_CALL_SEQ } from '../local-condition/roll-call.ts';
+import { ROLL_CALL_SEQ } from '../wire/sequence-numbers.ts';
 
 const NEAR = Array.from({ length: 50 }, (_, i) => `near${i}`);
 const FAR = Array.from({ length: 50 }, (_, i) => `far${i}`);

@@ -10,7 +10,15 @@ import { coverageMark, type Peer, type Status } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { ProbePath } from '../contract/events.ts';
 import type { MemberList } from '../list/member-list.ts';
-import { PARTITION_MIN } from '../mass-failure/mass-failure-detector.ts';
+import type { Advisers } from './advisers.ts';
+import type { RecentRefutations } from './recent-refutations.ts';
+import type { Suspicions } from './suspicions.ts';
+
+type View = {
+  readonly suspicions: Suspicions;
+  readonly refutations: RecentRefutations;
+} & Advisers &
+  MemberList;
 
 /** Where an update comes from, and if it is broadcast. */
 export interface UpdateSource {
@@ -44,22 +52,23 @@ export function verifyDeath(
   slot: number,
   update: MemberUpdate,
   source: UpdateSource,
-  list: MemberList,
+  list: View,
 ): MemberUpdate {
-  const { roster, suspicions } = list;
+  const { massFailure, refutations, roster, suspicions } = list;
   const { from, verifyDeaths = false } = source;
   if (!roster.isLive(slot)) return update;
-  const isReporterSuspected = isSuspected(from, list);
+  const isReporterSuspected = list.isSuspected(from);
   // Members that declared it dead send no more accusations, so the missing accusers never come.
   if (suspicions.get(slot)?.awaitsAccusers === true && !isReporterSuspected) return update;
   const reporterSlot = roster.slotOfPeer(from);
+  const isPremature = env.now - (suspicions.get(slot)?.sinceMs ?? env.now) < suspicions.minMs / 2;
   const isUnreliable =
     isReporterSuspected ||
-    suspicions.hasJustRefuted(reporterSlot, env.now) ||
+    refutations.includes(reporterSlot, env.now) ||
     (hasOnlyTimeouts(update.accusers) &&
-      (suspicions.isRecent(slot, env.now) ||
+      (isPremature ||
         roster.isUnsound(reporterSlot) ||
-        (suspicions.areDoubtful(env.now) && !suspicions.isPartitioned(slot))));
+        (refutations.castDoubt(env.now) && !massFailure.isPartitioned(slot))));
   if (!verifyDeaths && !(list.config.doubt && isUnreliable)) return update;
   // A suspicion would bring back another instance of this name, in conflict with the live one.
   if (roster.info(slot)?.nodeId !== update.info.nodeId) return update;
@@ -67,29 +76,6 @@ export function verifyDeath(
   // The doubted accusers must not shorten the suspicion, and the reporter may never have probed.
   const { info } = update;
   return list.interner.internUpdate({ info, status: 'suspect', accusers: NO_ACCUSERS, ageMs: 0 });
-}
-
-/**
- * True for one of the many deaths that the other side of a healed partition reports about ours.
- * These members are about to refute, so pinging all of them would only slow down the merge.
- */
-export function isMergeReport(
-  { now }: MembershipEnv,
-  slot: number,
-  { from }: UpdateSource,
-  list: MemberList,
-): boolean {
-  const { config, roster, suspicions } = list;
-  if (!config.adaptivePace || suspicions.size < PARTITION_MIN) return false;
-  if (suspicions.get(slot)?.update.accusers.length !== 0) return false;
-  return isSuspected(from, list) || suspicions.hasJustRefuted(roster.slotOfPeer(from), now);
-}
-
-function isSuspected(peer: Peer, list: MemberList): boolean {
-  if (!list.mayBeSuspected(peer)) return false;
-  const { roster } = list;
-  const slot = roster.slotOfPeer(peer);
-  return slot >= 0 && roster.status(slot) !== 'alive';
 }
 
 /**

@@ -28,3 +28,6 @@ export class LocalHealth {
     this.#score = Math.min(this.#scoreMax, Math.max(0, this.#score + delta));
   }
 }
+
+/** Lifeguard's S. */
+export const HEALTH_SCORE_MAX = 8;

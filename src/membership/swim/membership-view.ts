@@ -1,35 +1,41 @@
 /**
- * Applies member updates to the member list.
+ * Applies member updates to the member list, by SWIM's rules of precedence (section 4.2).
  *
  * All updates about other members enter through `applyUpdate`. A change becomes events, a
  * broadcast, and a route kept or released. `refutation.ts` handles updates about the local node.
  */
 import { isLive, BoundedMap, coverageMark, invariantBroken } from '../../core/index.ts';
-import type { Address, NodeId } from '../../core/index.ts';
+import type { Address, NodeId, Peer } from '../../core/index.ts';
 import { isRenewal, changedUpdate, equalTags, NO_ACCUSERS } from '../members/member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from '../members/member-info.ts';
 import { compareUpdates } from '../members/merge-order.ts';
 import { mergeAccusations, type Accusation } from '../members/accusation.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import { Merge } from '../mass-failure/merge.ts';
 import { repeatDeparture, spread } from '../broadcasts/spread.ts';
 import type { ProbePath } from '../contract/events.ts';
 import { countEvent } from '../contract/counters.ts';
-import { isMergeReport, verifyDeath, reconcileWithKnown } from './incoming-update.ts';
+import { verifyDeath, reconcileWithKnown } from './incoming-update.ts';
 import type { UpdateSource } from './incoming-update.ts';
 import { eventsForChange, isCrash } from '../list/member-events.ts';
 import { isGuest } from '../members/guest.ts';
-import { LocalQuality } from '../local-condition/local-quality.ts';
 import { MemberList } from '../list/member-list.ts';
 import { handleUpdateAboutSelf } from './refutation.ts';
 import { encodeAddress, SAVED_ADDRESSES_MAX } from '../contract/saved-records.ts';
+import type { Advisers, CrashEvidence, LocalCondition, MassFailure } from './advisers.ts';
+import { HEALTH_SCORE_MAX, LocalHealth } from './local-health.ts';
+import { RecentRefutations } from './recent-refutations.ts';
+import { Suspicions } from './suspicions.ts';
 
 export class MembershipView extends MemberList {
-  /** Start of the next probe period. Other timers align with it, see `probing/beat.ts`. */
+  /** Start of the next probe period. Other timers align with it, see `contract/beat.ts`. */
   beatMs = 0;
   readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });
-  #quality: LocalQuality | undefined;
-  #lazyMerge: Merge | undefined;
+  readonly health = new LocalHealth(this.config.localHealth ? HEALTH_SCORE_MAX : 0);
+  readonly suspicions: Suspicions = new Suspicions(this);
+  readonly refutations = new RecentRefutations(this.config);
+  condition!: LocalCondition;
+  crashes!: CrashEvidence;
+  massFailure!: MassFailure;
   /** Number of the other live members that are guests. */
   #guests = 0;
   /** Dead members at whose address a stranger answers: since when, and the end of the wait. */
@@ -42,17 +48,20 @@ export class MembershipView extends MemberList {
     return this.roster.live - this.#guests;
   }
 
-  get quality(): LocalQuality {
-    return (this.#quality ??= new LocalQuality(this));
+  /** Completes the construction. The advisers need this view, so they are created after it. */
+  consult({ condition, crashes, massFailure }: Advisers): void {
+    this.condition = condition;
+    this.crashes = crashes;
+    this.massFailure = massFailure;
   }
 
-  /** True if timeouts at this node are probably its own fault. */
-  isUnreliable(now: number): boolean {
-    return this.#quality?.isUnreliable(now) ?? false;
+  isPartitioned(peer: Peer): boolean {
+    return (
+      this.mayBeSuspected(peer) && this.massFailure.isPartitioned(this.roster.slotOfPeer(peer))
+    );
   }
 
-  handlePeriod(env: MembershipEnv): void {
-    this.#quality?.handlePeriod(env);
+  syncWithNewRelay(env: MembershipEnv): void {
     const relay = this.zones && this.roster.info(this.zones.takeNewRelay());
     if (relay !== undefined) this.features?.syncWith(env, relay.peer, false);
   }
@@ -152,7 +161,10 @@ export class MembershipView extends MemberList {
     const slot = this.interner.slotOfInfo(received.info);
     const known = slot < 0 ? undefined : this.roster.info(slot);
     const isReportedDeath = received.status === 'dead' && source.from !== env.self;
-    if (isReportedDeath && this.#merge.ignoresDeath(env.now, slot, received, source.from))
+    if (
+      isReportedDeath &&
+      this.massFailure.merge.ignoresDeath(env.now, slot, received, source.from)
+    )
       return false;
     const update = isReportedDeath ? verifyDeath(env, slot, received, source, this) : received;
     const isFinal = update === received;
@@ -178,11 +190,11 @@ export class MembershipView extends MemberList {
       const reconciled = reconcileWithKnown(known, before, update);
       isStored = reconciled === undefined || this.#setMember(env, slot, reconciled, source);
     } else if (status === 'suspect') {
-      this.#addAccusers(env, slot, update, source.path);
+      this.#confirmSuspicion(env, slot, update, source.path);
     } else {
       this.tombstones.backdate(slot, env.now - update.ageMs);
     }
-    if (!isFinal && !isMergeReport(env, slot, source, this))
+    if (!isFinal && !this.massFailure.merge.expectsRefutation(env.now, slot, source.from))
       this.suspicions.handleReportedDeath(env, slot);
     return isStored && isFinal;
   }
@@ -205,10 +217,8 @@ export class MembershipView extends MemberList {
   }
 
   /** Turns a suspicion into a death after its timeout at this node. */
-  declareDead(env: MembershipEnv, slot: number): void {
-    const suspicion = this.suspicions.get(slot);
-    if (suspicion === undefined) return;
-    const update = this.#intern(changedUpdate(suspicion.update, { status: 'dead', ageMs: 0 }));
+  declareDead(env: MembershipEnv, suspect: MemberUpdate): void {
+    const update = this.#intern(changedUpdate(suspect, { status: 'dead', ageMs: 0 }));
     this.applyUpdate(env, update, { from: env.self, broadcast: true });
   }
 
@@ -276,7 +286,9 @@ export class MembershipView extends MemberList {
     this.zones?.handleChange(env, slot);
     const suspectedAt = this.suspicions.get(slot)?.sinceMs;
     const wasAccused = before?.nodeId === info.nodeId && before.status !== 'alive';
-    this.suspicions.handleChange(env, slot, update, wasAccused, this.receivedCount);
+    this.refutations.handleChange(env.now, slot, update, wasAccused);
+    this.suspicions.end(env.now, slot, wasAccused && status === 'alive');
+    if (status === 'suspect') this.suspicions.start(env, slot, update);
     this.tombstones.delete(slot);
     if (!isLive(status)) this.tombstones.set(slot, env.now - update.ageMs);
     if (status !== 'alive') this.noteSuspectedRoute(info.peer);
@@ -284,7 +296,7 @@ export class MembershipView extends MemberList {
     if (source.broadcast) spread(env, this, slot, update, before?.status);
     else this.broadcasts.delete(slot);
     const hasReturned = wasAccused && before.status === 'dead' && isLive(status);
-    if (hasReturned && source.broadcast) this.#merge.noteReturn(env, slot);
+    if (hasReturned && source.broadcast) this.massFailure.merge.noteReturn(env, slot);
     const after = this.snapshot(info, status);
     const wasLive = before !== undefined && isLive(before.status);
     const wasGuest = wasLive && isGuest(known!);
@@ -306,10 +318,6 @@ export class MembershipView extends MemberList {
     if (isLive(status) && isRenewal(known, info)) env.emit({ type: 'roles-changed' });
     if (wasLive && !wasGuest && this.liveWithoutGuests === 1) env.emit({ type: 'isolated' });
     return true;
-  }
-
-  get #merge(): Merge {
-    return (this.#lazyMerge ??= new Merge(this));
   }
 
   /** If the address book is full, a live member takes the place of the oldest tombstone. */
@@ -368,18 +376,18 @@ export class MembershipView extends MemberList {
     return { info, status: 'left', accusers: NO_ACCUSERS, ageMs: 0 };
   }
 
-  #addAccusers(
+  #confirmSuspicion(
     env: MembershipEnv,
     slot: number,
     received: MemberUpdate,
     path: ProbePath | undefined,
   ): void {
-    const update = this.suspicions.addAccusers(env, slot, received);
+    const update = this.suspicions.confirm(env, slot, received);
     if (update === undefined) return;
     this.counters.suspicions.confirmed++;
     if (path === undefined) this.counters.updatesApplied++;
     // A confirmation only has to reach some members, because they broadcast the death.
-    if (!this.suspicions.isPartitioned(slot)) this.broadcasts.push(env, slot, update);
+    if (!this.massFailure.isPartitioned(slot)) this.broadcasts.push(env, slot, update);
     else this.broadcasts.pushToMost(env, slot, update, this.roster.live, this.suspicions.live);
     const member = this.snapshot(update.info, 'suspect');
     const { accusers } = update;

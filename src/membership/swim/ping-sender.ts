@@ -86,7 +86,7 @@ export class PingSender {
       this.#view.isReplaced(slot, to) ||
       status === 'evicted' ||
       // An ack does not end a suspicion, so a final probe without it would be in vain.
-      suspicions.get(slot)?.receivedAtFinalProbe !== undefined ||
+      suspicions.get(slot)?.state === 'probed' ||
       (config.tellSuspect && (status === 'suspect' || status === 'dead'));
     const update = isUrgent ? this.#view.updateFor(slot, env.now) : undefined;
     if (update === undefined) return NO_UPDATES;

@@ -1,10 +1,27 @@
+/**
+ * One probe of one member.
+ *
+ * | state     | when                                        | what this node does                 |
+ * | --------- | ------------------------------------------- | ----------------------------------- |
+ * | `waiting` | the ping was sent                           | asks helpers, then tries TCP        |
+ * | `proven`  | refusals or nacks show that it has failed   | allows 150 ms for a late ack        |
+ * | `failed`  | that time or the period is over             | suspects the member                 |
+ * | `acked`   | an ack arrived by any path, in any state    | improves its local health score     |
+ *
+ * States only move down the table. A late ack doesn't end the suspicion; only a refutation does.
+ */
 import type { MemberInfo } from '../members/member-info.ts';
 import type { ProbeFailure } from '../members/accusation.ts';
 import type { Peer } from '../../core/index.ts';
-import type { ProbePath } from '../contract/events.ts';
-import { seqAfter } from '../list/member-list.ts';
+import { seqAfter } from '../wire/sequence-numbers.ts';
 
-/** The probe of one member. */
+/**
+ * - `regular`: SWIM's one probe per period.
+ * - `extra`: started by an adviser, between periods. It can only fail with proof.
+ * - `after-close`: an extra probe of a member that closed its watch, as an exiting process does.
+ */
+export type ProbeKind = 'regular' | 'extra' | 'after-close';
+
 export class Probe {
   readonly seq: number;
   readonly slot: number;
@@ -12,16 +29,11 @@ export class Probe {
   readonly sentAtMs: number;
   /** Number of messages and refusals received when the first of a series of probes was sent. */
   readonly receivedBefore: number;
-  /** True if another probe had failed. It leads to a suspicion only with proof. */
-  readonly isExtra: boolean;
+  readonly kind: ProbeKind;
+  state: 'waiting' | 'proven' | 'failed' | 'acked' = 'waiting';
   helpers: readonly ProbeHelper[] = NO_HELPERS;
   /** The last attempt: a ping, ping requests to helpers, or a stream ping. */
   stage: 'direct' | 'indirect' | 'stream' = 'direct';
-  /** True if the other side has closed a watch in order, as the end of a process does. */
-  followsClose = false;
-  isAnswered = false;
-  hasProof = false;
-  hasSuspected = false;
   /** Result of this node's ping or stream ping. */
   failure: ProbeFailure | undefined = undefined;
   /** Time of the first refusal by a member that only TCP reaches. */
@@ -35,18 +47,27 @@ export class Probe {
     info: MemberInfo,
     sentAtMs: number,
     receivedBefore: number,
-    isExtra: boolean,
+    kind: ProbeKind,
   ) {
     this.seq = seq;
     this.slot = slot;
     this.info = info;
     this.sentAtMs = sentAtMs;
     this.receivedBefore = receivedBefore;
-    this.isExtra = isExtra;
+    this.kind = kind;
   }
 
   get isOpen(): boolean {
-    return !this.isAnswered && !this.hasSuspected;
+    return this.state === 'waiting' || this.state === 'proven';
+  }
+
+  get isExtra(): boolean {
+    return this.kind !== 'regular';
+  }
+
+  /** A regular probe asks only once. */
+  get mayAskHelpers(): boolean {
+    return this.isOpen && (this.stage === 'direct' || this.isExtra);
   }
 
   /** Number of helpers that have replied. */
@@ -69,19 +90,15 @@ export class Probe {
     return seqAfter(this.seq);
   }
 
-  /** Describes the failed probe for the application. */
-  path(now: number, rttMs: number | undefined, health: number): ProbePath {
-    return {
-      tookMs: now - this.sentAtMs,
-      stream: this.failure ?? (this.stage === 'stream' ? 'open' : 'untried'),
-      helpers: this.helpers.map(({ name, failure, tookMs }) => ({ name, met: failure, tookMs })),
-      rttMs,
-      health,
-    };
+  ask(helpers: readonly MemberInfo[], now: number): void {
+    this.stage = 'indirect';
+    this.helpers = helpers.map(({ name, peer }) => {
+      return { name, peer, askedAtMs: now, failure: undefined, tookMs: undefined };
+    });
   }
 }
 
-export interface ProbeHelper {
+interface ProbeHelper {
   readonly name: string;
   readonly peer: Peer;
   readonly askedAtMs: number;

@@ -7,14 +7,15 @@ import { equalMemberInfo, type MemberUpdate } from '../members/member-info.ts';
 import { coverageMark } from '../../core/index.ts';
 import { memberSnapshot } from '../list/member-events.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import type { LocalQuality } from '../local-condition/local-quality.ts';
 import type { MemberList } from '../list/member-list.ts';
+import type { Advisers } from './advisers.ts';
+import type { LocalHealth } from './local-health.ts';
 
 /** Returns true if the sender needs a refutation in return. */
 export function handleUpdateAboutSelf(
   env: MembershipEnv,
   update: MemberUpdate,
-  list: MemberList & { readonly quality: LocalQuality },
+  list: MemberList & Advisers & { readonly health: LocalHealth },
 ): boolean {
   const { self } = list;
   const { info, status } = update;
@@ -32,7 +33,7 @@ export function handleUpdateAboutSelf(
     return raiseGeneration(env, info.generation, list); // Forged: only a newer generation wins.
   }
   if (info.incarnation < self.info.incarnation) {
-    if (status === 'suspect') list.quality.handleLateAccusers(env, update);
+    if (status === 'suspect') list.condition.handleAccusation(env, update, false);
     return isSuspected;
   }
   if (isSuspected) {
@@ -43,7 +44,7 @@ export function handleUpdateAboutSelf(
     env.emit({ type: 'accused', status, accusers, health: list.health.score });
     const isPortClosed = accusers.some(({ met }) => met === 'refused');
     self.refute(info.incarnation, isPortClosed ? 'no' : self.info.streams);
-    list.quality.handleRefutation(env, update);
+    list.condition.handleAccusation(env, update, true);
     list.bursts?.noteRefutation(env, status);
   } else {
     if (equalMemberInfo(info, self.info)) return false;

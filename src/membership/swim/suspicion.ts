@@ -1,6 +1,44 @@
+/**
+ * One suspicion, and how long it lasts.
+ *
+ * | state      | when                                     | what this node does                   |
+ * | ---------- | ---------------------------------------- | ------------------------------------- |
+ * | `open`     | the member was listed as suspect         | lets confirmations move the deadline  |
+ * | `deferred` | its final probe came due in a partition  | waits once for another node's verdict |
+ * | `probed`   | the final probe was sent                 | declares it dead at the deadline      |
+ *
+ * A refutation ends it in any state. An evident crash reopens it with a very short deadline.
+ */
 import { ln, log10 } from '../../core/logarithm.ts';
 import { isConclusive, type Accusation } from '../members/accusation.ts';
 import type { Quality } from '../members/quality.ts';
+import type { MemberUpdate } from '../members/member-info.ts';
+
+export class Suspicion {
+  state: 'open' | 'deferred' | 'probed' = 'open';
+  /** The suspect and its accusers. */
+  update: MemberUpdate;
+  readonly sinceMs: number;
+  deadlineMs = Infinity;
+  /** `receivedCount` at the start, to tell if this node has been cut off since. */
+  readonly receivedAtStart: number;
+  /** Time added to the deadline by deferring. */
+  deferredMs = 0;
+  /** Number of times that the final probe's ping was repeated. */
+  repeatedPings = 0;
+  /** True if another member reported the death, and this node is verifying it. */
+  isReportedDead = false;
+  /** True after an evident crash. */
+  isShortened = false;
+  /** True if the deadline has passed with fewer accusers than the `accusers` option requires. */
+  awaitsAccusers = false;
+
+  constructor(update: MemberUpdate, sinceMs: number, receivedAtStart: number) {
+    this.update = update;
+    this.sinceMs = sinceMs;
+    this.receivedAtStart = receivedAtStart;
+  }
+}
 
 export interface SuspicionOptions {
   readonly intervalMs: number;

@@ -39,3 +39,8 @@ export function decodeAnnouncement(code: number): Announcement | undefined {
   if (code < 8 || code >= CODES || phase === undefined) return undefined;
   return { level: code >> 3, phase, hasData: (code & 1) === 1 };
 }
+
+/** Decodes the announcement in an ack's `seq`, which must be at least `ANNOUNCEMENT_SEQ`. */
+export function announcementIn(seq: number): Announcement | undefined {
+  return decodeAnnouncement((seq - ANNOUNCEMENT_SEQ) >> 1);
+}

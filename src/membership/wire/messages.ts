@@ -21,9 +21,6 @@ export type PacketMessage = Ping | Ack | PingRequest | Nack | Gossip | PushPullR
 /** Sent by `sendReliably`. The `ack` to a stream ping uses the same connection. */
 export type StreamMessage = StreamPing | Ack | Join | JoinReply | PushPullState;
 
-/** A `ping` with this `seq` asks if the receiver has channels. No probe has this number. */
-export const HELLO_SEQ = 0;
-
 /** Asks if the receiver is there. */
 export interface Ping {
   readonly type: 'ping';
@@ -92,8 +89,4 @@ export interface PushPullState {
   readonly updates: readonly MemberUpdate[];
   readonly last: boolean;
   readonly wantsReply: boolean;
-}
-
-export function isHello(message: BaseMessage): message is (Ping | Ack) & { readonly seq: 0 } {
-  return (message.type === 'ping' || message.type === 'ack') && message.seq === HELLO_SEQ;
 }

@@ -10,7 +10,6 @@ import { isGuest } from '../members/guest.ts';
 import { zoneOf, type MemberInfo } from '../members/member-info.ts';
 import type { MemberTable } from '../members/member-table.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import type { LocalMember } from '../list/local-member.ts';
 import { Zone } from './zone.ts';
 
 /** A zone with live members. Members without the tag `zone` share the empty name. */
@@ -25,7 +24,7 @@ export interface ZoneSummary {
 
 export class Zones {
   readonly #roster: MemberTable;
-  readonly #self: LocalMember;
+  readonly #self: { readonly info: MemberInfo };
   readonly #relayCount: number;
   /** Zones with live members. */
   readonly #byName = new Map<string, Zone>();
@@ -33,7 +32,7 @@ export class Zones {
   readonly #lost = new BoundedMap<string, true>(LOST_ZONES_MAX);
   #isRemoteTurn = false;
 
-  constructor(roster: MemberTable, self: LocalMember, relayCount: number) {
+  constructor(roster: MemberTable, self: { readonly info: MemberInfo }, relayCount: number) {
     this.#roster = roster;
     this.#self = self;
     this.#relayCount = relayCount;

@@ -1,0 +1,70 @@
+/**
+ * The three questions that SWIM can't answer alone. Each has one owner, in a folder of the same
+ * name. With the neutral answers in `swim.test.ts`, what remains is SWIM with Lifeguard.
+ */
+import type { Peer } from '../../core/index.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import type { Pace } from '../contract/pace.ts';
+import type { Accusation } from '../members/accusation.ts';
+import type { MemberUpdate } from '../members/member-info.ts';
+import type { Probe } from './probe.ts';
+import type { Suspicion } from './suspicion.ts';
+
+export interface Advisers {
+  readonly condition: LocalCondition;
+  readonly crashes: CrashEvidence;
+  readonly massFailure: MassFailure;
+}
+
+/** "Am I the problem?" */
+export interface LocalCondition extends Pace {
+  /** True if the period ended so late that its probe proves nothing. */
+  excusesPeriod(env: MembershipEnv, lateMs: number): boolean;
+  /** True if this node's own fault explains a failed probe. */
+  excusesProbe(env: MembershipEnv, probe: Probe, accusers: Accusers): boolean;
+  /** How long a death has to wait, because this node may have missed the refutation. */
+  postponeDeath(env: MembershipEnv, suspicion: Suspicion): number;
+  handleFinalProbe(suspicion: Suspicion): void;
+  /** This node was accused. `isNew` is false if it had already refuted that incarnation. */
+  handleAccusation(env: MembershipEnv, update: MemberUpdate, isNew: boolean): void;
+}
+
+/** "Is there better evidence than a timeout?" */
+export interface CrashEvidence {
+  helperCount(probe: Probe): number;
+  /** May fail the probe before its period ends. */
+  weighReplies(env: MembershipEnv, probe: Probe): void;
+  accusersOf(now: number, probe: Probe): Accusers;
+  /** May shorten the suspicion that the probe has started. */
+  handleFailedProbe(env: MembershipEnv, probe: Probe, accusers: Accusers): void;
+  noteAccusers(now: number, slot: number, accusers: readonly Accusation[]): void;
+  /** True while refused connections count only as timeouts. */
+  distrustsRefusals(now: number): boolean;
+}
+
+/** "Did many members fail at once?" */
+export interface MassFailure {
+  /** True for a suspect that is probably behind a partition, where packets would be wasted. */
+  isPartitioned(slot: number): boolean;
+  skipsHelpers(env: MembershipEnv, probe: Probe): boolean;
+  /** May start extra probes. */
+  handleFailedProbe(env: MembershipEnv, probe: Probe): void;
+  noteSuspicion(now: number): void;
+  /** A member has refuted its death, or a confirmed suspicion. */
+  noteComeback(now: number): void;
+  alignDeadline(slot: number, deadlineMs: number): number;
+  /** How long to leave the final probe to other members. */
+  finalProbeDelayMs(env: MembershipEnv, slot: number): number;
+  readonly merge: PartitionMerge;
+}
+
+/** When a partition heals, each side reports the other side's members as dead. */
+export interface PartitionMerge {
+  noteReturn(env: MembershipEnv, slot: number): void;
+  ignoresDeath(now: number, slot: number, death: MemberUpdate, from: Peer): boolean;
+  /** True if the member is about to refute its reported death, so it needs no early check. */
+  expectsRefutation(now: number, slot: number, from: Peer): boolean;
+}
+
+/** This node first, then any helpers that have proof. */
+export type Accusers = readonly [Accusation, ...Accusation[]];

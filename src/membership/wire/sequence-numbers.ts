@@ -1,0 +1,26 @@
+/** Pings and acks with reserved sequence numbers serve other purposes. Every release accepts them. */
+import { announcementIn, ANNOUNCEMENT_SEQ } from './announcement.ts';
+
+/** Asks if the receiver supports channels. */
+export const HELLO_SEQ = 0;
+/** This ping and its ack carry no updates, because copies to a faulty member would be wasted. */
+export const ROLL_CALL_SEQ = 0xfffffffd;
+/** This ping and its ack always use UDP. */
+export const UDP_CHECK_SEQ = 0xfffffffe;
+/** The TCP half of the same check. */
+export const STREAM_CHECK_SEQ = 0xffffffff;
+
+type Purpose = 'ordinary' | 'hello' | 'announcement' | 'roll-call' | 'udp-check' | 'stream-check';
+
+export function purposeOf(seq: number): Purpose {
+  if (seq < ANNOUNCEMENT_SEQ) return seq === HELLO_SEQ ? 'hello' : 'ordinary';
+  if (seq === ROLL_CALL_SEQ) return 'roll-call';
+  if (seq === UDP_CHECK_SEQ) return 'udp-check';
+  if (seq === STREAM_CHECK_SEQ) return 'stream-check';
+  return announcementIn(seq) === undefined ? 'ordinary' : 'announcement';
+}
+
+/** The next ordinary sequence number. */
+export function seqAfter(seq: number): number {
+  return seq >= ANNOUNCEMENT_SEQ - 1 ? 1 : seq + 1;
+}
