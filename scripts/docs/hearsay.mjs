@@ -7,7 +7,7 @@ const design = 'src/membership';
 
 /** Membership messages. Bytes exclude the updates. */
 export async function hearsayMessages() {
-  const { MESSAGE_BYTES } = await compiled('membership/codec.js');
+  const { MESSAGE_BYTES } = await compiled('membership/wire/codec.js');
   const source = parse(`${design}/messages.ts`);
   const known = declarations(source);
   const names = (union) =>

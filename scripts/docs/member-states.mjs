@@ -7,15 +7,18 @@ const { RecordingEnv } = await compiled('core');
 const { RouteBook } = await compiled('core/transport/route-book.js');
 const { hearsayConfig, ProcessSharedData } = await compiled('entries/designs/hearsay.js');
 const { internMemberInfo } = await compiled('membership/wire/member-codec.js');
-const { LocalMember } = await compiled('membership/members/local-member.js');
-const { MembershipView } = await compiled('membership/members/membership-view.js');
+const { LocalMember } = await compiled('membership/list/local-member.js');
+const { MembershipView } = await compiled('membership/swim/membership-view.js');
+const { Parts } = await compiled('membership/parts.js');
+const { loadSaved } = await compiled('membership/contract/saved-records.js');
 
 /** Name of each input, and its effect on the view of another node. */
 const inputs = {
   'no reply to a probe': ({ view, env, slot }) =>
     view.suspectMember(env, slot, [{ by: 'self', met: 'silence' }]),
   'refutation with a higher incarnation': (node) => node.receive('alive', { incarnation: 1 }),
-  'suspicion timeout': ({ view, env, slot }) => view.declareDead(env, slot),
+  'suspicion timeout': ({ view, env, slot }) =>
+    view.suspicions.has(slot) && view.declareDead(env, view.suspicions.get(slot).update),
   'reported dead after timeouts': (node) => node.receive('dead'),
   'reported dead after refused connections': (node) => node.receive('dead', {}, 'refused'),
   'member leaves': (node) => node.receive('left'),
@@ -51,7 +54,7 @@ class Observer {
     const config = hearsayConfig({ name: 'self' });
     const self = new LocalMember(config, this.shared);
     self.start(this.env);
-    this.view = new MembershipView(config, this.shared, self);
+    this.view = new Parts(new MembershipView(config, this.shared, self), loadSaved([])).view;
     this.view.announce(this.env);
     this.receive('alive');
     this.slot = this.view.roster.slot('other');

@@ -54,7 +54,7 @@ function words(winning) {
 /** Suspicion timeouts of the preset `lan`, by live members and accusers. */
 export async function suspicionTable() {
   const { suspicionTimeoutMs, suspicionTimeoutMinMs } = await compiled(
-    'membership/probing/suspicion-timeout.js',
+    'membership/swim/suspicion.js',
   );
   const { PRESETS } = await compiled('entries/designs/hearsay.js');
   const silent = (count) => accusers(count, 'silence');
@@ -73,7 +73,7 @@ export async function suspicionTable() {
 
 /** Min and Max of each preset. */
 export async function suspicionPresets() {
-  const { suspicionTimeoutMinMs } = await compiled('membership/probing/suspicion-timeout.js');
+  const { suspicionTimeoutMinMs } = await compiled('membership/swim/suspicion.js');
   const { PRESETS } = await compiled('entries/designs/hearsay.js');
   const sizes = [10, 100, 1000];
   const rows = ['lan', 'wan', 'local'].map((name) => {

@@ -5,7 +5,7 @@ import { table } from './table.mjs';
 const code = (text) => `\`${text}\``;
 
 export async function roleTable() {
-  const { RIGHTS } = await compiled('membership/identity/rights.js');
+  const { RIGHTS } = await compiled('membership/trust/rights.js');
   const { BLANK_ROLE, BUILT_IN_ROLES } = await compiled('cluster/options/role-schema.js');
   const { ROUTES } = await compiled('agent/routes/routes.js');
   const tokens = new Map(ROUTES.map(({ method, path, role }) => [`${method} ${path}`, role]));

@@ -42,6 +42,20 @@ export const importTable: Readonly<Record<string, readonly string[]>> = {
   web: [...lab, 'agent/client'],
 };
 
+/** The folders of `src/membership`. Each may import only from earlier rows. `.` is its root. */
+const MEMBERSHIP_LAYERS: readonly (readonly string[])[] = [
+  ['members'],
+  ['trust'],
+  ['wire'],
+  ['contract'],
+  ['broadcasts', 'identity', 'zones'],
+  ['list'],
+  ['swim'],
+  ['local-condition', 'crash-evidence', 'mass-failure', 'dissemination', 'fallback'],
+  ['joining'],
+  ['.', 'api'],
+];
+
 /** A file belongs to the first part that matches, or else to its top folder. */
 const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
   [/^features\/(?!(kit|channel)\/)/, 'features/*'],
@@ -143,7 +157,24 @@ function objection(path: string, from: string, imported: Import): string | undef
   }
   const [own, other] = [path, target].map((file) => file.split('/')[2]);
   if (to === 'features/*' && from === to && own !== other) return `${own} may not import ${other}`;
-  return cliObjection(path, target);
+  return membershipObjection(path, target) ?? cliObjection(path, target);
+}
+
+function membershipObjection(path: string, target: string): string | undefined {
+  const [from, to] = [path, target].map((file) => {
+    const match = /^src\/membership\/(?:([^/]+)\/)?/.exec(file);
+    return match === null ? undefined : (match[1] ?? '.');
+  });
+  if (to === undefined || from === to) return undefined;
+  if (from === undefined) {
+    const isInternal = to === 'swim' || target.endsWith('/member-list.ts');
+    return isInternal && path.startsWith('src/features/')
+      ? 'a feature may not import the member list or swim/'
+      : undefined;
+  }
+  const layerOf = (folder: string) => MEMBERSHIP_LAYERS.findIndex((row) => row.includes(folder));
+  const isLower = layerOf(to) >= 0 && layerOf(to) < layerOf(from);
+  return isLower ? undefined : `membership/${from} may not import membership/${to}`;
 }
 
 /** Texts do not depend on commands, and commands do not depend on each other. */

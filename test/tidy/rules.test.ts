@@ -48,6 +48,10 @@ describe('imports', () => {
     ['lab/a.ts', typeFrom('./pool/b.ts')],
     ['lab/a.ts', typeFrom('./cli/b.ts')],
     ['entries/a.ts', `export * from '../core/b.ts';`],
+    ['membership/swim/a.ts', typeFrom('../mass-failure/b.ts')],
+    ['membership/crash-evidence/a.ts', typeFrom('../mass-failure/b.ts')],
+    ['membership/list/a.ts', typeFrom('../b.ts')],
+    ['features/send/a.ts', typeFrom('../../membership/swim/b.ts')],
     ['other/a.ts', ``],
   ])('%s may not have: %s', (path, text) => {
     expect(complaints(forbiddenImports, `src/${path}`, text)).toHaveLength(1);

@@ -1,4 +1,4 @@
-/** Pings and acks with reserved sequence numbers serve other purposes. Every release accepts them. */
+/** Pings and acks with reserved sequence numbers serve other purposes than probing. */
 import { announcementIn, ANNOUNCEMENT_SEQ } from './announcement.ts';
 
 /** Asks if the receiver supports channels. */

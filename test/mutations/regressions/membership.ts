@@ -223,7 +223,7 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     what: 'a lone node spends its probes on members that it has already accused',
     checker: 'completeness',
     file: 'membership/swim/open-probes.ts',
-    text: '!this.#awaitsOthers(slot)',
+    text: '!this.#awaitsOthers(other)',
     instead: 'true',
   },
   {
@@ -231,7 +231,7 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     what: 'with `tellSuspect: false`, the final probe does not say what to refute',
     checker: 'accuracy',
     file: 'membership/swim/ping-sender.ts',
-    text: 'suspicions.get(slot)?.receivedAtFinalProbe !== undefined',
+    text: "suspicions.get(slot)?.state === 'probed'",
     instead: 'false',
   },
 ];
