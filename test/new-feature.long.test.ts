@@ -11,7 +11,7 @@ const FOLDER = {
   'protocol.ts': `
     import type { LogRecord, Peer } from '../../core/index.ts';
     import type { MembershipEnv } from '../../membership/contract/env.ts';
-    import type { MembershipView } from '../../membership/swim/membership-view.ts';
+    import type { FeatureView } from '../../membership/list/feature-view.ts';
     import type { Feature } from '../kit/feature.ts';
 
     export type KnockMessage = { readonly type: 'knock' | 'knock-reply'; readonly count: number };
@@ -20,9 +20,9 @@ const FOLDER = {
     export const RECORD = 200;
 
     export class KnockFeature implements Feature {
-      #view: MembershipView;
+      #view: FeatureView;
       #count = 0;
-      constructor(view: MembershipView) { this.#view = view; }
+      constructor(view: FeatureView) { this.#view = view; }
       knock(env: KnockEnv, name: string): void {
         const info = this.#view.roster.info(this.#view.roster.slot(name));
         if (info === undefined) env.after(100, Timer.Timeout);

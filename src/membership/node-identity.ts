@@ -1,6 +1,5 @@
 /** Changes the identity of a running node, and looks up the identities of its members. */
 import { type MemberInfo, NO_ACCUSERS } from './members/member-info.ts';
-import type { MemberTable } from './members/member-table.ts';
 import { equalBytes, UsageError } from '../core/index.ts';
 import type { MembershipEnv } from './contract/env.ts';
 import type { ProcessSharedData } from './contract/process-shared-data.ts';
@@ -10,11 +9,10 @@ import type { Gate } from './identity/gate.ts';
 import { Signer } from './identity/signer.ts';
 import { memberStatement } from './identity/member-statements.ts';
 import type { MembershipView } from './swim/membership-view.ts';
-import type { Refusals } from './identity/refusals.ts';
+import type { FeatureView, MembershipQueries } from './list/feature-view.ts';
 import { permits, type Right } from './trust/rights.ts';
 
 interface SigningNode {
-  readonly roster: MemberTable;
   readonly self: {
     readonly name: string;
     readonly info: MemberInfo;
@@ -48,7 +46,7 @@ export function replaceSigner(
 }
 
 /** The proof of an evicted member is that of the evicting one, so it has no grant. */
-export function memberGrant({ roster, self }: SigningNode, name: string): Grant | undefined {
+export function memberGrant({ roster, self }: MembershipQueries, name: string): Grant | undefined {
   const slot = roster.slot(name);
   const proof =
     slot < 0 || roster.status(slot) === 'evicted' ? undefined : roster.info(slot)?.proof;
@@ -58,7 +56,7 @@ export function memberGrant({ roster, self }: SigningNode, name: string): Grant 
 
 /** True if the role of a member, which may be this node, allows this. Always without identities. */
 export function isPermitted(
-  node: SigningNode,
+  node: MembershipQueries,
   member: string,
   right: Right,
   name: string,
@@ -72,7 +70,7 @@ export function isPermitted(
 /** Like `isPermitted`, for a received message. Counts and reports a refusal. */
 export function acceptsSender(
   env: MembershipEnv,
-  node: SigningNode & { readonly refusals: Refusals },
+  node: FeatureView,
   sender: MemberInfo,
   right: Right,
   name: string,

@@ -114,6 +114,11 @@ export abstract class MembershipProtocol<M extends Message> {
     this.#parts.pingSender.noteInboundStream(this.wrapEnv(env), NOBODY);
   }
 
+  /** Retries the dead members at an address less often, because another cluster answers there. */
+  handleForeignNode(env: MembershipEnv, address: Address): void {
+    this.#parts.reconnector.handleForeignNode(env.now, address);
+  }
+
   *snapshot(): Generator<LogRecord> {
     yield* this.#parts.peerSnapshot.records();
     yield* this.#featureRecords ?? [];

@@ -23,7 +23,7 @@ export const APPLICATION_MUTATIONS: readonly Mutation[] = [
     what: '`synced` resolves although the process with the map is missing',
     checker: 'synced',
     file: 'features/state/sync/sync-sources.ts',
-    text: 'return this.#view.missing?.isAwaited(now) === true;',
+    text: 'return this.#view.features?.missing?.isAwaited(now) === true;',
     instead: 'return false;',
   },
   {
@@ -31,7 +31,7 @@ export const APPLICATION_MUTATIONS: readonly Mutation[] = [
     what: 'an invalidation passes as complete although a running process is missing',
     checker: 'stale-value',
     file: 'features/cache/protocol.ts',
-    text: 'return this.#view.missing?.all ?? [];',
+    text: 'return this.#view.features?.missing?.all ?? [];',
     instead: 'return [];',
   },
 ];

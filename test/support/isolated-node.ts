@@ -206,6 +206,11 @@ export class IsolatedNode {
     this.#runUntil(this.env.now);
   }
 
+  /** Makes the node act as if its timers had been late. It recovers while they are on time. */
+  setLagFactor(lagFactor: number): void {
+    Object.assign(this.node['view'].condition, { lagFactor });
+  }
+
   /** Lets a member send empty gossip regularly. */
   sendRegularly(name: string, everyMs = 100): void {
     this.#isSilent = false;

@@ -4,6 +4,7 @@ import type { Codec, LogRecord, Peer, ResourceUsage, SendFailure } from '../../c
 import { Timer as ChannelTimer } from '../../features/channel/env.ts';
 import { Channels } from '../../features/channel/protocol.ts';
 import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
+import { MissingFeature } from '../../features/missing/protocol.ts';
 import { QueryFeature } from '../../features/queries/protocol.ts';
 import { topicsFeature } from '../../features/topics/index.ts';
 import { TRACE_QUERY } from '../../features/topics/trace/trace-report.ts';
@@ -16,7 +17,7 @@ import type { Member } from '../../membership/contract/events.ts';
 import type { Gate } from '../../membership/identity/gate.ts';
 import { withMemberProofs } from '../../membership/identity/member-statements.ts';
 import type { ProofOf } from '../../membership/identity/statements.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureFacts, FeatureView } from '../../membership/list/feature-view.ts';
 import type { BaseMessage, Message } from '../../membership/wire/messages.ts';
 import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import { Timer } from '../../membership/contract/timers.ts';
@@ -24,8 +25,9 @@ import { hearsayCodec } from './codec.ts';
 import { channelCodec, FEATURES } from './features.ts';
 import type { Announcement } from '../../membership/wire/announcement.ts';
 
-export class FeatureSet implements FeatureHooks {
-  readonly #view: MembershipView;
+export class FeatureSet implements FeatureHooks, FeatureFacts {
+  missing: MissingFeature | undefined;
+  readonly #view: FeatureView;
   readonly #shared: ProcessSharedData;
   /** In the order of creation. */
   readonly #created = new Map<object, Feature>();
@@ -34,7 +36,7 @@ export class FeatureSet implements FeatureHooks {
   /** Records of a later release, which may need them again. */
   #unknownRecords: readonly LogRecord[] = [];
 
-  constructor(view: MembershipView, shared: ProcessSharedData, gate: Gate | undefined) {
+  constructor(view: FeatureView, shared: ProcessSharedData, gate: Gate | undefined) {
     this.#view = view;
     this.#shared = shared;
     let codec: Codec<Message> | undefined;
@@ -57,6 +59,7 @@ export class FeatureSet implements FeatureHooks {
     if (known !== undefined) return known;
     const feature = descriptor.create(this.#view, this.#shared, this.#channels);
     this.#created.set(descriptor, feature);
+    if (feature instanceof MissingFeature) this.missing = feature;
     // Features do not know each other, but the trace of an event is collected by a query.
     if (feature instanceof QueryFeature) {
       feature.provide(TRACE_QUERY, (_env, payload) =>

@@ -1,7 +1,6 @@
 /** The protocol object of one node: membership, with all features. */
-import type { Address, HeldEntry, LogRecord, Membership, Protocol } from '../../core/index.ts';
+import type { HeldEntry, LogRecord, Membership, Protocol } from '../../core/index.ts';
 import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
-import { missingFeature } from '../../features/missing/index.ts';
 import type { ListedProcess } from '../../features/missing/known-process.ts';
 import type { ProcessSource } from '../../features/missing/protocol.ts';
 import { queriesFeature } from '../../features/queries/index.ts';
@@ -76,24 +75,24 @@ export class HearsayProtocol
 
   /** True while the first sync waits for a process that discovery showed before this one. */
   get awaitsEarlierProcess(): boolean {
-    const { missing } = this.view;
+    const missing = this.#features?.missing;
     if (!this.isSyncing || missing === undefined) return false;
     return missing.all.some(({ isEarlier }) => isEarlier) || missing.earlierMembers.length > 0;
   }
 
   /** Processes that run, but are no live members here. */
   get missing(): readonly MissingProcess[] {
-    return this.view.missing?.all ?? [];
+    return this.#features?.missing?.all ?? [];
   }
 
   /** Takes all that a source of discovery shows. No effect if the platform cannot check it. */
   listProcesses(env: HearsayEnv, source: ProcessSource, listed: readonly ListedProcess[]): void {
-    this.#features?.find(missingFeature)?.list(env, source, listed);
+    this.#features?.missing?.list(env, source, listed);
   }
 
   /** Notes that discovery shows the same processes as before. */
   confirmProcesses(now: number): void {
-    const missing = this.#features?.find(missingFeature);
+    const missing = this.#features?.missing;
     if (missing !== undefined) missing.listedMs = now;
   }
 
@@ -104,12 +103,7 @@ export class HearsayProtocol
 
   /** @param mayWait true if the node first waits for the missing processes that started earlier */
   override startAlone(env: HearsayEnv, mayWait = false): void {
-    if (!mayWait || this.view.missing?.isAwaited(env.now) !== true) super.startAlone(env);
-  }
-
-  /** Looks less often for dead members at an address, because another cluster answers there. */
-  handleStranger(env: HearsayEnv, address: Address): void {
-    this.view.noteStranger(env.now, address);
+    if (!mayWait || this.#features?.missing?.isAwaited(env.now) !== true) super.startAlone(env);
   }
 
   /** Also removes the entries that are no longer trusted. */

@@ -1,7 +1,7 @@
 /** The other members that could have a cache. */
 import type { NodeId, Peer } from '../../core/index.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { CacheEnv } from './env.ts';
@@ -89,11 +89,11 @@ export class Contacts {
   /** The latest `reliesUntilMs` of those that are gone. */
   goneReliesUntilMs = -Infinity;
   readonly #byNodeId = new Map<NodeId, Contact>();
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #history: History;
 
-  constructor(view: MembershipView, channels: Channels, history: History) {
+  constructor(view: FeatureView, channels: Channels, history: History) {
     this.#view = view;
     this.#channels = channels;
     this.#history = history;
@@ -135,7 +135,10 @@ export class Contacts {
   removeEnded(now: number): void {
     for (const contact of this.list) {
       if (contact.state !== 'lost') this.peerOrRemove(contact);
-      else if (now - contact.awaitedMs > LOST_MS || this.#view.missing?.hasExpired(contact.nodeId))
+      else if (
+        now - contact.awaitedMs > LOST_MS ||
+        this.#view.features?.missing?.hasExpired(contact.nodeId)
+      )
         this.#giveUp(contact);
     }
   }

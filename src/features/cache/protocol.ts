@@ -14,7 +14,7 @@ import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { Member } from '../../membership/contract/events.ts';
 import { acceptsSender, isPermitted } from '../../membership/node-identity.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { MissingProcess } from '../../membership/list/missing-process.ts';
 import { badArgument } from '../../core/arguments.ts';
 import type { Channels } from '../channel/protocol.ts';
@@ -39,7 +39,7 @@ import { Writes } from './writes.ts';
 export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   readonly self: Contact;
   readonly misses: Misses;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #caches = new Map<string, LocalCache>();
   readonly #history = new History();
   readonly #contacts: Contacts;
@@ -53,7 +53,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   /** True once this node has withdrawn from its rings. It still reads its entries. */
   #hasWithdrawn = false;
 
-  constructor(view: MembershipView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.self = new Contact(view.self.info);
     this.misses = new Misses(this, this.#fallbacks, this.#history);
@@ -121,7 +121,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   // For the parts of the protocol.
 
   get listedMs(): number | undefined {
-    return this.#view.missing?.listedMs;
+    return this.#view.features?.missing?.listedMs;
   }
 
   get contacts(): readonly Contact[] {
@@ -129,7 +129,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   }
 
   get missing(): readonly MissingProcess[] {
-    return this.#view.missing?.all ?? [];
+    return this.#view.features?.missing?.all ?? [];
   }
 
   valid(cache: LocalCache, key: string, now: number, staleMs = 0): Entry | undefined {

@@ -7,7 +7,7 @@ function hellos(silent: number, lagFactor: number): number {
   const names = Array.from({ length: 47 }, (_, i) => `m${i}`);
   const isolated = new IsolatedNode().startAmong(...names);
   const targets = names.slice(0, silent);
-  Object.assign(isolated.node['view'].condition, { lagFactor });
+  isolated.setLagFactor(lagFactor);
   for (const [i, to] of targets.entries()) {
     isolated.responsive.delete(to);
     const request = { id: 1 + i, to, name: 'n', payload: new Uint8Array(1), timeoutMs: 5000 };

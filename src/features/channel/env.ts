@@ -2,7 +2,7 @@
 import type { Codec, Peer } from '../../core/index.ts';
 import type { MemberOutdated, MembershipEnv } from '../../membership/contract/env.ts';
 import type { Gate } from '../../membership/identity/gate.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Message } from '../../membership/wire/messages.ts';
 import type { ChannelCodec } from './codec.ts';
 import type { ChannelMessage } from './messages.ts';
@@ -25,7 +25,7 @@ export type ChannelEvent =
 
 /** What channels need of their node. */
 export interface ChannelNode {
-  readonly view: MembershipView;
+  readonly view: FeatureView;
   readonly batchCodec: ChannelCodec;
   /** Returns the codec of all messages. */
   readonly codec: () => Codec<Message>;

@@ -13,7 +13,7 @@
 import { isLive, type NodeId, type Peer, type ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver, MembershipEnv } from '../../membership/contract/env.ts';
 import type { Member } from '../../membership/contract/events.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Message } from '../../membership/wire/messages.ts';
 import { WINDOW_BYTES, type CarriedMessage } from './channel.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
@@ -39,7 +39,7 @@ export type Use = 'frequent' | 'rare' | 'overdue';
 
 export class Channels {
   readonly #node: ChannelNode;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #remotes: Remotes;
   readonly #sender: Sender;
   readonly #receiver: Receiver;

@@ -3,7 +3,7 @@
  * channels of that member, which may drop them: their own channel retransmits them.
  */
 import { coverageMark } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { WINDOW_BYTES } from './channel.ts';
 import type { ChannelEnv, ChannelNode } from './env.ts';
 import type { Batch, ChannelRelay } from './messages.ts';
@@ -20,7 +20,7 @@ export class Relays {
   /** Batches that were malformed, or had no way to go on. */
   dropped = 0;
   readonly #node: ChannelNode;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #remotes: Remotes;
   readonly #sender: RelaySender;
 

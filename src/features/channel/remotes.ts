@@ -3,7 +3,7 @@ import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import { Alarm, type NodeId, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../../membership/contract/env.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { Channel, type ChannelTotals } from './channel.ts';
 import type { ChannelCodec } from './codec.ts';
 import { Timer, type ChannelNode } from './env.ts';
@@ -15,7 +15,7 @@ export class Remotes {
   readonly byNodeId = new Map<NodeId, Remote>();
   readonly byToken = new Map<number, Remote>();
   readonly totals: ChannelTotals = { messages: 0, queuedBytes: 0, waitingBytes: 0 };
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #codec: ChannelCodec;
   readonly #turnEnd = new Alarm(Timer.ChannelTurn);
 

@@ -263,8 +263,7 @@ export class Sender {
     remote.askedMs = env.now;
     const mayHaveChannels = this.#mayHaveChannels(remote);
     if (mayHaveChannels) env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });
-    if (remote.format === 'unknown' && silentMs > 0)
-      this.#node.view.packetChecks?.check(env, info.peer);
+    if (remote.format === 'unknown' && silentMs > 0) this.#node.view.checkUdp(env, info.peer);
     // A member without channels gets a batch only if a program sends it a message.
     if (remote.batchType === 'channel-batch' || channel.queuedBytes > 0) {
       if (silentMs >= ASK_MS && info.streams !== 'yes')

@@ -6,7 +6,7 @@ import type {
   MembershipEnv,
 } from '../../membership/contract/env.ts';
 import type { ProofOf } from '../../membership/identity/statements.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Message } from '../../membership/wire/messages.ts';
 import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
@@ -21,7 +21,7 @@ export interface FeatureDescriptor<F extends Feature = Feature> {
   /** With identities, finds the items in its messages that members pass on for their author. */
   withProofs?(message: MessageOf<F>, proofOf: ProofOf): Message | undefined;
   /** Called on first use, so that an unused feature neither stores nor sends anything. */
-  create(view: MembershipView, shared: ProcessSharedData, channels: Channels): F;
+  create(view: FeatureView, shared: ProcessSharedData, channels: Channels): F;
 }
 
 /** The protocol of a feature on one node. It leaves out the hooks that it does not need. */

@@ -28,7 +28,7 @@ export interface LockMembers {
   checkRole(name: string): void;
   /** Counts and reports a message that the role of its sender does not allow. */
   reject(env: LockEnv, peer: Peer): void;
-  /** See `MembershipView.beatMs`. Undefined for a node without probes. */
+  /** See `FeatureView.beatMs`. Undefined for a node without probes. */
   beatMs?(): number;
   /** Returns a token for `sendReliably` that no other part of the node uses. */
   nextToken(): number;

@@ -1,6 +1,6 @@
 import { isPermitted } from '../../membership/node-identity.ts';
 import { isGuest, isObserver } from '../../membership/members/guest.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { FeatureDescriptor } from '../kit/feature.ts';
 import { callCodec } from './codec.ts';
@@ -15,7 +15,7 @@ export const locksFeature: FeatureDescriptor<LockFeature> = {
   create: (view, _shared, channels) => new LockFeature(membersOf(view, channels)),
 };
 
-function membersOf(view: MembershipView, channels: Channels): LockMembers {
+function membersOf(view: FeatureView, channels: Channels): LockMembers {
   const { book, roster, self } = view;
   return {
     book,
@@ -28,7 +28,8 @@ function membersOf(view: MembershipView, channels: Channels): LockMembers {
       return undefined;
     },
     isOutnumbered() {
-      const missing = view.missing?.all.filter(({ forMs }) => forMs >= OUTNUMBERED_MS).length ?? 0;
+      const missing =
+        view.features?.missing?.all.filter(({ forMs }) => forMs >= OUTNUMBERED_MS).length ?? 0;
       return missing > 0 && missing > [...view.liveMembers()].filter((one) => !isGuest(one)).length;
     },
     isObserver: () => isObserver(self.info),

@@ -6,5 +6,5 @@ import { MissingFeature } from './protocol.ts';
 export const missingFeature: FeatureDescriptor<MissingFeature> = {
   codecs: [],
   timers: Timer,
-  create: (view) => (view.missing = new MissingFeature(view)),
+  create: (view) => new MissingFeature(view),
 };

@@ -2,13 +2,13 @@
  * The one list of processes that run, but are no live members here.
  *
  * Discovery lists processes, and the platform watches the ports of those without a member. The
- * join, the first sync, the caches and the locks read the result as `view.missing`. A process
+ * join, the first sync, the caches and the locks read the result in `FeatureFacts`. A process
  * counts as running until its first check has ended, so that none of them succeeds too early.
  */
 import { Alarm, ANYONE, withoutStream, type Address, type NodeId } from '../../core/index.ts';
 import { BoundedMap, type Peer } from '../../core/index.ts';
 import type { Member } from '../../membership/contract/events.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { MissingList, MissingProcess } from '../../membership/list/missing-process.ts';
 import type { Feature } from '../kit/feature.ts';
 import { Timer, type MissingEnv } from './env.ts';
@@ -28,7 +28,7 @@ export class MissingFeature implements Feature, MissingList {
   hasEarlierLeft = false;
   /** The join waits for missing processes until this time. */
   awaitedUntilMs = Infinity;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #sources: Readonly<Record<ProcessSource, Map<string, KnownProcess>>> = {
     entries: new Map(),
     seeds: new Map(),
@@ -38,7 +38,7 @@ export class MissingFeature implements Feature, MissingList {
   readonly #expired = new ExpiredEntries();
   readonly #tick = new Alarm(Timer.MissingTick);
 
-  constructor(view: MembershipView) {
+  constructor(view: FeatureView) {
     this.#view = view;
   }
 

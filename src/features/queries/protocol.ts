@@ -10,7 +10,7 @@
 import { isLive, UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
 import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
 import type { Member } from '../../membership/contract/events.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { NO_VALUE, OWN_PREFIX } from '../kit/payload.ts';
 import { isLarge } from './large.ts';
@@ -50,7 +50,7 @@ export interface QueriesCounts {
 }
 
 export class QueryFeature implements Feature {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #forwarder: QueryForwarder;
   readonly #receivedQueries: ReceivedQueries;
@@ -61,7 +61,7 @@ export class QueryFeature implements Feature {
   #strayAnswers = 0;
   #strangers = 0;
 
-  constructor(view: MembershipView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
     this.#forwarder = new QueryForwarder(view, channels, (env, by, refusal) =>

@@ -7,7 +7,7 @@
 import { hasTags, type MemberInfo } from '../../membership/members/member-info.ts';
 import { coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { isLarge, LargeSends, refusalOf } from './large.ts';
 import { isWithin, pickDelegate, splitRange } from '../kit/fan-out-tree.ts';
@@ -28,7 +28,7 @@ interface QueryCopy {
 type RefusalListener = (env: QueryEnv, by: string, refusal: QueryAnswer) => void;
 
 export class QueryForwarder {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #large: LargeSends<QueryCopy>;
   readonly #onRefusal: RefusalListener;
@@ -39,7 +39,7 @@ export class QueryForwarder {
   rejected = 0;
 
   /** @param onRefusal called if a large payload has no way to a member */
-  constructor(view: MembershipView, channels: Channels, onRefusal: RefusalListener) {
+  constructor(view: FeatureView, channels: Channels, onRefusal: RefusalListener) {
     this.#view = view;
     this.#channels = channels;
     this.#large = new LargeSends(channels);
@@ -141,7 +141,7 @@ export class QueryForwarder {
     env.after(this.#view.config.gossipIntervalMs, Timer.QueryRetransmit, copy.timerNumber);
     if (isLarge(copy.query.payload)) return this.#sendLarge(env, copy);
     const isLast = ++copy.attempts === ATTEMPTS_MAX;
-    if (isLast) this.#view.packetChecks?.check(env, copy.to.peer);
+    if (isLast) this.#view.checkUdp(env, copy.to.peer);
     // A relay is only worth it for a member whose place no other one can take.
     const use = isLast && copy.members.length === 1 ? 'overdue' : 'rare';
     this.#channels.post(env, copy.to.peer, messageOf(copy, env.now), use, copy.timerNumber);

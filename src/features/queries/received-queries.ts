@@ -6,7 +6,7 @@
  */
 import { Alarm, coverageMark, type Peer } from '../../core/index.ts';
 import { type QueryEnv, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { isLarge, LargeSends, refusalOf } from './large.ts';
 import { NO_VALUE } from '../kit/payload.ts';
@@ -30,7 +30,7 @@ interface InboundQuery {
 }
 
 export class ReceivedQueries {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   /** Oldest first. */
   readonly #queries = new Map<QueryId, InboundQuery>();
@@ -42,7 +42,7 @@ export class ReceivedQueries {
   readonly #expiry = new Alarm(Timer.QueryExpiry);
   readonly #large: LargeSends<InboundQuery>;
 
-  constructor(view: MembershipView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
     this.#large = new LargeSends(channels);
@@ -142,7 +142,7 @@ export class ReceivedQueries {
     if (to === undefined) return; // It may be in the member list again at the next attempt.
     if (isLarge(reply.value)) return this.#sendLarge(env, inbound, to);
     const isOverdue = inbound.attempts >= ATTEMPTS_BEFORE_CHECK;
-    if (isOverdue) this.#view.packetChecks?.check(env, to);
+    if (isOverdue) this.#view.checkUdp(env, to);
     this.#channels.post(env, to, reply, isOverdue ? 'overdue' : 'rare', inbound.timerNumber);
   }
 

@@ -11,7 +11,7 @@ import type { MemberInfo, Tags } from '../../membership/members/member-info.ts';
 import { coverageMark, UsageError, nodeId, textBytes } from '../../core/index.ts';
 import { checkTags } from '../../membership/contract/config.ts';
 import { type QueryEnv, type QueryCounts, type QueryEnd, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { NO_RANGE } from '../kit/fan-out-tree.ts';
 import { NO_VALUE } from '../kit/payload.ts';
 import { isLarge } from './large.ts';
@@ -48,12 +48,12 @@ interface SentQuery {
 }
 
 export class SentQueries {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #forwarder: QueryForwarder;
   readonly #queries = new Map<QueryId, SentQuery>();
   readonly #byTimer = new Map<number, SentQuery>();
 
-  constructor(view: MembershipView, forwarder: QueryForwarder) {
+  constructor(view: FeatureView, forwarder: QueryForwarder) {
     this.#view = view;
     this.#forwarder = forwarder;
   }

@@ -10,7 +10,7 @@ import { coverageMark, HearsayError, UsageError, nodeId } from '../../core/index
 import type { LogRecord, Peer, ResourceUsage } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import { type RunOnceEnv, type JobOutcome, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { VOTE_MS } from './messages.ts';
 import type { Ticket, VoteMessage, VoteReply, VoteRequest } from './messages.ts';
 import type { Channels, Use } from '../channel/protocol.ts';
@@ -21,7 +21,7 @@ import { acceptsSender, isPermitted } from '../../membership/node-identity.ts';
 
 export class RunOnceFeature implements Feature {
   readonly voter: Voter;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #byId = new Map<number, Candidate>();
   readonly #byTicket = new Map<Ticket, Candidate>();
@@ -30,7 +30,7 @@ export class RunOnceFeature implements Feature {
   #list: VoterList | undefined;
   #strangers = 0;
 
-  constructor(view: MembershipView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
     this.voter = new Voter(view.self);

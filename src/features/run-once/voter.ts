@@ -7,7 +7,7 @@
  */
 import { coverageMark, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
 import type { RunOnceEnv } from './env.ts';
-import type { LocalMember } from '../../membership/list/local-member.ts';
+import type { ReadonlySelf } from '../../membership/list/feature-view.ts';
 import { readVote, writeVote } from './codec.ts';
 import { JOB_KEY_BYTES_MAX, VOTE_MS } from './messages.ts';
 import type { Vote, VoteReply, VoteRequest } from './messages.ts';
@@ -15,13 +15,13 @@ import type { Vote, VoteReply, VoteRequest } from './messages.ts';
 export class Voter {
   /** Number of votes that were forgotten early, for lack of room. */
   evicted = 0;
-  readonly #self: LocalMember;
+  readonly #self: ReadonlySelf;
   /** By key, oldest first. */
   readonly #votes = new Map<string, Vote & { readonly expiresMs: number }>();
   /** Latest due time of a forgotten vote. */
   #forgottenMs = -1;
 
-  constructor(self: LocalMember) {
+  constructor(self: ReadonlySelf) {
     this.#self = self;
   }
 

@@ -8,7 +8,7 @@ import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { Member } from '../../membership/contract/events.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { FRAGMENT_TYPE } from '../channel/messages.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
@@ -36,7 +36,7 @@ export interface DirectRequest {
 }
 
 export class SendFeature implements Feature {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #reassembly = new Reassembly();
   /** By id. */
@@ -49,7 +49,7 @@ export class SendFeature implements Feature {
   #rejected = 0;
   readonly #checks = new Alarm(Timer.DirectCheck);
 
-  constructor(view: MembershipView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
   }

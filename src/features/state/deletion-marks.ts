@@ -17,7 +17,7 @@
  * | runs | numbers of obsolete and of current versions in turn, from version 1 on, in base 36    |
  */
 import { coverageMark, type NodeId } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Entry, StateEntry } from './entry.ts';
 import type { EntryRow, EntryTable } from './entry-table.ts';
 import type { StateEnv } from './env.ts';
@@ -42,7 +42,7 @@ interface Replica {
 }
 
 export class DeletionMarks {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #replica: Replica;
   readonly #marks = new Map<NodeId, Mark>();
   /** Owners that may have departed with obsolete entries. */
@@ -50,7 +50,7 @@ export class DeletionMarks {
   /** Number of obsolete tombstones of each departed owner that wait for the marks of others. */
   readonly #waiting = new Map<NodeId, number>();
 
-  constructor(view: MembershipView, replica: Replica) {
+  constructor(view: FeatureView, replica: Replica) {
     this.#view = view;
     this.#replica = replica;
   }

@@ -8,7 +8,7 @@
  */
 import { isLive, type NodeId } from '../../core/index.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Member } from '../../membership/contract/events.ts';
 import type { Entry } from './entry.ts';
 import { memoryOf, ROW_BYTES, type EntryTable } from './entry-table.ts';
@@ -30,7 +30,7 @@ interface Departed extends Pick<Member, 'name' | 'nodeId' | 'start' | 'status'> 
 export class DepartedState {
   /** Number of members whose state was dropped for lack of room. */
   droppedCount = 0;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #table: EntryTable;
   readonly #largeValues: LargeValues;
   readonly #sizesMax: Sizes;
@@ -38,7 +38,7 @@ export class DepartedState {
   /** The members that have entries here. */
   readonly #held = new Set<Departed>();
 
-  constructor(view: MembershipView, table: EntryTable, largeValues: LargeValues) {
+  constructor(view: FeatureView, table: EntryTable, largeValues: LargeValues) {
     this.#view = view;
     this.#table = table;
     this.#largeValues = largeValues;

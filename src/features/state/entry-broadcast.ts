@@ -12,14 +12,14 @@ import { Alarm, coverageMark, type ResourceUsage } from '../../core/index.ts';
 import { STATE_MESSAGE_BYTES } from './codec.ts';
 import { transmitLimit } from '../../membership/broadcasts/broadcast-queue.ts';
 import { type StateEnv, Timer } from './env.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { MapCompleteness } from './map/map-completeness.ts';
 import { entryWithAge, type EntryRow } from './entry-table.ts';
 
 export class EntryBroadcast {
   /** Number of entries not broadcast because the queue was full. */
   droppedEntries = 0;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #completeness: MapCompleteness;
   readonly #stateQueue = new TransmitQueue<EntryRow>();
   readonly #mapQueue = new TransmitQueue<EntryRow>();
@@ -27,7 +27,7 @@ export class EntryBroadcast {
   readonly #round = new Alarm(Timer.StateGossip);
   #nextRoundMs = 0;
 
-  constructor(view: MembershipView, completeness: MapCompleteness) {
+  constructor(view: FeatureView, completeness: MapCompleteness) {
     this.#view = view;
     this.#completeness = completeness;
   }

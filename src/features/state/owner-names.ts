@@ -2,14 +2,14 @@
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { NodeId } from '../../core/index.ts';
 import type { Member } from '../../membership/contract/events.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 
 export class OwnerNames {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   /** Names of the other members, in any status. */
   readonly #names = new Map<NodeId, string>();
 
-  constructor(view: MembershipView) {
+  constructor(view: FeatureView) {
     this.#view = view;
     for (const slot of view.roster.slots()) this.#addOwner(view.roster.info(slot) as MemberInfo);
   }

@@ -14,7 +14,7 @@ import type { Channels } from '../channel/protocol.ts';
 import { type AnyStateMessage, type StateEnv, Timer } from './env.ts';
 import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import { encodeTags, isReserved, TAGS_KEY, fitInline } from '../../membership/wire/tags.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { AntiEntropy } from './sync/anti-entropy.ts';
 import type { SyncOutcome } from './sync/sync-initiator.ts';
 import { replaceLostValues } from './large-values/lost-values.ts';
@@ -30,10 +30,11 @@ import { InitialSync } from './sync/initial-sync.ts';
 import { ReplicaWaits } from './replicas/replica-waits.ts';
 import { restoreEntries, revalidateEntries } from './restore.ts';
 import { StateHandOver } from './state-hand-over.ts';
+import { servesData } from './serves-data.ts';
 
 export class StateFeature implements Feature {
   readonly replicaWaits: ReplicaWaits;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #shared: ProcessSharedData;
   readonly #replica: StateReplica;
   readonly #largeValues: LargeValues;
@@ -44,7 +45,7 @@ export class StateFeature implements Feature {
   #initialSync: InitialSync | undefined;
   #heldCache: { readonly changes: number; readonly entries: readonly HeldEntry[] } | undefined;
 
-  constructor(view: MembershipView, shared: ProcessSharedData, channels: Channels) {
+  constructor(view: FeatureView, shared: ProcessSharedData, channels: Channels) {
     this.#view = view;
     this.#shared = shared;
     this.#replica = new StateReplica(view, shared, channels, (env, row) =>
@@ -278,7 +279,7 @@ export class StateFeature implements Feature {
 
   handleMemberChange(env: StateEnv, before: Member | undefined, after: Member | undefined): void {
     if (before !== undefined && (after?.peer !== before.peer || !isLive(after.status))) {
-      this.#largeValues.removePeer(before.peer, this.#view.servesData(before.peer));
+      this.#largeValues.removePeer(before.peer, servesData(this.#view, before.peer));
     }
     const endedOwner = this.#replica.owners.applyMemberChange(before, after);
     if (endedOwner !== undefined) this.#replica.forgetOwner(env, endedOwner, before?.name ?? '');
@@ -375,7 +376,7 @@ export class StateFeature implements Feature {
   #handleClockSkew(env: StateEnv, from: Peer, { aheadMs, key }: StateClockSkew): void {
     const entry = this.#replica.table.map.rows.get(key)?.entry;
     if (entry !== undefined) {
-      this.#view.clusterClock.receiveTime(env, entry.stamp.wallMs - aheadMs);
+      this.#view.receiveClusterTime(env, entry.stamp.wallMs - aheadMs);
       this.#correctStamps(env);
     }
     this.#replica.clockSkew.emitStampRefused(env, key, aheadMs, from, true);

@@ -5,7 +5,7 @@
  * aside, see `EntryLog`. Limits do not apply to what a node has saved.
  */
 import type { Content, LogRecord } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Entry, MapEntry } from './entry.ts';
 import type { StateEnv } from './env.ts';
 import { referenceOf } from './large-values/available-values.ts';
@@ -16,7 +16,7 @@ import type { StateReplica } from './state-replica.ts';
 import { isPermitted } from '../../membership/node-identity.ts';
 
 interface RestoredNode {
-  readonly view: MembershipView;
+  readonly view: FeatureView;
   readonly replica: StateReplica;
 }
 

@@ -6,7 +6,7 @@ import type { Signer } from '../../membership/identity/signer.ts';
 import { ownsNodeId } from '../../membership/identity/statements.ts';
 import type { ItemStatement, ProofOf } from '../../membership/identity/statements.ts';
 import { endFault } from '../../membership/trust/trust.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { writeEntry } from './codec.ts';
 import type { Entry, MapEntry } from './entry.ts';
 import type { AnyStateMessage } from './env.ts';
@@ -60,7 +60,7 @@ export function signedEntry<E extends Entry>(entry: E, signer: Signer | undefine
 }
 
 /** Makes this node the writer of an entry. Undefined if its role does not allow that. */
-export function adoptedEntry(entry: MapEntry, { self }: MembershipView): MapEntry | undefined {
+export function adoptedEntry(entry: MapEntry, { self }: FeatureView): MapEntry | undefined {
   const { signer } = self;
   if (signer === undefined) return signedEntry(entry, signer);
   if (!permits(signer.grant.role, 'write', entry.key)) return undefined;
@@ -74,7 +74,7 @@ export function adoptedEntry(entry: MapEntry, { self }: MembershipView): MapEntr
  */
 export function restoredEntry(
   entry: MapEntry,
-  view: MembershipView,
+  view: FeatureView,
 ): MapEntry | IdentityFault | 'unsigned' {
   const { info, signer } = view.self;
   if (signer === undefined || entry.proof === undefined) {

@@ -13,7 +13,7 @@ import type { MapStatus } from './messages.ts';
 import type { StateEnv } from './env.ts';
 import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import { isReserved } from '../../membership/wire/tags.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import { ClockSkewReports } from './map/clock-skew-reports.ts';
 import { AvailableValues, referenceOf } from './large-values/available-values.ts';
@@ -48,13 +48,13 @@ export class StateReplica {
   restoredMs = 0;
   /** Time at which the restored map becomes stale, if this node has not joined by then. */
   staleAtMs = Infinity;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #mail: Mail;
   readonly #mapClock: MapClock;
   readonly #noRoomReports = new ReportLimit(NO_ROOM_REPORT_MS);
   #joinedMs = -Infinity;
 
-  constructor(view: MembershipView, shared: ProcessSharedData, channels: Channels, mail: Mail) {
+  constructor(view: FeatureView, shared: ProcessSharedData, channels: Channels, mail: Mail) {
     this.#view = view;
     this.#mail = mail;
     this.#mapClock = new MapClock(view);
@@ -295,7 +295,7 @@ export class StateReplica {
       if (entry.owner === this.ownNodeId) return 'not-mine';
       if (this.owners.nameOf(entry.owner) === undefined) return 'unknown-life';
       if (this.departed.refuses(entry, env.now)) return 'departed';
-    } else if (!this.#view.clusterClock.acceptsWriteTime(env, entry.stamp.wallMs)) {
+    } else if (!this.#view.admitWriteTime(env, entry.stamp.wallMs)) {
       return 'stamp-ahead';
     }
     // An old tombstone still deletes an older value.

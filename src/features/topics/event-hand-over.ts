@@ -12,6 +12,7 @@ import { RANGES_MAX, type FetchResponder } from './repair/fetch-responder.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { TopicContext } from './topic-context.ts';
 import { LEAVE_TIMEOUT_MS } from '../../membership/contract/config.ts';
+import { keepsCopies } from '../../membership/joining/keeps-copies.ts';
 
 export class EventHandOver implements FeatureHandOver {
   readonly #topics: TopicContext;
@@ -49,7 +50,7 @@ export class EventHandOver implements FeatureHandOver {
       recent.slice(0, RANGES_MAX).map((origin) => [origin, origin.range.last]),
     );
     for (const origin of this.#lastEvents.keys()) origin.markUnshared();
-    for (const { peer } of topics.overlay.links()) topics.view.phases.tell(env, peer);
+    for (const { peer } of topics.overlay.links()) topics.view.sendPhase(env, peer, 'tell');
   }
 
   isDone(): boolean {
@@ -95,7 +96,7 @@ export class EventHandOver implements FeatureHandOver {
         last > 0 &&
         first <= this.#replayFirst &&
         view.roster.isLivePeer(peer) &&
-        view.keepsCopies(peer),
+        keepsCopies(view, peer),
     );
   }
 

@@ -1,7 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { numberedEvents, publish, TopicCluster } from '../../../test/topics/topic-cluster.ts';
 import type { Node } from '../../../test/topics/topic-cluster.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { DIRECT_MEMBERS_MAX } from './event-mesh.ts';
 
 /** A cluster whose first member has published long enough to reach everyone directly. */
@@ -131,9 +131,11 @@ test('rare events open no connections', () => {
 test('one member running 0.4 keeps everyone on the tree, and is asked less and less often', () => {
   let questions = 0;
   const { expectAllAt, nodes, publishFor, world } = meshOf(12, ([publisher, old]) => {
-    const { phases } = viewOf(publisher!);
-    phases.levelOf = (peer) => Number(peer !== old!.self);
-    phases.ask = () => void questions++;
+    const view = viewOf(publisher!);
+    vi.spyOn(view.phases, 'levelOf').mockImplementation((peer) => Number(peer !== old!.self));
+    vi.spyOn(view, 'sendPhase').mockImplementation((_env, _to, mode) => {
+      if (mode === 'ask') questions++;
+    });
   });
   publishFor(20_000);
   expect(world.sent.get('channel-batch')).toBeUndefined();
@@ -159,8 +161,8 @@ test('a cluster that hovers around the limit announces once for each member that
   for (const { protocol } of nodes) expect(protocol.topics.degree).toBeLessThanOrEqual(8);
 });
 
-function viewOf({ protocol }: Node): MembershipView {
-  return (protocol as unknown as { view: MembershipView }).view;
+function viewOf({ protocol }: Node): FeatureView {
+  return (protocol as unknown as { view: FeatureView }).view;
 }
 
 /** Anti-entropy would repair the loss too, but only after some seconds. */

@@ -127,7 +127,7 @@ export class EventMesh {
     this.#nextAttemptMs = env.now + this.#retryMs;
     this.#retryMs = Math.min(RETRY_MS_MAX, 2 * this.#retryMs);
     const unknown = peers.filter((peer) => view.phases.levelOf(peer) < 1);
-    for (const peer of unknown) view.phases.ask(env, peer);
+    for (const peer of unknown) view.sendPhase(env, peer, 'ask');
     if (unknown.length === 0) for (const peer of peers) channels.open(env, peer);
   }
 

@@ -9,7 +9,8 @@ import {
   PublisherEventLog,
   type PlaceholderFactory,
 } from './publisher-event-log.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
+import { keepsCopies } from '../../membership/joining/keeps-copies.ts';
 import { EventTimeline } from './event-timeline.ts';
 import { BroadcastTree } from './overlay/broadcast-tree.ts';
 import { eventCount, sliceOf } from './event-pack.ts';
@@ -76,7 +77,7 @@ export class OriginLog {
   offeredTo = 0;
   /** The last event that another member is known to have. */
   sharedTo = 0;
-  readonly #view: Pick<MembershipView, 'keepsCopies'> | undefined;
+  readonly #view: FeatureView | undefined;
   readonly #total: { bytes: number };
   /** A link may still have an announcement of this log queued, which must then claim nothing. */
   #isRemoved = false;
@@ -117,7 +118,7 @@ export class OriginLog {
   openRequests = 0;
 
   /** @param total size of all logs of this node */
-  constructor(publisher: Origin, total = { bytes: 0 }, view?: Pick<MembershipView, 'keepsCopies'>) {
+  constructor(publisher: Origin, total = { bytes: 0 }, view?: FeatureView) {
     this.#view = view;
     this.#total = total;
     this.nodeId = publisher.nodeId;
@@ -245,7 +246,8 @@ export class OriginLog {
   /** @param hasAnswered the member has just sent events or a report, so its failures are reset */
   addClaim(peer: Peer, first: number, last: number, hasAnswered = false): void {
     const failures = hasAnswered ? 0 : (this.claims.get(peer)?.failures ?? 0);
-    if (last > this.sharedTo && this.#view?.keepsCopies(peer) !== false) this.sharedTo = last;
+    if (last > this.sharedTo && (this.#view === undefined || keepsCopies(this.#view, peer)))
+      this.sharedTo = last;
     this.claims.setNewest(peer, { first, last, failures });
   }
 

@@ -12,7 +12,7 @@ import { Alarm, BoundedMap, coverageMark, mix32, type NodeId } from '../../core/
 import { BodyStore } from './body-store.ts';
 import { EventBudget } from './event-budget.ts';
 import { Timer, type TopicEnv, type TopicEvent } from './env.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { EventRange } from './messages.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
 import { unpack } from './event-pack.ts';
@@ -24,7 +24,7 @@ import { ENDED_MAX, Publishers } from './publishers.ts';
 import { ANTI_ENTROPY_MS } from './times.ts';
 
 export class OriginLogs {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #overlay: Overlay;
   readonly #origins = new Map<NodeId, OriginLog>();
   /** The last delivered event of each removed log. Members that still have the log offer it. */
@@ -47,7 +47,7 @@ export class OriginLogs {
   /** True once the application has added a listener. New packs are then emitted whole. */
   hasListened = false;
 
-  constructor(view: MembershipView, overlay: Overlay) {
+  constructor(view: FeatureView, overlay: Overlay) {
     this.#overlay = overlay;
     this.#view = view;
     this.publishers = new Publishers(view);

@@ -29,7 +29,7 @@ import {
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import { type TopicEnv, type TopicEvent, Timer } from './env.ts';
 import type { Member } from '../../membership/contract/events.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { checkBody, checkKey, checkTopic, streamedBytesMax } from './published-event.ts';
 import type { TopicFlow, TopicMessage } from './messages.ts';
 import { decodeTraceQuestion, encodeTraceReport } from './trace/trace-report.ts';
@@ -82,7 +82,7 @@ export class TopicFeature implements Feature {
   /** A valid topic, which is not checked again. */
   #checkedTopic = 'topic';
 
-  constructor(view: MembershipView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels) {
     const topics = new TopicContext(view, channels);
     const sender = new LinkSender(topics);
     const rangeRequests = new PublisherRangeRequests(topics);
@@ -284,7 +284,7 @@ export class TopicFeature implements Feature {
   }
 
   handlePhaseChange(env: TopicEnv, peer: Peer): void {
-    if (this.#topics.view.isLeaving(peer)) this.#replayFetcher.wake(env);
+    if (this.#topics.view.phases.isLeavingPeer(peer)) this.#replayFetcher.wake(env);
   }
 
   handleChannelChange(env: TopicEnv, peer: Peer): void {

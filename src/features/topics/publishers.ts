@@ -1,5 +1,5 @@
 import { BoundedMap, isLive, type NodeId, type Peer } from '../../core/index.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { TopicEnv } from './env.ts';
 import type { OriginLog } from './origin-log.ts';
 import type { Origin } from './published-event.ts';
@@ -8,9 +8,9 @@ import type { Origin } from './published-event.ts';
 export class Publishers {
   /** Instances that are listed as dead, and whose port has refused a connection. */
   readonly crashed = new BoundedMap<NodeId, true>(ENDED_MAX);
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
 
-  constructor(view: MembershipView) {
+  constructor(view: FeatureView) {
     this.#view = view;
   }
 

@@ -1,7 +1,7 @@
 import type { Peer } from '../../core/index.ts';
 import { ReportLimit } from '../../core/limits/report-limit.ts';
 import type { ReceiverLags, TopicEnv } from './env.ts';
-import type { MembershipView } from '../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { OriginLog } from './origin-log.ts';
 import { OriginLogs } from './origin-logs.ts';
@@ -12,7 +12,7 @@ import { REPLY_MS_MAX } from './times.ts';
 
 /** Shared by all parts of the topic feature: stored events, links, traces and counters. */
 export class TopicContext {
-  readonly view: MembershipView;
+  readonly view: FeatureView;
   readonly channels: Channels;
   readonly origins: OriginLogs;
   readonly overlay: Overlay;
@@ -31,7 +31,7 @@ export class TopicContext {
   askedMs = -Infinity;
   readonly #warnings = new ReportLimit(WARNING_INTERVAL_MS);
 
-  constructor(view: MembershipView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels) {
     this.view = view;
     this.channels = channels;
     this.overlay = new Overlay(view);

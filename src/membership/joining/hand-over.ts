@@ -12,6 +12,7 @@ import type { Undelivered } from '../contract/events.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import { isGuest } from '../members/guest.ts';
 import { Timer } from '../contract/timers.ts';
+import { keepsCopies } from './keeps-copies.ts';
 
 export class HandOver {
   readonly #view: MembershipView;
@@ -31,7 +32,7 @@ export class HandOver {
     this.#startMs = env.now;
     this.#endMs = env.now + timeoutMs;
     this.#messagesReceived = view.messagesReceived;
-    view.missing?.requestList(env);
+    view.features?.missing?.requestList(env);
     this.#chooseSuccessor(env);
   }
 
@@ -52,7 +53,7 @@ export class HandOver {
     const isSource = phases.own.hasData && this.#features.some((each) => each.servesNewcomers);
     if (!isSource || isGuest(self.info)) return [];
     const staying = [...this.#view.liveMembers()].filter(
-      (info) => !isGuest(info) && !this.#view.isLeaving(info.peer),
+      (info) => !isGuest(info) && !this.#view.phases.isLeavingPeer(info.peer),
     );
     const isSyncing = ({ peer }: MemberInfo): boolean => phases.of(peer)?.phase === 'syncing';
     return staying.every(isSyncing) ? staying : [];
@@ -107,7 +108,7 @@ export class HandOver {
 
   /** True if a process is missing, or may have started since discovery has shown its list. */
   get #expectsMember(): boolean {
-    const { missing } = this.#view;
+    const missing = this.#view.features?.missing;
     if (missing === undefined) return false;
     const isListOld = missing.listedMs > -Infinity && missing.listedMs <= this.#startMs;
     return missing.all.length > 0 || (isListOld && this.#rounds < LIST_ROUNDS);
@@ -120,8 +121,8 @@ export class HandOver {
   /** True if the successor has turned out to be leaving, and another process may stay. */
   get #isSuccessorLeaving(): boolean {
     const peer = this.successor?.peer;
-    if (peer === undefined || !this.#view.isLeaving(peer)) return false;
-    return this.#expectsMember || !this.#view.keepsCopies(peer);
+    if (peer === undefined || !this.#view.phases.isLeavingPeer(peer)) return false;
+    return this.#expectsMember || !keepsCopies(this.#view, peer);
   }
 
   #chooseSuccessor(env: MembershipEnv): void {
@@ -134,7 +135,7 @@ export class HandOver {
   /** Prefers a member that stays, because two that leave would only swap their data. */
   #pickSuccessor({ random }: MembershipEnv): number {
     const { roster, selfSlot } = this.#view;
-    const stays = (slot: number): boolean => this.#view.keepsCopies(roster.info(slot)!.peer);
+    const stays = (slot: number): boolean => keepsCopies(this.#view, roster.info(slot)!.peer);
     const slot = this.#view.pickReachable(random);
     if (slot < 0 || stays(slot)) return slot;
     return roster.pickSome(roster.live, random, selfSlot, slot).find(stays) ?? slot;

@@ -100,7 +100,7 @@ export class ListServer {
     const info = roster.info(slot);
     if (info === undefined || info.peer === newcomer || roster.status(slot) !== 'alive')
       return false;
-    return info.streams === 'yes' && !isGuest(info) && !this.#list.isLeaving(info.peer);
+    return info.streams === 'yes' && !isGuest(info) && !this.#list.phases.isLeavingPeer(info.peer);
   }
 
   #sendList(env: MembershipEnv, to: Peer): void {

@@ -14,7 +14,7 @@ test('dead members are contacted again and again, whichever instance is there', 
   expect(asked.length).toBeLessThan(80);
 });
 
-test('the address of a dead member is contacted less and less while a stranger answers', () => {
+test('the address of a dead member is contacted less and less while a foreign node answers', () => {
   const world = new IsolatedNode(CALM).startAmong('b', 'c', 'd');
   world.gossip('b', world.update('c', 'dead'), world.update('d', 'dead'));
   const attempts = { c: 0, d: 0 };
@@ -25,7 +25,7 @@ test('the address of a dead member is contacted less and less while a stranger a
     if (asked.includes(world.anyoneAt('d'))) attempts.d++;
     if (!asked.includes(world.anyoneAt('c'))) continue;
     attempts.c++;
-    world.command((node, env) => node.handleStranger(env, world.address('c')));
+    world.command((node, env) => node.handleForeignNode(env, world.address('c')));
   }
   expect(attempts.d).toBeGreaterThan(600);
   expect(attempts.c).toBeGreaterThan(5);

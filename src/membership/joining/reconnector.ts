@@ -7,6 +7,7 @@ import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { Timer } from '../contract/timers.ts';
+import type { MemberInfo } from '../members/member-info.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 
 export class Reconnector {
@@ -18,6 +19,10 @@ export class Reconnector {
   #byStream = false;
   /** New seeds that wait for `Timer.TryDiscovered`. */
   #discovered: Address[] | undefined;
+  /** Dead members at whose address a foreign node answers. */
+  #backoffs:
+    | WeakMap<MemberInfo, { readonly sinceMs: number; readonly untilMs: number }>
+    | undefined;
 
   constructor(view: MembershipView, joinClient: JoinClient, pushPull: PushPull) {
     this.#view = view;
@@ -92,6 +97,26 @@ export class Reconnector {
     this.#contact(env, this.#view.book.anyoneAt(peer));
   }
 
+  /**
+   * Backs off from the dead members at an address where a foreign node answers: one with another
+   * key or cluster name. It never gives up, because a member may have the wrong key for a while.
+   */
+  handleForeignNode(now: number, address: Address): void {
+    for (const info of this.#view.deadMembers()) {
+      if (this.#view.book.addressOf(info.peer) !== address) continue;
+      const sinceMs = this.#backoffs?.get(info)?.sinceMs ?? now;
+      const untilMs = now + Math.min(now - sinceMs, BACKOFF_MS_MAX);
+      (this.#backoffs ??= new WeakMap()).set(info, { sinceMs, untilMs });
+    }
+  }
+
+  /** Dead members, except those at whose address a foreign node has recently answered. */
+  *#membersToRetry(now: number): Generator<MemberInfo> {
+    for (const info of this.#view.deadMembers()) {
+      if (now >= (this.#backoffs?.get(info)?.untilMs ?? now)) yield info;
+    }
+  }
+
   /** Number of attempts in this interval. `chance`, from 0 to 1, decides how it is rounded. */
   #tries(candidates: number, chance: number): number {
     const share = (candidates * TRIES_PER_CANDIDATE) / Math.max(1, this.#view.roster.live);
@@ -109,7 +134,7 @@ export class Reconnector {
   #candidates({ now, self }: MembershipEnv): Peer[] {
     const { book } = this.#view;
     const candidates: Peer[] = [];
-    for (const { peer } of this.#view.soughtMembers(now)) candidates.push(peer);
+    for (const { peer } of this.#membersToRetry(now)) candidates.push(peer);
     const missing = this.#view.withoutMembers(this.#joinClient.expectedAddresses(now));
     for (const seed of missing) candidates.push(book.peer(seed, ANYONE));
     return candidates.filter((peer) => book.addressOf(peer) !== book.addressOf(self));
@@ -124,3 +149,5 @@ const PROMPT_MEMBERS_MAX = 8;
 const GOSSIP_ROUNDS = 8;
 /** Attempts of one node in each interval. */
 const TRIES_MAX = 16;
+/** The new owner of an address then gets a few packets an hour. */
+const BACKOFF_MS_MAX = 3_600_000;

@@ -34,7 +34,7 @@ export class SeedReplies implements JoinProgress {
 
   get hasSilentSeeds(): boolean {
     // The check of a port gives up on a vanished machine much sooner than a join request does.
-    const closed = this.#view.missing?.closedPorts;
+    const closed = this.#view.features?.missing?.closedPorts;
     const silent = [...this.#seeds].filter(
       ([seed, state]) => state === 'silent' && !closed?.has(seed),
     );

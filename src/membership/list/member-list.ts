@@ -7,8 +7,7 @@ import {
   type MemberUpdate,
   type Tags,
 } from '../members/member-info.ts';
-import type { MissingList } from './missing-process.ts';
-import { isGuest } from '../members/guest.ts';
+import type { FeatureFacts } from './feature-view.ts';
 import type { MemberInterner } from '../members/member-interner.ts';
 import { MESSAGE_BYTES } from '../wire/codec.ts';
 import type { HearsayConfig } from '../contract/config.ts';
@@ -35,8 +34,6 @@ type PacketType = Extract<PacketMessage, { readonly updates: readonly MemberUpda
 
 /** Members that one node knows, itself included, and what it sends about them. */
 export abstract class MemberList {
-  /** Set if discovery tells which processes run. */
-  missing: MissingList | undefined;
   // The fields that most messages need come first, so that they share a cache line.
   readonly config: SharedConfig;
   readonly roster: MemberTable;
@@ -62,10 +59,8 @@ export abstract class MemberList {
   readonly interner: MemberInterner;
   readonly streamSender = new StreamSender(() => this.nextSeq());
   /** Undefined as long as no feature is used. */
-  features: FeatureHooks | undefined;
+  features: (FeatureHooks & FeatureFacts) | undefined;
   readonly phases: Phases = new Phases(this);
-  /** Result of the last search for a leaving member, and the versions that it holds for. */
-  #leaverSearch: { readonly version: number; readonly found: boolean } | undefined;
   /** These two are set by the protocol. */
   packetChecks: PacketChecks | undefined;
   bursts: Bursts | undefined;
@@ -201,49 +196,6 @@ export abstract class MemberList {
     return slot !== this.selfSlot && this.roster.isLive(slot);
   }
 
-  /** True for another live member. One that has left still serves a node in its first sync. */
-  servesData(peer: Peer): boolean {
-    if (this.isOtherMember(peer)) return true;
-    return this.hasLeft(peer) && this.phases.isSyncing && this.phases.of(peer)?.hasData === true;
-  }
-
-  hasLeft(peer: Peer): boolean {
-    const slot = this.roster.slotOfPeer(peer);
-    return slot >= 0 && this.roster.status(slot) === 'left';
-  }
-
-  /** False for a guest or a leaving member, which end soon, unless no process lasts longer. */
-  keepsCopies(peer: Peer): boolean {
-    const info = this.roster.info(this.roster.slotOfPeer(peer));
-    const rank = info === undefined ? STAYING : this.#rankOf(info);
-    if (rank === STAYING) return true;
-    if (this.missing !== undefined && this.missing.all.length > 0) return false;
-    for (const other of this.liveMembers()) {
-      if (this.#rankOf(other) > rank && this.isOtherMember(other.peer)) return false;
-    }
-    return true;
-  }
-
-  isLeaving(peer: Peer): boolean {
-    return this.phases.of(peer)?.phase === 'leaving';
-  }
-
-  /** True while a member other than a guest hands its data over. */
-  get hasLeavingMember(): boolean {
-    const version = this.roster.version + this.phases.version;
-    if (this.#leaverSearch?.version !== version) {
-      const found = [...this.liveMembers()].some(
-        (one) => this.isLeaving(one.peer) && !isGuest(one),
-      );
-      this.#leaverSearch = { version, found };
-    }
-    return this.#leaverSearch.found;
-  }
-
-  #rankOf(info: MemberInfo): number {
-    return isGuest(info) ? STAYING - 2 : STAYING - Number(this.isLeaving(info.peer));
-  }
-
   /** Returns a random other member. Undefined if alone. */
   pickPeer(random: Random): Peer | undefined {
     return this.roster.info(this.#pickPartner(random))?.peer;
@@ -273,6 +225,26 @@ export abstract class MemberList {
     for (const slot of relays === undefined ? slots : new Set([...slots, ...relays])) {
       env.send(this.roster.info(slot)!.peer, message);
     }
+  }
+
+  sendPhase(env: MembershipEnv, to: Peer, mode: 'tell' | 'ask'): void {
+    this.phases[mode](env, to);
+  }
+
+  checkUdp(env: MembershipEnv, peer: Peer): void {
+    this.packetChecks?.check(env, peer);
+  }
+
+  finishInitialSync(): void {
+    this.phases.isSyncing = false;
+  }
+
+  receiveClusterTime(env: MembershipEnv, wallMs: number): void {
+    this.clusterClock.receiveTime(env, wallMs);
+  }
+
+  admitWriteTime(env: MembershipEnv, wallMs: number): boolean {
+    return this.clusterClock.acceptsWriteTime(env, wallMs);
   }
 
   /** Puts the last sender, which is probably alive, in place of the first of these members. */
@@ -362,5 +334,3 @@ const NO_UPDATES: readonly MemberUpdate[] = [];
 const PICK_RETRIES = 2;
 /** Number of bits, less one, in the bitmap of suspected routes. */
 const ROUTES_MASK = 31;
-/** Rank of a member that is neither a guest nor leaving. */
-const STAYING = 2;

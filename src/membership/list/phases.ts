@@ -41,6 +41,10 @@ export class Phases {
     return this.#known?.get(this.#node.book.nodeIdOf(peer));
   }
 
+  isLeavingPeer(peer: Peer): boolean {
+    return this.of(peer)?.phase === 'leaving';
+  }
+
   levelOf(peer: Peer): number {
     return this.of(peer)?.level ?? 0;
   }

@@ -18,6 +18,7 @@ import { verifyDeath, reconcileWithKnown } from './incoming-update.ts';
 import type { UpdateSource } from './incoming-update.ts';
 import { eventsForChange, isCrash } from '../list/member-events.ts';
 import { isGuest } from '../members/guest.ts';
+import type { FeatureView } from '../list/feature-view.ts';
 import { MemberList } from '../list/member-list.ts';
 import { handleUpdateAboutSelf } from './refutation.ts';
 import { encodeAddress, SAVED_ADDRESSES_MAX } from '../contract/saved-records.ts';
@@ -26,7 +27,7 @@ import { HEALTH_SCORE_MAX, LocalHealth } from './local-health.ts';
 import { RecentRefutations } from './recent-refutations.ts';
 import { Suspicions } from './suspicions.ts';
 
-export class MembershipView extends MemberList {
+export class MembershipView extends MemberList implements FeatureView {
   /** Start of the next probe period. Other timers align with it, see `contract/beat.ts`. */
   beatMs = 0;
   readonly #recentUpdates: (MemberUpdate | undefined)[] = Array.from({ length: RECENT_MASK + 1 });
@@ -38,10 +39,6 @@ export class MembershipView extends MemberList {
   massFailure!: MassFailure;
   /** Number of the other live members that are guests. */
   #guests = 0;
-  /** Dead members at whose address a stranger answers: since when, and the end of the wait. */
-  #strangers:
-    | WeakMap<MemberInfo, { readonly sinceMs: number; readonly untilMs: number }>
-    | undefined;
 
   /** Number of live members without guests, but with this node. */
   get liveWithoutGuests(): number {
@@ -64,26 +61,6 @@ export class MembershipView extends MemberList {
   syncWithNewRelay(env: MembershipEnv): void {
     const relay = this.zones && this.roster.info(this.zones.takeNewRelay());
     if (relay !== undefined) this.features?.syncWith(env, relay.peer, false);
-  }
-
-  /**
-   * Notes that a node with another key or cluster answers at an address. The waits of its dead
-   * members double but do not end, because a member may have got a wrong key for a while.
-   */
-  noteStranger(now: number, address: Address): void {
-    for (const info of this.deadMembers()) {
-      if (this.book.addressOf(info.peer) !== address) continue;
-      const sinceMs = this.#strangers?.get(info)?.sinceMs ?? now;
-      const untilMs = now + Math.min(now - sinceMs, STRANGER_WAIT_MS_MAX);
-      (this.#strangers ??= new WeakMap()).set(info, { sinceMs, untilMs });
-    }
-  }
-
-  /** Dead members, without those at whose address a stranger has lately answered. */
-  *soughtMembers(now: number): Generator<MemberInfo> {
-    for (const info of this.deadMembers()) {
-      if (now >= (this.#strangers?.get(info)?.untilMs ?? now)) yield info;
-    }
   }
 
   /** Adds members as if received by push-pull, without a broadcast. */
@@ -397,7 +374,5 @@ export class MembershipView extends MemberList {
 
 /** More after a restart of many machines. A missed one repeats its ping soon. */
 const REPLACED_MAX = 32;
-/** The new owner of an address then gets a few packets in an hour. */
-const STRANGER_WAIT_MS_MAX = 3_600_000;
 /** Number of recent updates, less one: two cache lines. */
 const RECENT_MASK = 15;

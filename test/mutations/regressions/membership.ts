@@ -174,8 +174,8 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     id: 'application-guests-hand-to-each-other',
     what: 'two scripts hand their events to each other while the server is missing',
     checker: 'lost-event',
-    file: 'membership/list/member-list.ts',
-    text: 'this.missing.all.length > 0',
+    file: 'membership/joining/keeps-copies.ts',
+    text: 'missing.all.length > 0',
     instead: 'false',
   },
   {

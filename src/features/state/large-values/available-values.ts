@@ -13,7 +13,7 @@ import type { Entry, StateEntry } from '../entry.ts';
 import type { StateEnv } from '../env.ts';
 import type { ProcessSharedData } from '../../../membership/contract/process-shared-data.ts';
 import { decodeTags, isReserved, TAGS_KEY } from '../../../membership/wire/tags.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import type { OwnerNames } from '../owner-names.ts';
 import type { EntryRow, KeySpace } from '../entry-table.ts';
@@ -25,7 +25,7 @@ export type VisibleEntry<E extends Entry> = Omit<E, 'value'> & { readonly value:
 
 export class AvailableValues {
   readonly largeValues: LargeValues;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #owners: OwnerNames;
   readonly #pending = new PendingRows();
   /** Pending rows that were written again, and the few of them with an interim entry. */
@@ -35,7 +35,7 @@ export class AvailableValues {
   readonly #fetchedMs = new WeakMap<EntryRow, number>();
 
   constructor(
-    view: MembershipView,
+    view: FeatureView,
     shared: ProcessSharedData,
     channels: Channels,
     owners: OwnerNames,

@@ -16,7 +16,7 @@ import type {
   ResourceUsage,
 } from '../../../core/index.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { ANSWER_MS } from '../../channel/way.ts';
 import { MAILED_BYTES_MAX } from '../value.ts';
@@ -24,12 +24,14 @@ import { BATCH_BYTES_MAX, BATCH_VALUES_MAX } from './messages.ts';
 import type { BatchMessage, ChunkMessage, ChunkRequest } from './messages.ts';
 import { ValueBatches } from './value-batches.ts';
 import { preparedPages } from '../../../membership/wire/pages.ts';
+import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import { FETCHES_MAX, NO_CHUNKS, ValueFetcher, type LargeValueListener } from './value-fetcher.ts';
+import { servesData } from '../serves-data.ts';
 
 export class LargeValues {
   readonly fetcher: ValueFetcher;
   readonly batches: ValueBatches;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #crypto: Crypto;
   readonly #channels: Channels;
   readonly #listener: LargeValueListener;
@@ -39,12 +41,7 @@ export class LargeValues {
   #strangers = 0;
   readonly #retries = new Alarm(Timer.ChunkRetry);
 
-  constructor(
-    view: MembershipView,
-    crypto: Crypto,
-    channels: Channels,
-    listener: LargeValueListener,
-  ) {
+  constructor(view: FeatureView, crypto: Crypto, channels: Channels, listener: LargeValueListener) {
     this.#view = view;
     this.#crypto = crypto;
     this.#channels = channels;
@@ -143,7 +140,7 @@ export class LargeValues {
   }
 
   handleChunkMessage(env: StateEnv, from: Peer, message: ChunkMessage): void {
-    if (!this.#view.servesData(from)) {
+    if (!servesData(this.#view, from)) {
       this.#strangers++;
       return;
     }
@@ -257,7 +254,7 @@ export class LargeValues {
   }
 
   #addHolder(reference: ContentReference, peer: Peer): void {
-    if (this.#view.keepsCopies(peer)) this.#store.addHolder(reference, peer);
+    if (keepsCopies(this.#view, peer)) this.#store.addHolder(reference, peer);
   }
 
   #put(env: StateEnv, content: Content, extraBytes: number): boolean {

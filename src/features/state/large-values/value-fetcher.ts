@@ -11,9 +11,10 @@ import { coverageMark } from '../../../core/index.ts';
 import type { Content, ContentReference, Crypto, Peer } from '../../../core/index.ts';
 import type { ContentStore } from './content-store.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Chunk, ChunkUnavailable } from './messages.ts';
 import { MissingValues, type MissingValue } from './missing-values.ts';
+import { servesData } from '../serves-data.ts';
 
 export interface LargeValueListener {
   /** A missing value is in memory now. */
@@ -29,7 +30,7 @@ export class ValueFetcher {
     'chunks-unasked': 0,
     'values-overdue': 0,
   };
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #crypto: Crypto;
   readonly #store: ContentStore;
   readonly #listener: LargeValueListener;
@@ -42,7 +43,7 @@ export class ValueFetcher {
   #overdueAtMs: number | undefined;
 
   constructor(
-    view: MembershipView,
+    view: FeatureView,
     crypto: Crypto,
     store: ContentStore,
     listener: LargeValueListener,
@@ -111,7 +112,7 @@ export class ValueFetcher {
       this.#missing.get(reference) ?? this.#missing.add(reference, env.now, lastFetchMs);
     for (const peer of holders) {
       if (missing.holders.size < HOLDERS_MAX) missing.holders.add(peer);
-      if (this.#view.servesData(peer)) this.fetchOf(reference)?.addPartner(peer);
+      if (servesData(this.#view, peer)) this.fetchOf(reference)?.addPartner(peer);
     }
     // Thousands of values without room must not each start a search through the queue.
     if (this.#refuses(env, missing)) return;
@@ -179,7 +180,7 @@ export class ValueFetcher {
       }
       this.#missing.startFetch(reference, env.now); // Takes it out of the queue.
       const fetch = new ContentFetch(reference, this.#crypto, env.now);
-      for (const peer of holders) if (this.#view.servesData(peer)) fetch.addPartner(peer);
+      for (const peer of holders) if (servesData(this.#view, peer)) fetch.addPartner(peer);
       this.#fetches.set(contentKey(reference), fetch);
       this.#idleTicks = 0;
       this.#addRandomSource(env, fetch);

@@ -19,7 +19,7 @@ import {
   type ResourceUsage,
 } from '../../../core/index.ts';
 import type { Member } from '../../../membership/contract/events.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { Turn } from '../../channel/turn.ts';
 import { RELAY_MS } from '../../channel/way.ts';
@@ -60,7 +60,7 @@ interface Page {
 export class EntryMail {
   /** Number of times that a member has not read its mail in time. */
   droppedCount = 0;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #replica: StateReplica;
   readonly #antiEntropy: AntiEntropy;
@@ -83,7 +83,7 @@ export class EntryMail {
   readonly #checks = new Alarm(Timer.MailCheck);
 
   constructor(
-    view: MembershipView,
+    view: FeatureView,
     channels: Channels,
     replica: StateReplica,
     antiEntropy: AntiEntropy,

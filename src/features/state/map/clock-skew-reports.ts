@@ -7,17 +7,17 @@ import { RateLimit, ReportLimit, type Peer } from '../../../core/index.ts';
 import { AGE_MS_MAX } from '../../../membership/members/member-info.ts';
 import type { StateEnv } from '../env.ts';
 import type { ProcessSharedData } from '../../../membership/contract/process-shared-data.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { OwnerNames } from '../owner-names.ts';
 
 export class ClockSkewReports {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #owners: OwnerNames;
   readonly #shared: ProcessSharedData;
   readonly #replies = new RateLimit(1);
   readonly #events = new ReportLimit(60_000);
 
-  constructor(view: MembershipView, owners: OwnerNames, shared: ProcessSharedData) {
+  constructor(view: FeatureView, owners: OwnerNames, shared: ProcessSharedData) {
     this.#view = view;
     this.#owners = owners;
     this.#shared = shared;

@@ -8,14 +8,14 @@
 import { HybridClock, STAMP_AHEAD_MS_MAX, type Stamp } from './hybrid-clock.ts';
 import type { MapEntry } from '../entry.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { EntryRow } from '../entry-table.ts';
 
 export class MapClock {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   #clock = new HybridClock();
 
-  constructor(view: MembershipView) {
+  constructor(view: FeatureView) {
     this.#view = view;
   }
 

@@ -8,14 +8,14 @@
 import type { Value } from '../value.ts';
 import { coverageMark, UsageError } from '../../../core/index.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import type { StateReplica } from '../state-replica.ts';
 
 export class PendingMapWrites {
   /** Number of delayed writes for which there was no room. */
   dropped = 0;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #replica: StateReplica;
   readonly #antiEntropy: AntiEntropy;
   readonly #pending = new Map<string, Value | undefined>();
@@ -23,7 +23,7 @@ export class PendingMapWrites {
   /** Number of the current attempt to sync; 0: none. */
   #attempt = 0;
 
-  constructor(view: MembershipView, replica: StateReplica, antiEntropy: AntiEntropy) {
+  constructor(view: FeatureView, replica: StateReplica, antiEntropy: AntiEntropy) {
     this.#view = view;
     this.#replica = replica;
     this.#antiEntropy = antiEntropy;

@@ -9,7 +9,7 @@ import { compareEntries, type Entry } from '../entry.ts';
 import { Alarm, type NodeId, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels, Use } from '../../channel/protocol.ts';
 import type { EntryMail } from '../mail/entry-mail.ts';
 import type { StateParcel } from '../mail/messages.ts';
@@ -30,7 +30,7 @@ interface ReplicaWait {
 }
 
 export class ReplicaWaits {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #replica: StateReplica;
   readonly #mail: EntryMail;
@@ -45,7 +45,7 @@ export class ReplicaWaits {
   #load = 0;
   #lastId = 0;
 
-  constructor(view: MembershipView, channels: Channels, replica: StateReplica, mail: EntryMail) {
+  constructor(view: FeatureView, channels: Channels, replica: StateReplica, mail: EntryMail) {
     this.#view = view;
     this.#channels = channels;
     this.#replica = replica;

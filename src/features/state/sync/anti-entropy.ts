@@ -14,7 +14,7 @@ import type {
   StateSymbols,
 } from '../messages.ts';
 import { type StateEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { PACKETS_MAX, SyncResponder, RESPONDER_SESSIONS_MAX } from './sync-responder.ts';
 import { removeOldSessions } from './sync-responder.ts';
 import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';
@@ -25,7 +25,7 @@ import { SymbolPreparation } from './symbol-preparation.ts';
 type StateSyncMessage = StateChecksum | StateEqual | StateSymbols | StateRequest | StateEntries;
 
 export class AntiEntropy {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #replica: StateReplica;
   readonly #preparation = new SymbolPreparation<SyncOutcome>();
   readonly #initiator: SyncInitiator;
@@ -50,7 +50,7 @@ export class AntiEntropy {
   /** True from a sign that another member has entries, until a sync of this node is complete. */
   #expectsEntries = false;
 
-  constructor(view: MembershipView, replica: StateReplica) {
+  constructor(view: FeatureView, replica: StateReplica) {
     this.#view = view;
     this.#replica = replica;
     this.#responder = new SyncResponder(view, replica, this.#preparation);

@@ -18,7 +18,7 @@
  */
 import type { Address, NodeId, Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { StateChecksum, StateMessage } from '../messages.ts';
 import type { StateReplica } from '../state-replica.ts';
@@ -34,7 +34,7 @@ type State =
   | { readonly type: 'values'; readonly wait: ValueWait; readonly isCopy: boolean };
 
 export class InitialSync {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #antiEntropy: AntiEntropy;
   readonly #replica: StateReplica;
   readonly #sources: SyncSources;
@@ -45,7 +45,7 @@ export class InitialSync {
   #partialSyncs = 0;
 
   constructor(
-    view: MembershipView,
+    view: FeatureView,
     antiEntropy: AntiEntropy,
     replica: StateReplica,
     join: JoinProgress,
@@ -75,8 +75,8 @@ export class InitialSync {
   /** Returns true if the answer to this request must wait. */
   holds(env: StateEnv, from: Peer, request: StateChecksum): boolean {
     if (this.#isDone) return false;
-    const { book, phases } = this.#view;
-    if (!this.#sources.hasData(from)) phases.tell(env, from);
+    const { book } = this.#view;
+    if (!this.#sources.hasData(from)) this.#view.sendPhase(env, from, 'tell');
     if (this.#mayAnswer(from)) return false;
     if (this.#held.size < HELD_MAX)
       this.#held.set(book.nodeIdOf(from), [book.addressOf(from), request]);
@@ -132,7 +132,7 @@ export class InitialSync {
 
   #finish(env: StateEnv, isCopy: boolean): void {
     this.#state = { type: 'done' };
-    this.#view.phases.isSyncing = false;
+    this.#view.finishInitialSync();
     if (!isCopy) env.emit({ type: 'synced-without-source', lost: this.#sources.lostSource });
     env.emit({ type: 'synced' });
   }
@@ -150,7 +150,7 @@ export class InitialSync {
       const peer = this.#view.book.peer(address, nodeId);
       if (!this.#mayAnswer(peer)) continue;
       this.#held.delete(nodeId);
-      if (this.#isDone) this.#view.phases.tell(env, peer);
+      if (this.#isDone) this.#view.sendPhase(env, peer, 'tell');
       this.#antiEntropy.handleMessage(env, peer, request);
       this.handleMessage(env, peer, request);
     }

@@ -1,15 +1,16 @@
 /** Sends the requests of the first sync, and repeats them with backoff in case they are lost. */
 import type { Peer } from '../../../core/index.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { StateEnv } from '../env.ts';
 import type { StateMessage } from '../messages.ts';
 import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
 import type { StateReplica } from '../state-replica.ts';
 import type { AntiEntropy } from './anti-entropy.ts';
 import type { SyncPlan } from './sync-sources.ts';
+import { hasLeft } from '../serves-data.ts';
 
 export class SyncAttempts {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #antiEntropy: AntiEntropy;
   readonly #replica: StateReplica;
   #partner: Peer | undefined;
@@ -17,7 +18,7 @@ export class SyncAttempts {
   #count = 0;
   #retryInMs = 0;
 
-  constructor(view: MembershipView, antiEntropy: AntiEntropy, replica: StateReplica) {
+  constructor(view: FeatureView, antiEntropy: AntiEntropy, replica: StateReplica) {
     this.#view = view;
     this.#antiEntropy = antiEntropy;
     this.#replica = replica;
@@ -45,9 +46,9 @@ export class SyncAttempts {
     this.#retryInMs = RETRY_MS << (partner === undefined ? 0 : Math.min(this.#count, 3));
     this.#count++;
     if (partner === undefined) return;
-    if (plan.type === 'merging') view.phases.ask(env, partner);
+    if (plan.type === 'merging') view.sendPhase(env, partner, 'ask');
     // Members that have left may stop at any moment, so there is no time to try them in turn.
-    const targets = view.hasLeft(partner) ? partners : [partner];
+    const targets = hasLeft(view, partner) ? partners : [partner];
     for (const target of targets) this.#antiEntropy.syncWith(env, target, true);
   }
 
@@ -68,7 +69,7 @@ export class SyncAttempts {
 
   #askRandomMember(env: StateEnv): void {
     const peer = this.#view.pickPeer(env.random);
-    if (peer !== undefined) this.#view.phases.ask(env, peer);
+    if (peer !== undefined) this.#view.sendPhase(env, peer, 'ask');
   }
 }
 

@@ -15,7 +15,8 @@ import type {
   MapStatus,
 } from '../messages.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import { removeOldSessions, type SyncResponder } from './sync-responder.ts';
 import type { StateReplica } from '../state-replica.ts';
 import type { EntryRow } from '../entry-table.ts';
@@ -36,13 +37,13 @@ export class SyncInitiator {
   readonly sessions = new Map<Peer, InitiatorSession>();
   /** Number of syncs that ended because of invalid symbols. */
   invalidSyncs = 0;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #replica: StateReplica;
   readonly #responder: SyncResponder;
   readonly #preparation: SymbolPreparation<SyncOutcome>;
 
   constructor(
-    view: MembershipView,
+    view: FeatureView,
     replica: StateReplica,
     responder: SyncResponder,
     preparation: SymbolPreparation<SyncOutcome>,
@@ -75,7 +76,7 @@ export class SyncInitiator {
   handleEqual(from: Peer, { checksum, mapStatus }: StateEqual): SyncOutcome | undefined {
     const { table } = this.#replica;
     const isSame = isSameChecksum(checksum, table.digests.checksum);
-    if (isSame && this.#view.keepsCopies(from)) table.markShared();
+    if (isSame && keepsCopies(this.#view, from)) table.markShared();
     return this.sessions.delete(from)
       ? { peer: from, isPartial: false, added: 0, theirStatus: mapStatus }
       : undefined;
@@ -169,7 +170,7 @@ export class SyncInitiator {
       if (theirStatus === 'whole' && completeness.isStale(row)) this.#replica.dropStale(env, row);
       else rows.push(row);
     }
-    if (this.#view.keepsCopies(to)) table.markShared(changes, new Set(rows));
+    if (keepsCopies(this.#view, to)) table.markShared(changes, new Set(rows));
     if (rows.length > 0) this.#responder.sendEntries(env, to, rows);
     if (ids.length === 0) {
       this.sessions.delete(to);

@@ -12,7 +12,8 @@ import { ListPages } from '../../../membership/wire/pages.ts';
 import { entryBytes, STATE_MESSAGE_BYTES, stateCodec } from '../codec.ts';
 import type { StateRequest, StateChecksum, StateEntries, StateSymbols } from '../messages.ts';
 import type { StateEnv } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import type { StateReplica } from '../state-replica.ts';
 import type { SymbolPreparation } from './symbol-preparation.ts';
 import { entryWithAge, type EntryRow } from '../entry-table.ts';
@@ -21,15 +22,11 @@ export class SyncResponder {
   readonly sessions = new Map<Peer, ResponderSession>();
   /** For replies that may cost much more than the request. */
   readonly replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX);
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #replica: StateReplica;
   readonly #preparation: SymbolPreparation<unknown>;
 
-  constructor(
-    view: MembershipView,
-    replica: StateReplica,
-    preparation: SymbolPreparation<unknown>,
-  ) {
+  constructor(view: FeatureView, replica: StateReplica, preparation: SymbolPreparation<unknown>) {
     this.#view = view;
     this.#replica = replica;
     this.#preparation = preparation;
@@ -38,7 +35,7 @@ export class SyncResponder {
   handleChecksum(env: StateEnv, from: Peer, { checksum }: StateChecksum): void {
     const { mapStatus, table } = this.#replica;
     if (isSameChecksum(checksum, table.digests.checksum)) {
-      if (this.#view.keepsCopies(from)) table.markShared();
+      if (keepsCopies(this.#view, from)) table.markShared();
       env.send(from, { type: 'data-agree', checksum, mapStatus });
       return;
     }

@@ -8,7 +8,8 @@ import type { NodeId, Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
 import type { MemberInfo } from '../../../membership/members/member-info.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import { hasLeft } from '../serves-data.ts';
 
 export type SyncPlan =
   | { readonly type: 'waiting' }
@@ -18,7 +19,7 @@ export type SyncPlan =
 export class SyncSources {
   /** How long every process that started earlier has been reachable. */
   reachableForMs = Infinity;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #join: JoinProgress;
   readonly #merged = new Set<NodeId>();
   /** Time since the join, or since the last sign that the data will come. */
@@ -27,7 +28,7 @@ export class SyncSources {
   /** Name of the last source that sent entries. It doesn't have to be a seed. */
   #copiedFrom: string | undefined;
 
-  constructor(view: MembershipView, join: JoinProgress) {
+  constructor(view: FeatureView, join: JoinProgress) {
     this.#view = view;
     this.#join = join;
   }
@@ -41,7 +42,7 @@ export class SyncSources {
     const view = this.#view;
     const lost = this.#join.acceptedBy.find(
       (peer) =>
-        this.hasData(peer) && (view.hasLeft(peer) ? this.#hasEntries : !view.isOtherMember(peer)),
+        this.hasData(peer) && (hasLeft(view, peer) ? this.#hasEntries : !view.isOtherMember(peer)),
     );
     return lost === undefined ? this.#copiedFrom : this.#infoOf(lost)?.name;
   }
@@ -93,7 +94,8 @@ export class SyncSources {
   }
 
   handleTick(now: number, tickMs: number): void {
-    const { missing, roster } = this.#view;
+    const { features, roster } = this.#view;
+    const missing = features?.missing;
     // A suspect is about to answer again, or to become missing.
     const isSuspect = (peer: Peer): boolean => roster.status(roster.slotOfPeer(peer)) === 'suspect';
     const isReachable = !this.#awaitsMissing(now) && !missing?.earlierMembers.some(isSuspect);
@@ -110,14 +112,14 @@ export class SyncSources {
     const seeds = this.#join.acceptedBy.filter(isLiveSource);
     if (seeds.length > 0) return seeds;
     const announced = this.#others.filter((peer) => view.phases.of(peer)?.hasData === true);
-    return [...announced, ...(view.missing?.earlierMembers ?? [])].filter(isLiveSource);
+    return [...announced, ...(view.features?.missing?.earlierMembers ?? [])].filter(isLiveSource);
   }
 
   /** A seed that has left answers until it stops, but a live member may have newer entries. */
   #departedSources(now: number): Peer[] {
     if (this.#stalledMs >= DEPARTED_MS_MAX) return [];
     const departed = this.#join.acceptedBy.filter(
-      (peer) => this.#view.hasLeft(peer) && this.isSource(now, peer) && !this.#isGuest(peer),
+      (peer) => hasLeft(this.#view, peer) && this.isSource(now, peer) && !this.#isGuest(peer),
     );
     const unannounced = departed.length > 0 ? this.#unannounced : [];
     return unannounced.length > 0 ? unannounced : departed;
@@ -134,7 +136,7 @@ export class SyncSources {
     const seeds = this.#join.acceptedBy.filter(
       (peer) => view.isOtherMember(peer) || isJoining(peer),
     );
-    if (view.missing?.hasEarlierLeft === true) return [...seeds, ...this.#others];
+    if (view.features?.missing?.hasEarlierLeft === true) return [...seeds, ...this.#others];
     const isAwaited = (peer: Peer): boolean => !this.#isStalled || !this.#startedLater(peer);
     return [...seeds, ...this.#unannounced.filter(isAwaited)];
   }
@@ -160,7 +162,7 @@ export class SyncSources {
   }
 
   #awaitsMissing(now: number): boolean {
-    return this.#view.missing?.isAwaited(now) === true;
+    return this.#view.features?.missing?.isAwaited(now) === true;
   }
 
   #isGuest(peer: Peer): boolean {

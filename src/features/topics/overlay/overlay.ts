@@ -14,7 +14,7 @@ import {
   shouldBridge,
 } from './active-view-policy.ts';
 import { type TopicEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { OverlayLink } from './overlay-link.ts';
 import type { LinkStep, TopicLink } from '../messages.ts';
 import { LINK_CHECK_MS } from '../times.ts';
@@ -25,7 +25,7 @@ export interface OverlayListener {
 }
 
 export class Overlay {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   listener: OverlayListener | undefined;
   readonly #activeView = new ActiveViewPolicy();
   readonly #links = new Map<Peer, OverlayLink>();
@@ -44,7 +44,7 @@ export class Overlay {
   #nextNumber = 1;
   readonly #endLimit = new RateLimit(ENDS_PER_SECOND_MAX);
 
-  constructor(view: MembershipView) {
+  constructor(view: FeatureView) {
     this.#view = view;
   }
 

@@ -5,9 +5,10 @@
 import { coverageMark } from '../../../core/index.ts';
 import type { NodeId, Peer } from '../../../core/index.ts';
 import { type TopicEnv, Timer } from '../env.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { LIST_BYTES, EVENT_RANGE_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
+import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import type { EventFetcher } from './event-fetcher.ts';
 import type { EventRange, TopicDigest } from '../messages.ts';
 import type { OriginLogs } from '../origin-logs.ts';
@@ -17,7 +18,7 @@ import { ANTI_ENTROPY_MS } from '../times.ts';
 
 export class EventAntiEntropy {
   readonly #topics: TopicContext;
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #origins: OriginLogs;
   readonly #fetcher: EventFetcher;
   readonly #starts: StartFinder;
@@ -76,7 +77,7 @@ export class EventAntiEntropy {
   /** Fetches what a member has and this node lacks. Replies to a question. */
   handleDigest(env: TopicEnv, from: Peer, { purpose, checksum, ranges }: TopicDigest): void {
     if (purpose === 'question' && checksum === this.#origins.checksum) {
-      if (!this.#view.keepsCopies(from)) return;
+      if (!keepsCopies(this.#view, from)) return;
       for (const origin of this.#origins.all()) origin.sharedTo = origin.range.last;
       return;
     }

@@ -7,6 +7,7 @@
  */
 import { type Alarm, ROUNDING_MS, type Peer } from '../../../core/index.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
+import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import type { TopicEnv } from '../env.ts';
 import { runsBytes } from '../event-codec.ts';
 import type { FetchRange, TopicFetch, TopicFetchReply } from '../messages.ts';
@@ -39,6 +40,8 @@ export class ReplayFetcher {
   #distanceMs = DISTANCE_MS_MAX;
   /** Number of events that probably make `REQUEST_BYTES`. */
   #count = FIRST_COUNT;
+  /** Result of the last search for a leaving member, and the versions that it holds for. */
+  #leaverSearch: { readonly version: number; readonly found: boolean } | undefined;
   /** True once a listener has asked for a replay. */
   isWanted = false;
 
@@ -88,7 +91,7 @@ export class ReplayFetcher {
     const { firstJoinedMs = env.now } = view.self;
     if (origins.replaying.size === 0) return;
     const isJoining = view.phases.isSyncing && env.now < firstJoinedMs + JOIN_MS_MAX;
-    const isUrgent = this.isWanted || (view.hasLeavingMember && (!isJoining || this.#isAtRisk));
+    const isUrgent = this.isWanted || (this.#hasLeavingMember && (!isJoining || this.#isAtRisk));
     if (!isUrgent && isGuest(view.self.info)) return;
     const pauseMs = isUrgent ? 0 : isJoining ? CHECK_MS : this.#nextMs - env.now;
     if (pauseMs <= ROUNDING_MS) this.#sendRequest(env, isUrgent ? RANGE_EVENTS_MAX : this.#count);
@@ -96,11 +99,24 @@ export class ReplayFetcher {
       this.#alarm.set(env, pauseMs > ROUNDING_MS ? pauseMs : CHECK_MS);
   }
 
+  /** True while a member other than a guest hands its data over. */
+  get #hasLeavingMember(): boolean {
+    const { view } = this.#topics;
+    const version = view.roster.version + view.phases.version;
+    if (this.#leaverSearch?.version !== version) {
+      const found = [...view.liveMembers()].some(
+        (one) => view.phases.isLeavingPeer(one.peer) && !isGuest(one),
+      );
+      this.#leaverSearch = { version, found };
+    }
+    return this.#leaverSearch.found;
+  }
+
   /** True if a replay has no holder that stays. */
   get #isAtRisk(): boolean {
     const { origins, view } = this.#topics;
     return [...origins.replaying].some((origin) =>
-      this.#holdersOf(origin).every((peer) => view.isLeaving(peer)),
+      this.#holdersOf(origin).every((peer) => view.phases.isLeavingPeer(peer)),
     );
   }
 
@@ -162,7 +178,7 @@ export class ReplayFetcher {
     const { view } = this.#topics;
     const { failures } = origin.replay!;
     const all = this.#holdersOf(origin);
-    const staying = all.filter((peer) => view.keepsCopies(peer));
+    const staying = all.filter((peer) => keepsCopies(view, peer));
     // The publisher needs its bandwidth for live events, which no other member has yet.
     const others = staying.filter((peer) => view.book.nodeIdOf(peer) !== origin.nodeId);
     const best = others.length > 0 ? others : staying;

@@ -1,19 +1,20 @@
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
-import type { MissingList } from '../../../membership/list/missing-process.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import type { MissingProcess } from '../../../membership/list/missing-process.ts';
+import { missingFeature } from '../../missing/index.ts';
 import { MEETING_MS, SilentPublishers } from './silent-publishers.ts';
 
 function setUp() {
   const world = new IsolatedNode().startAmong('b');
-  const { view } = world.node as unknown as { view: MembershipView };
-  return { world, view, silent: new SilentPublishers(view) };
+  const { view } = world.node as unknown as { view: FeatureView };
+  return { world, silent: new SilentPublishers(view) };
 }
 
 test('a process that is missing at the join may have old events', () => {
-  const { world, view, silent } = setUp();
+  const { world, silent } = setUp();
   const { nodeId } = world.info('x');
-  view.missing = { all: [{ nodeId }] } as unknown as MissingList;
+  world.node.feature(missingFeature).all = [{ nodeId } as MissingProcess];
   silent.start(world.env.now, world.env.random);
   expect(silent.has(nodeId)).toBe(true);
 });

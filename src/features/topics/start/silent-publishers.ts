@@ -19,10 +19,10 @@ import {
   type Random,
 } from '../../../core/index.ts';
 import type { Member } from '../../../membership/contract/events.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 
 export class SilentPublishers {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   readonly #nodeIds = new BoundedMap<NodeId, true>(MEMBERS_MAX);
   /** Time at which this node last met a member after being alone. */
   #metMs = -Infinity;
@@ -40,7 +40,7 @@ export class SilentPublishers {
   /** True from `start`. */
   isStarted = false;
 
-  constructor(view: MembershipView) {
+  constructor(view: FeatureView) {
     this.#view = view;
   }
 
@@ -69,7 +69,8 @@ export class SilentPublishers {
 
   /** Adds the dead and missing members, and the live ones that must be asked. */
   start(now: number, random: Random): void {
-    const { missing, roster } = this.#view;
+    const { features, roster } = this.#view;
+    const missing = features?.missing;
     this.isStarted = true;
     const departed = [...roster.slots()].filter((slot) => !roster.isLive(slot));
     const asked = this.#view.pickNear(
@@ -133,7 +134,8 @@ export class SilentPublishers {
 
   /** The last time at which this node has learned of members from before its start. */
   #pastMs(now: number): number {
-    const { missing, self } = this.#view;
+    const { features, self } = this.#view;
+    const missing = features?.missing;
     return Math.max(self.firstJoinedMs ?? now, this.#metElderMs, missing?.metAllMs ?? -Infinity);
   }
 }

@@ -177,7 +177,8 @@ export class StartFinder {
     this.#searches.set(origin, search);
     // A publisher that turns up this early may be older than this process. Listeners are only added
     // after the first sync, which also waits for missing processes.
-    const { missing, phases } = this.#topics.view;
+    const { features, phases } = this.#topics.view;
+    const missing = features?.missing;
     const hasJustMet = env.now < (missing?.metAllMs ?? -Infinity) + MEETING_MS;
     const awaitsListeners = phases.isSyncing || (hasJustMet && !this.#silent.isStarted);
     if (awaitsListeners) this.#silent.add(origin.nodeId);

@@ -1,6 +1,6 @@
 /** The latest traced events: when each arrived, and from which member. */
 import { BoundedMap, type NodeId } from '../../../core/index.ts';
-import type { MembershipView } from '../../../membership/swim/membership-view.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { HOPS_MAX, makePublishedEvent } from '../published-event.ts';
 import type { EventPath, Hop, Origin, PublishedEvent } from '../published-event.ts';
 import type { TopicEnv } from '../env.ts';
@@ -19,11 +19,11 @@ export interface Traced {
 }
 
 export class TracedEvents {
-  readonly #view: MembershipView;
+  readonly #view: FeatureView;
   /** Oldest first. */
   readonly #traced = new BoundedMap<string, TraceEntry>(TRACED_MAX);
 
-  constructor(view: MembershipView) {
+  constructor(view: FeatureView) {
     this.#view = view;
   }
 
