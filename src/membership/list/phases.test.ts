@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Peer } from '../../core/index.ts';
-import { ANNOUNCEMENT_SEQ, encodeAnnouncement, type Announcement } from '../wire/announcement.ts';
+import {
+  ANNOUNCEMENT_SEQ,
+  announcementIn,
+  encodeAnnouncement,
+  type Announcement,
+} from '../wire/announcement.ts';
 import { Phases } from './phases.ts';
 
 const [OLD, NEW] = [1, 2] as [Peer, Peer];
@@ -39,8 +44,8 @@ test("a previous instance's announcement says nothing about its successor", () =
 
 test('a future level is accepted, and an unknown phase is an ordinary ack', () => {
   const { phases, receive } = setUp();
-  expect(receive(seqOf({ ...READY, level: 200 }))).toBe(true);
-  expect(receive(seqOf(LEAVING) + 4)).toBe(false);
+  receive(seqOf({ ...READY, level: 200 }));
+  expect(announcementIn(seqOf(LEAVING) + 4)).toBeUndefined();
   expect(phases.of(NEW)).toEqual({ ...READY, level: 200 });
 });
 
