@@ -65,7 +65,7 @@ export class NodeInstance {
       router.on('failed', ({ error }) => this.#handleEnd({ reason: 'failed', error })),
       router.on('rejected', ({ reason, source }) => {
         if (this.phase !== 'running' || !STRANGERS.has(reason)) return;
-        this.host.call((protocol, env) => protocol.handleForeignNode(env, source));
+        this.host.call((protocol, env) => protocol.handleStranger(env, source));
       }),
       this.host.on((event) => {
         const shown = this.#guests.filter(event);

@@ -115,7 +115,7 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   /** Retries the dead members at an address less often, because another cluster answers there. */
-  handleForeignNode(env: MembershipEnv, address: Address): void {
+  handleStranger(env: MembershipEnv, address: Address): void {
     this.#parts.reconnector.handleForeignNode(env.now, address);
   }
 

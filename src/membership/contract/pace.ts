@@ -5,7 +5,7 @@ import { sizeFactor } from './sync-interval.ts';
 export interface Pace {
   /** Multiplies intervals and timeouts; 1 while timers are on time. */
   readonly lagFactor: number;
-  /** Half of that, so that a single late timer doesn't affect probes. */
+  /** The smaller factor for probes. Values up to 1 mean no slowdown. */
   readonly probeLagFactor: number;
   /** Reports how late a periodic timer fired. */
   noteLag(lateMs: number): void;

@@ -25,7 +25,7 @@ test('the address of a dead member is contacted less and less while a foreign no
     if (asked.includes(world.anyoneAt('d'))) attempts.d++;
     if (!asked.includes(world.anyoneAt('c'))) continue;
     attempts.c++;
-    world.command((node, env) => node.handleForeignNode(env, world.address('c')));
+    world.command((node, env) => node.handleStranger(env, world.address('c')));
   }
   expect(attempts.d).toBeGreaterThan(600);
   expect(attempts.c).toBeGreaterThan(5);

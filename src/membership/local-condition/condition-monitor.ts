@@ -52,6 +52,7 @@ export class ConditionMonitor implements LocalCondition {
     return (this.#quality ??= new LocalQuality(this.#view));
   }
 
+  /** Half as much, so that a single late timer doesn't slow the probes. */
   get probeLagFactor(): number {
     return this.lagFactor >> 1;
   }

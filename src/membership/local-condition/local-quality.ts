@@ -162,10 +162,11 @@ export class LocalQuality {
     const { length } = this.#refutations;
     const isToBlame = this.#earlierFaultMs >= sinceMs || !this.#view.refutations.castDoubt(env.now);
     const cutOff = this.#cutOff;
-    const hasEvidence =
-      (isToBlame && this.#isOftenSuspected(env.now)) ||
-      (cutOff !== undefined && length >= cutOff.refutations && cutOff.atMs >= sinceMs) ||
-      (length >= 2 && this.#earlierPauseMs >= sinceMs);
+    const isFlapping = isToBlame && this.#isOftenSuspected(env.now);
+    const wasCutOff =
+      cutOff !== undefined && length >= cutOff.refutations && cutOff.atMs >= sinceMs;
+    const keepsPausing = length >= 2 && this.#earlierPauseMs >= sinceMs;
+    const hasEvidence = isFlapping || wasCutOff || keepsPausing;
     if (!hasEvidence || this.#areTooMany(env.now)) return false;
     const isRelapse = env.now - this.#unsoundUntilMs < STABLE_PERIODS_MAX * periodMs;
     const doubled = Math.min(2 * this.#stablePeriods, STABLE_PERIODS_MAX);

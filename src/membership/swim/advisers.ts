@@ -18,9 +18,9 @@ export interface Advisers {
 
 /** "Am I the problem?" */
 export interface LocalCondition extends Pace {
-  /** True if the period ended so late that its probe proves nothing. */
+  /** Reports the end of a period. Returns true if it came so late that its probe proves nothing. */
   excusesPeriod(env: MembershipEnv, lateMs: number): boolean;
-  /** True if this node's own fault explains a failed probe. */
+  /** Reports a failed probe. Returns true if this node's own fault explains it. */
   excusesProbe(env: MembershipEnv, probe: Probe, accusers: Accusers): boolean;
   /** How long a death has to wait, because this node may have missed the refutation. */
   postponeDeath(env: MembershipEnv, suspicion: Suspicion): number;

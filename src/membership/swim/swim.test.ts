@@ -56,6 +56,8 @@ function plainSwim(config: HearsayConfig, shared: ProcessSharedData) {
   return {
     view,
     unreachable: ignore,
+    members: () => [],
+    checksum: () => view.roster.checksum,
     start(env: MembershipEnv) {
       view.self.start(env, 0);
       view.announce(env);
@@ -97,10 +99,12 @@ test.each([1, 2, 3])(
     const [first, others] = [nodes[0]!, nodes.slice(1)];
     const statuses = () =>
       new Set(others.map(({ protocol: { view } }) => view.roster.status(view.roster.slot('n0'))));
-    const failed: string[] = [];
+    const deaths = () =>
+      others.map(
+        ({ protocol: { view } }) => view.counters.deaths.declared + view.counters.deaths.heard,
+      );
     sim.run(1);
     for (const node of others) {
-      node.on((event) => event.type === 'member-failed' && failed.push(event.member.name));
       node.call(({ view }, env) => {
         view.applyUpdate(env, first.protocol.view.self.currentUpdate, {
           from: env.self,
@@ -116,11 +120,11 @@ test.each([1, 2, 3])(
     expect(statuses()).toContain('suspect');
     sim.apply({ type: 'resume', node: 'n0' });
     sim.run(60_000);
-    expect([[...statuses()], failed]).toEqual([['alive'], []]);
+    expect([[...statuses()], deaths()]).toEqual([['alive'], others.map(zero)]);
     expect(first.protocol.view.self.info.incarnation).toBeGreaterThan(0);
 
     sim.apply({ type: 'power-off', node: 'n0' });
     sim.run(60_000);
-    expect([[...statuses()], failed]).toEqual([['dead'], others.map(() => 'n0')]);
+    expect([[...statuses()], deaths()]).toEqual([['dead'], others.map(() => 1)]);
   },
 );
