@@ -8,7 +8,7 @@ const design = 'src/membership';
 /** Membership messages. Bytes exclude the updates. */
 export async function hearsayMessages() {
   const { MESSAGE_BYTES } = await compiled('membership/wire/codec.js');
-  const source = parse(`${design}/messages.ts`);
+  const source = parse(`${design}/wire/messages.ts`);
   const known = declarations(source);
   const names = (union) =>
     known.get(union).typeAnnotation.types.map(({ typeName }) => typeName.name);
@@ -48,10 +48,7 @@ export async function featureMessages() {
     'channel',
   ];
   const { FEATURE_TYPES } = await compiled('cluster/protocol/codec.js');
-  for (const path of [
-    ...folders.map((name) => `features/${name}/`),
-    'membership/identity/identity-',
-  ]) {
+  for (const path of [...folders.map((name) => `features/${name}/`), 'membership/wire/identity-']) {
     const source = parse(`src/${path}messages.ts`);
     for (const statement of source.program.body) {
       const { body, type } = statement.declaration ?? {};
@@ -76,7 +73,7 @@ function exported({ program }, node) {
 /** Every option with its presets, its range and what it means. */
 export async function hearsayOptions() {
   const { PRESETS } = await compiled('entries/designs/hearsay.js');
-  const source = parse(`${design}/config.ts`);
+  const source = parse(`${design}/contract/config.ts`);
   const known = declarations(source);
   const imported = Object.entries(await compiled('core'));
   const options = known.get('OPTIONS').expression;
