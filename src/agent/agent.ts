@@ -149,7 +149,8 @@ export class Agent {
   /** Returns the headline of `hearsay status`. */
   summary(): string {
     const status = agentStatus(this.cluster, this.#liveCluster.history);
-    const [{ level, text }] = findings(status);
+    const [{ level, text }, next] = findings(status);
+    if (status.verdict === 'cut-off' && next !== undefined) return `${text} ${next.text}`;
     // Otherwise, an alert about members that restarted quickly would only say that all is well.
     const hasRecovered = level === 'ok' && status.recovered.count > 0;
     return hasRecovered ? `${text} ${english.recovered(status.recovered)}` : text;

@@ -97,6 +97,7 @@ test('--watch reports that the agent is cut off, and then that it is frozen', as
   await vi.waitFor(() => expect(verdicts.at(-1)).toBe('cut-off'), 40_000);
   expect(verdicts[0]).toBe('ok');
   agent.child.kill('SIGSTOP');
+  expect((await run(`status --socket ${agent.socket}`)).code).toBe(3);
   expect(String(await once(watch.stderr, 'data'))).toContain('unknown');
   watch.kill('SIGINT');
   expect(await once(watch, 'exit')).toEqual([0, null]);

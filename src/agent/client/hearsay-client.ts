@@ -65,6 +65,8 @@ export class HearsayClient {
    */
   async status(options: { readonly recentMs?: number | undefined } = {}): Promise<ClusterStatus> {
     const { recentMs = RECENT_MS } = options;
+    if (!(recentMs > 0 && Number.isFinite(recentMs)))
+      throw new UsageError('BAD_OPTION', 'recentMs: expected a positive number of milliseconds');
     const route = `/v1/status?recent=${encodeURIComponent(recentMs)}ms`;
     const status = this.#connection.request<ClusterStatus>('GET', route);
     return (await status.catch(ignoreUnknownRoute)) ?? olderAgentStatus(this, recentMs);

@@ -6,7 +6,7 @@ import { HearsayError } from '../../core/index.ts';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { reportMissing } from '../control/left-out.ts';
-import { exitOnSignals } from '../exit-codes.ts';
+import { ExitCode, exitOnSignals } from '../exit-codes.ts';
 import { parseSeconds } from '../flags.ts';
 import { canRedraw, terminalColumns, writeError, writeLines } from '../output.ts';
 import { languageOption, type Language } from '../text/language.ts';
@@ -31,11 +31,19 @@ export function registerStatus(program: Command): void {
     .addHelpText('after', HELP)
     .action(async (flags: StatusFlags) => {
       await withCluster(flags, async (client) => {
-        if (flags.watch === true) return watchStatus(client, flags);
-        printStatus(await readStatus(client, flags), flags);
+        const deadline = setTimeout(giveUp, GIVE_UP_MS);
+        const status = await readStatus(client, flags).finally(() => clearTimeout(deadline));
+        if (flags.watch === true) return watchStatus(client, flags, status);
+        printStatus(status, flags);
         await reportMissing(client);
       });
     });
+}
+
+/** A frozen agent still accepts connections, so the request would wait forever. */
+function giveUp(): never {
+  writeError(`no answer after ${GIVE_UP_MS / 1000} s: the agent may be frozen, so try another one`);
+  return process.exit(ExitCode.NoAgent);
 }
 
 async function readStatus(client: HearsayClient, { recent }: StatusFlags): Promise<ClusterStatus> {
@@ -56,9 +64,12 @@ interface Display {
   close?(): void;
 }
 
-/** Rejects if no agent answers at the start, or if it refuses later. */
-async function watchStatus(client: HearsayClient, flags: StatusFlags): Promise<never> {
-  const first = await readStatus(client, flags);
+/** Rejects if the agent refuses, for example after a change of its tokens. */
+async function watchStatus(
+  client: HearsayClient,
+  flags: StatusFlags,
+  first: Answer,
+): Promise<never> {
   const display = flags.json !== true && canRedraw() ? onScreen(flags) : onChange(flags);
   const showProblem = (why: string): void => display.show(`status unknown, retrying: ${why}`);
   exitOnSignals();
@@ -117,6 +128,8 @@ function onChange(flags: StatusFlags): Display {
 
 /** After this long, a frozen agent's last summary would be misleading. */
 const OVERDUE_MS = 5000;
+/** Far longer than an agent with 10,000 members needs. */
+const GIVE_UP_MS = 15_000;
 const REFRESH_MS = 1000;
 /** The height of a standard terminal. */
 const ROWS_MIN = 24;

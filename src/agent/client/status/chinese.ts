@@ -6,8 +6,7 @@ export const chinese: StatusTexts = {
   notJoined: '本代理尚未加入集群：请检查它的种子地址和日志。',
   cutOff: '本代理可能已与集群失联：大多数成员没有回应它。请检查它的网络，或查看另一个代理。',
   ok: (alive, dead) => `${members(alive)}${dead === 0 && alive > 1 ? '全部' : ''}在线。`,
-  failed: (group, total) =>
-    `${share(group, total)}${when(group)}发生故障${which(group) || '，没有明显相关的标签'}。`,
+  failed: (group, total) => `${share(group, total)}${when(group)}发生故障${which(group)}。`,
   suspect: (group, total) => `${share(group, total)}没有回应${which(group)}。`,
   unsound: (group, total) => `${share(group, total)}仍在运行但不稳定${which(group)}。`,
   recovered: (group) => `${members(group.count)}${when(group)}发生故障，现已恢复${which(group)}。`,
@@ -26,12 +25,13 @@ export const chinese: StatusTexts = {
     `${down > 0 ? `，其中 ${countText(down)} 个没有健康的实例` : ''}。`,
   earlier: (count, recentMs) => `${members(count)}已故障超过 ${time(recentMs)}，尚未恢复。`,
   oldAgent: '升级本代理后，才能看到丢失的服务实例和完整的故障时间。',
-  shortHistory: (ms) => `历史记录只涵盖最近 ${time(ms)}，可能缺少更早的崩溃。`,
+  shortHistory: (ms) => `历史记录只涵盖最近 ${time(ms)}，反复崩溃可能还看不出来。`,
 };
 
 function which(group: MemberGroup): string {
   const { common, count, names } = group;
-  if (common.length === 0) return count > names.length ? '' : `：${names.map(nameText).join('、')}`;
+  if (common.length === 0)
+    return `${count > names.length ? '，包括 ' : '：'}${names.map(nameText).join('、')}`;
   if (isExact(group)) return `：${common.map(tagText).join(' 或 ')} 的全部成员`;
   const parts = common.map((tag) =>
     tag.count === tag.total

@@ -1,4 +1,5 @@
 import type { FlappingMember, MemberGroup, ServiceCounts } from './cluster-status.ts';
+import { isPattern } from './flapping.ts';
 import { countText, isExact, isOneEvent, nameText, tagText, timeText } from './phrases.ts';
 
 export type StatusTexts = typeof english;
@@ -11,7 +12,7 @@ export const english = {
   ok: (alive: number, dead: number): string =>
     `${dead === 0 && alive > 1 ? 'All ' : ''}${counted(alive, 'member')} ${is(alive)} alive.`,
   failed: (group: MemberGroup, total: number): string =>
-    `${share(group, total)} failed${when(group)}${which(group) || ', with no tag standing out'}.`,
+    `${share(group, total)} failed${when(group)}${which(group)}.`,
   suspect: (group: MemberGroup, total: number): string =>
     `${share(group, total)} ${is(group.count)} not responding${which(group)}.`,
   unsound: (group: MemberGroup, total: number): string =>
@@ -23,8 +24,8 @@ export const english = {
   left: (group: MemberGroup): string =>
     `${counted(group.count, 'member')} left cleanly${when(group)}${which(group)}.`,
   flapping: ({ name, failures, lastAgoMs }: FlappingMember): string =>
-    `${nameText(name)} has failed ${countText(failures)} times in the last hour, ` +
-    `most recently ${time(lastAgoMs)} ago.`,
+    `${isPattern(name) ? 'A process named ' : ''}${nameText(name)} has failed ` +
+    `${countText(failures)} times in the last hour, most recently ${time(lastAgoMs)} ago.`,
   moreFlapping: (count: number): string => `${counted(count, 'more member')} failed repeatedly.`,
   down: ({ name, lost, unhealthy }: ServiceCounts): string =>
     `${nameText(name)} has no healthy instance (${losses(lost, unhealthy)}).`,
@@ -38,12 +39,13 @@ export const english = {
     `${counted(count, 'member')} failed more than ${time(recentMs)} ago and didn't come back.`,
   oldAgent: 'Upgrade this agent to see lost service instances and all failure times.',
   shortHistory: (ms: number): string =>
-    `History covers only the last ${time(ms)}, so earlier crashes may be missing.`,
+    `History covers only the last ${time(ms)}, so a crash loop may not show yet.`,
 };
 
 function which(group: MemberGroup): string {
   const { common, count, names } = group;
-  if (common.length === 0) return count > names.length ? '' : `: ${names.map(nameText).join(', ')}`;
+  if (common.length === 0)
+    return `${count > names.length ? ', including' : ':'} ${names.map(nameText).join(', ')}`;
   if (isExact(group)) return `: all members with ${common.map(tagText).join(' or ')}`;
   const parts = common.map((tag) => {
     const some = tag.count === tag.total ? 'all' : `${countText(tag.count)} of the`;

@@ -3,7 +3,7 @@ import { chinese } from './chinese.ts';
 import type { ClusterStatus, MemberGroup } from './cluster-status.ts';
 import { serviceLevel } from './counts.ts';
 import { english, type StatusTexts } from './english.ts';
-import { FLAPPING_MS } from './flapping.ts';
+import { FLAPPING_MS, isPattern } from './flapping.ts';
 
 export interface Finding {
   readonly level: (typeof LEVELS)[number];
@@ -37,16 +37,16 @@ function* aboutMembers(status: ClusterStatus, texts: StatusTexts): Generator<Fin
   const total = members.alive + members.suspect + failed.count;
   if (verdict === 'cut-off') yield { level: 'failing', text: texts.cutOff };
   if (verdict === 'ok') yield { level: 'ok', text: texts.ok(total, members.dead) };
-  yield* about(failed, 'failing', texts.failed(failed, total));
+  yield* about(failed, isOneCrashLoop(status) ? 'info' : 'failing', texts.failed(failed, total));
   yield* about(suspect, 'warning', texts.suspect(suspect, total));
   yield* about(unsound, 'warning', texts.unsound(unsound, total));
 }
 
 function* aboutFlapping(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
   const levelOf = (agoMs: number): Finding['level'] =>
-    agoMs <= status.recentMs ? 'warning' : 'info';
+    agoMs > status.recentMs ? 'info' : isOneCrashLoop(status) ? 'failing' : 'warning';
   for (const one of status.flapping.slice(0, LISTED_MAX)) {
-    const member = one.name.endsWith('-*') ? undefined : one.name;
+    const member = isPattern(one.name) ? undefined : one.name;
     yield { level: levelOf(one.lastAgoMs), text: texts.flapping(one), member };
   }
   const rest = status.flapping.slice(LISTED_MAX).map(({ lastAgoMs }) => lastAgoMs);
@@ -54,15 +54,23 @@ function* aboutFlapping(status: ClusterStatus, texts: StatusTexts): Generator<Fi
   if (rest.length > 0) yield { level: levelOf(Math.min(...rest)), text };
 }
 
+/** True if the dead members are just the earlier lives of one process, which then comes first. */
+function isOneCrashLoop({ failed, flapping, recentMs }: ClusterStatus): boolean {
+  const [loop, other] = flapping;
+  if (loop === undefined || other !== undefined || !isPattern(loop.name)) return false;
+  const areItsLives = failed.names.every((name) => name.startsWith(loop.name.slice(0, -1)));
+  return areItsLives && failed.count <= loop.failures && loop.lastAgoMs <= recentMs;
+}
+
 function* aboutServices({ services }: ClusterStatus, texts: StatusTexts): Generator<Finding> {
   const affected = (['failing', 'warning'] as const).flatMap((level) =>
     services.filter((service) => serviceLevel(service) === level),
   );
-  for (const service of affected.slice(0, LISTED_MAX)) {
+  const rest = affected.length > LISTED_MAX + 1 ? affected.splice(LISTED_MAX) : [];
+  for (const service of affected) {
     const text = service.healthy === 0 ? texts.down(service) : texts.degraded(service);
     yield { level: serviceLevel(service), text, service: service.name };
   }
-  const rest = affected.slice(LISTED_MAX);
   const down = rest.filter(({ healthy }) => healthy === 0).length;
   if (rest[0]) yield { level: serviceLevel(rest[0]), text: texts.moreServices(rest.length, down) };
 }
@@ -71,7 +79,8 @@ function* background(status: ClusterStatus, texts: StatusTexts): Generator<Findi
   const { failed, flapping, historyMs, left, members, recentMs, recovered, started } = status;
   const isRepeated = recovered.count === 1 && flapping[0]?.name === recovered.names[0];
   if (!isRepeated) yield* about(recovered, 'info', texts.recovered(recovered));
-  if (started.count > 1) yield* about(started, 'info', texts.started(started));
+  if (started.count > 1 && failed.count === 0)
+    yield* about(started, 'info', texts.started(started));
   yield* about(left, 'info', texts.left(left));
   const earlier = members.dead - failed.count;
   if (earlier > 0) yield { level: 'info', text: texts.earlier(earlier, recentMs) };

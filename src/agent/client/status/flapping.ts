@@ -15,6 +15,11 @@ export function flappingMembers(facts: Facts): FlappingMember[] {
     .sort((a, b) => b.failures - a.failures || a.lastAgoMs - b.lastAgoMs);
 }
 
+/** True for `HOST-*`, which stands for a series of generated names. */
+export function isPattern(name: string): boolean {
+  return name.endsWith('-*');
+}
+
 type FailureTimes = readonly [name: string, times: readonly number[]];
 
 function* underOneName({ failures, members }: Facts): Generator<FailureTimes> {

@@ -29,7 +29,7 @@ export function timeText(ms: number, units: readonly [string, string, string]): 
 
 /** True if the members changed close enough together to count as one event. */
 export function isOneEvent({ firstAgoMs, lastAgoMs }: MemberGroup): boolean {
-  return firstAgoMs! - lastAgoMs! <= ONE_EVENT_MS;
+  return firstAgoMs! - lastAgoMs! <= Math.max(1000, firstAgoMs! * AGE_ERROR_MAX);
 }
 
 /** True if the common tags select exactly the members of the group. */
@@ -40,5 +40,5 @@ export function isExact({ common, count }: MemberGroup): boolean {
 
 /** Half a line. */
 const NAME_LENGTH_MAX = 40;
-/** The deaths after a power failure are spread over about this long. */
-const ONE_EVENT_MS = 30_000;
+/** Relative error up to which one age can stand for the whole group. */
+const AGE_ERROR_MAX = 0.2;

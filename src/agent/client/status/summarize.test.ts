@@ -155,8 +155,9 @@ describe('a crash loop', () => {
       statusOf(
         fleet(5, (_, i) => ({ name: `box-${i}-ab12`, start: startOf(i), ...deadIf(i < 4) })),
         { endedAt: (name) => endOf(Number(name[4])) },
-      ).flapping;
-    expect(flapping((i) => endOf(i - 1))).toMatchObject([{ name: 'box-*', failures: 4 }]);
-    expect(flapping(() => 0)).toEqual([]);
+      );
+    expect(flapping((i) => endOf(i - 1)).flapping).toMatchObject([{ name: 'box-*', failures: 4 }]);
+    expect(flapping(() => 0).flapping).toEqual([]);
+    expect(findings(flapping((i) => endOf(i - 1)))[0].text).toContain('box-*');
   });
 });
