@@ -351,7 +351,8 @@ export abstract class MembershipProtocol<M extends Message> {
 
   /** Lets `lastProbeOf` return records. Large simulations run without. */
   enableProbeRecords(): void {
-    this.#parts.prober.stats.records ??= new ProbeRecords();
+    const { roster } = this.view;
+    this.#parts.prober.stats.records ??= new ProbeRecords((slot) => roster.onChange?.(slot));
   }
 
   lastProbeOf(name: string): ProbeRecord | undefined {

@@ -35,6 +35,11 @@ export class ProbeRecords {
   readonly #records = new BoundedMap<number, StoredProbeRecord>(RECORDS_MAX);
   /** Direct pings with an ack, of all members. */
   readonly roundTrips = newDurationCounts();
+  readonly #onChange: ((slot: number) => void) | undefined;
+
+  constructor(onChange?: (slot: number) => void) {
+    this.#onChange = onChange;
+  }
 
   /** Undefined if another instance was probed last. */
   get(slot: number, peer: Peer): ProbeRecord | undefined {
@@ -54,6 +59,7 @@ export class ProbeRecords {
       roundTrip = { rttLastMs: tookMs, rttMs: rttMs + (tookMs - rttMs) / 8 };
     }
     this.#records.setNewest(slot, { peer, probe, roundTrip });
+    this.#onChange?.(slot);
   }
 }
 
