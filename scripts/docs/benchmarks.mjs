@@ -7,7 +7,7 @@ import {
   namedFigures,
   split,
 } from './bench-results.mjs';
-import { applicationSizes, eventTable, fleetTable } from './fleets.mjs';
+import { applicationSizes, crowdTable, eventTable, fleetTable } from './fleets.mjs';
 import { table } from './table.mjs';
 
 /** The sections `bench-NAME` of the page on performance. */
@@ -15,6 +15,7 @@ export const BENCH_TABLES = {
   machines,
   fleet: () => fleetTable('fleet'),
   'fleet-packed': () => fleetTable('fleet-packed'),
+  crowd: crowdTable,
   'fleet-events': eventTable,
   'application-sizes': applicationSizes,
   application: () => comparison('application'),

@@ -12,6 +12,11 @@ export function fleetTable(group) {
   return `Measured with ${lines[0].on}, ${loadText(group)}.\n\n${figureTable(head, rows, 2)}`;
 }
 
+export function crowdTable() {
+  const rows = linesOf('crowd').map(({ what, on, measured }) => [what, on, measured]);
+  return figureTable(['measure', 'fleet', 'result'], rows, 2);
+}
+
 /** A column for each build. Only the last row has all of them. */
 export function eventTable() {
   const lines = linesOf('fleet-events');

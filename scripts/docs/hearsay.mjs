@@ -48,8 +48,12 @@ export async function featureMessages() {
     'channel',
   ];
   const { FEATURE_TYPES } = await compiled('cluster/protocol/codec.js');
-  for (const path of [...folders.map((name) => `features/${name}/`), 'membership/wire/identity-']) {
-    const source = parse(`src/${path}messages.ts`);
+  for (const path of [
+    ...folders.map((name) => `features/${name}/messages.ts`),
+    'membership/wire/identity-messages.ts',
+    'membership/wire/digest-codec.ts',
+  ]) {
+    const source = parse(`src/${path}`);
     for (const statement of source.program.body) {
       const { body, type } = statement.declaration ?? {};
       const [first, ...members] = type === 'TSInterfaceDeclaration' ? body.body : [];
