@@ -1,24 +1,38 @@
+import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { refuse } from '../runner/parameter.ts';
 import type { RunCost } from '../runner/run-cost.ts';
 
+const OVERRIDE = 'HEARSAY_LAB_MEMORY_MB';
+
+/** The most memory that this process can have, in bytes. */
+export function memoryLimit(): number {
+  const given = process.env[OVERRIDE];
+  if (!given) return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  if (!/^[1-9]\d{0,8}$/.test(given)) refuse(`${OVERRIDE}: expected megabytes, such as 4000`);
+  return Number(given) * 1e6;
+}
+
 /**
  * Returns how many runs fit into memory at the same time.
  *
- * @param isLocal true if they run in this thread. Workers may use all free memory.
+ * @param isLocal true if they run in this thread. Workers get a larger heap.
  * @throws UsageError if not even one fits
  */
 export function fittingRuns({ bytes, heapBytes = bytes }: RunCost, isLocal: boolean): number {
-  const free = process.availableMemory();
+  const total = memoryLimit();
   const needs = `this run needs ${gigabytes(bytes)} of memory`;
-  if (bytes > free) refuse(`${needs}, ${gigabytes(free)} are free: use a smaller size`);
+  if (bytes > total)
+    refuse(`${needs}, the limit is ${gigabytes(total)}: use a smaller size, or set ${OVERRIDE}`);
   const options = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
   const limit = getHeapStatistics().heap_size_limit;
   if (heapBytes > limit && (isLocal || /max.old.space.size/.test(options))) {
     const option = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(bytes / 1e9) * 1024}`;
     refuse(`${needs}, Node.js allows ${gigabytes(limit)}: set ${option}`);
   }
-  return Math.floor(free / bytes);
+  // Containers and macOS count the file cache as used, so assume that half can always be had.
+  const free = Math.min(total, Math.max(process.availableMemory(), total / 2));
+  return Math.max(1, Math.floor(free / bytes));
 }
 
 function gigabytes(bytes: number): string {

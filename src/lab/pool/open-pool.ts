@@ -1,4 +1,5 @@
 import { Tinypool } from 'tinypool';
+import { memoryLimit } from './memory.ts';
 
 /** Workers cannot load TypeScript, as in the tests. */
 export const IS_COMPILED = import.meta.url.endsWith('.js');
@@ -18,6 +19,6 @@ export function openPool(file: string, name: string, workers: number): Tinypool 
     // Workers would inherit flags that only suit the main program, such as --input-type.
     execArgv: [],
     // The default of Node.js is 4 GB.
-    resourceLimits: { maxOldGenerationSizeMb: process.availableMemory() / workers / 1e6 },
+    resourceLimits: { maxOldGenerationSizeMb: memoryLimit() / workers / 1e6 },
   });
 }

@@ -194,8 +194,8 @@ test.each([
 });
 
 test.each(['converge', 'detect'])('%s refuses a run beyond the heap at once', async (name) => {
-  const free = vi.spyOn(process, 'availableMemory').mockReturnValue(1e13);
-  onTestFinished(() => free.mockRestore());
+  vi.stubEnv('HEARSAY_LAB_MEMORY_MB', '10000000');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const { error } = await hearsay('sim', name, '--design', 'redis', '--nodes', '10000');
   expect(error).toMatch(/needs \d+\.\d GB .* Node.js allows/);
 });

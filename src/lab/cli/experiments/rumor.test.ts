@@ -47,12 +47,12 @@ test('rumor says if latency leads out of the theory', async () => {
 });
 
 test('rumor refuses a run that needs more memory than there is', async () => {
-  vi.spyOn(process, 'availableMemory').mockReturnValue(5e8);
+  vi.spyOn(process, 'constrainedMemory').mockReturnValue(5e8);
   onTestFinished(() => void vi.restoreAllMocks());
   const flags = 'sim rumor --nodes 100000 --fanout 1000 --latency 0.1..0.5 --runs 1';
   const { code, error } = await hearsay(...flags.split(' '));
-  const why = 'this run needs 0.8 GB of memory, 0.5 GB are free';
-  expect([code, error]).toEqual([2, `error: ${why}: use a smaller size\n`]);
+  const why = 'this run needs 0.8 GB of memory, the limit is 0.5 GB: use a smaller size';
+  expect([code, error]).toEqual([2, `error: ${why}, or set HEARSAY_LAB_MEMORY_MB\n`]);
 });
 
 test('rumor ignores --k for a rule without a parameter', async () => {

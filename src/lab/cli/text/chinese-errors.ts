@@ -72,8 +72,9 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '节点共发布了 {0} 个事件，没有第 {1} 个',
   'nodes of {0} list no members': '{0} 的节点没有成员列表',
   '{0} settings with {1} seeds are over {2} runs': '{0} 组设置乘 {1} 个随机种子，超过了 {2} 次运行',
-  'this run needs {0} of memory, {1} are free: use a smaller size':
-    '这次运行需要 {0} 内存，但只有 {1} 可用：请缩小规模',
+  'this run needs {0} of memory, the limit is {1}: use a smaller size, or set {2}':
+    '这次运行需要 {0} 内存，但上限为 {1}：请缩小规模，或设置 {2}',
+  'expected megabytes, such as {0}': '请给出以 MB 为单位的整数，例如 {0}',
   'this run needs {0} of memory, Node.js allows {1}: set {2}':
     '这次运行需要 {0} 内存，但 Node.js 只允许 {1}：请设置 {2}',
 
