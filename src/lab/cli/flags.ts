@@ -1,11 +1,11 @@
 /** Options that several commands of `sim` have. */
-import { availableParallelism } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
 import { integerBetween } from '../../cli/flags.ts';
 import { kebabCase } from '../../cli/flag-names.ts';
 import { writeError } from '../../cli/output.ts';
 import { wantsChinese } from '../../cli/text/language.ts';
 import { nearestName } from '../../core/setting-text.ts';
+import { usableCores } from '../pool/cgroup.ts';
 import { NODES_MAX, readList, readValue, RUNS, SEED, sizes } from '../runner/parameter.ts';
 import type { Parameter } from '../runner/parameter.ts';
 import { systemKey } from '../systems/system-names.ts';
@@ -49,7 +49,7 @@ export function runsOption(usual?: string): Option {
 export function workersOption(): Option {
   return new Option('--workers <n>', 'number of cores to use')
     .argParser(integerBetween(1, 1024))
-    .default(availableParallelism(), 'all');
+    .default(usableCores(), 'all');
 }
 
 export function measureOption(names: readonly string[]): Option {

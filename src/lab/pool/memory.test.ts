@@ -23,3 +23,7 @@ test('a variable overrides the memory limit', () => {
   vi.stubEnv('HEARSAY_LAB_MEMORY_MB', '2GB');
   expect(() => fitting(1, 1000, 1000)).toThrow(refusal);
 });
+
+test('small runs leave room for their threads', () => {
+  expect(fitting(30, 512, 64_000)).toBe(3);
+});

@@ -2,13 +2,16 @@ import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { refuse } from '../runner/parameter.ts';
 import type { RunCost } from '../runner/run-cost.ts';
+import { cgroupMemory } from './cgroup.ts';
 
 const OVERRIDE = 'HEARSAY_LAB_MEMORY_MB';
+/** What a thread needs besides its run: compiled code and uncollected garbage. */
+const THREAD_BYTES = 100e6;
 
 /** The most memory that this process can have, in bytes. */
 export function memoryLimit(): number {
   const given = process.env[OVERRIDE];
-  if (!given) return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  if (!given) return Math.min(totalmem(), cgroupMemory(), process.constrainedMemory() || Infinity);
   if (!/^[1-9]\d{0,8}$/.test(given)) refuse(`${OVERRIDE}: expected megabytes, such as 4000`);
   return Number(given) * 1e6;
 }
@@ -31,8 +34,8 @@ export function fittingRuns({ bytes, heapBytes = bytes }: RunCost, isLocal: bool
     refuse(`${needs}, Node.js allows ${gigabytes(limit)}: set ${option}`);
   }
   // Containers and macOS count the file cache as used, so assume that half can always be had.
-  const free = Math.min(total, Math.max(process.availableMemory(), total / 2));
-  return Math.max(1, Math.floor(free / bytes));
+  const free = Math.min(total - THREAD_BYTES, Math.max(process.availableMemory(), total / 2));
+  return Math.max(1, Math.floor(free / (bytes + THREAD_BYTES)));
 }
 
 function gigabytes(bytes: number): string {

@@ -1,8 +1,8 @@
 /** Spreads independent runs over all cores. */
-import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import type { Tinypool } from 'tinypool';
 import type { Work } from '../runner/work.ts';
+import { usableCores } from './cgroup.ts';
 import { fittingRuns } from './memory.ts';
 import { IS_COMPILED, openPool } from './open-pool.ts';
 
@@ -18,7 +18,7 @@ export interface PoolOptions<R> {
 }
 
 /** @throws UsageError if a run does not fit into memory */
-export function usableWorkers<I, R>(work: Work<I, R>, wanted = availableParallelism()): number {
+export function usableWorkers<I, R>(work: Work<I, R>, wanted = usableCores()): number {
   const pooled = work.inputs.filter((input) => isPooled(work, input));
   const peak = { ms: 0, bytes: 0, heapBytes: 0 };
   for (const { bytes, heapBytes = bytes } of work.inputs.map(work.cost)) {

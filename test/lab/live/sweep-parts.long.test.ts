@@ -16,8 +16,8 @@ beforeAll(() => {
   mkdirSync(join(folder, 'bin'));
   writeFileSync(hearsay, `#!/bin/sh\nexec "${process.execPath}" "${root}/dist/cli/main.js" "$@"\n`);
   chmodSync(hearsay, 0o755);
-  const crash = { nodes: 5, timeline: [{ atMs: '5s', type: 'crash', node: 'n2' }], untilMs: '20s' };
-  writeFileSync(join(folder, 'crash.yaml'), JSON.stringify(crash));
+  const crash = readFileSync(join(root, 'examples', 'sweep', 'crash.yaml'));
+  writeFileSync(join(folder, 'crash.yaml'), crash);
 }, BUILD_MS_MAX);
 
 /** Runs a shell command in the folder, with `hearsay` in its path. */
