@@ -9,6 +9,11 @@ import { IS_COMPILED, openPool } from './open-pool.ts';
 /** The inputs from `start` to before `end`, and their predicted time. */
 export type Batch = Record<'start' | 'end' | 'ms', number>;
 
+export interface PoolWork<I, R> extends Work<I, R> {
+  /** Wraps each run in this thread. */
+  readonly isolate?: (run: () => R) => Promise<R>;
+}
+
 export interface PoolOptions<R> {
   readonly workers?: number | undefined;
   /** Stops the work, and abandons the runs in progress. */
@@ -30,7 +35,10 @@ export function usableWorkers<I, R>(work: Work<I, R>, wanted = usableCores()): n
 }
 
 /** Returns the results in the order of the inputs, however many workers there are. */
-export async function runAll<I, R>(work: Work<I, R>, options: PoolOptions<R> = {}): Promise<R[]> {
+export async function runAll<I, R>(
+  work: PoolWork<I, R>,
+  options: PoolOptions<R> = {},
+): Promise<R[]> {
   const { onStart, signal } = options;
   const workers = usableWorkers(work, options.workers);
   const batches = batchesOf(work);
@@ -50,7 +58,8 @@ export async function runAll<I, R>(work: Work<I, R>, options: PoolOptions<R> = {
       results[index] =
         isWorthIt && inputs.every((input) => isPooled(work, input))
           ? ((await (pool ??= openPool('pool/worker.js', work.worker, workers)).run(inputs)) as R[])
-          : inputs.map(work.run);
+          : await runHere(work, inputs);
+      if (isOver) return;
       onEnd?.(results[index]);
     }
   };
@@ -62,6 +71,10 @@ export async function runAll<I, R>(work: Work<I, R>, options: PoolOptions<R> = {
     await pool?.destroy();
   }
   return results.flat();
+}
+
+async function runHere<I, R>({ isolate, run }: PoolWork<I, R>, inputs: readonly I[]): Promise<R[]> {
+  return isolate ? Promise.all(inputs.map((input) => isolate(() => run(input)))) : inputs.map(run);
 }
 
 function batchesOf<I, R>(work: Work<I, R>): Batch[] {

@@ -66,6 +66,47 @@ test("--vary rounds still means the file's own option", () => {
   expect(measures('--rounds 7 --set rounds=2')).toMatchObject({ option: 2, last: 7 });
 });
 
+const COUNTER = `let [started, first] = [0];
+  export default () => (started++, { receive() {}, state: () => 1 });
+  export const measure = ({ states }) => ({
+    started, first: first ??= Object.keys(states).length
+  });`;
+
+test.for([
+  ['sweep', 'count.mjs', `await 0; ${COUNTER}`],
+  [
+    'run',
+    'count.cjs',
+    COUNTER.replace('export default', 'module.exports =').replace(
+      'export const ',
+      'module.exports.',
+    ),
+  ],
+] as const)('%s resets the top-level variables of %s for each run', ([command, name, code]) => {
+  save(name, code);
+  const { out } = run(`${command} --design ${name} --nodes 2,3 --rounds 1 --runs 2 --json`);
+  expect(JSON.parse(out).flat()).toMatchObject(
+    [2, 2, 3, 3].map((nodes) => ({ measures: { started: nodes, first: nodes } })),
+  );
+});
+
+test('a reloaded file keeps its guards and line numbers', () => {
+  save('count.mjs', COUNTER.replace('first ??=', 'Math.random() +'));
+  expect(run('run --design count.mjs').error).toContain('count.mjs:4: measure() in round 0: Math');
+});
+
+test('the search reports no violation that comes from an earlier run', () => {
+  const check = `let last = 0;
+    export function check({ now }) { if (now < last) throw new Error('back'); last = now; }`;
+  save('count.mjs', COUNTER + check);
+  expect(run('search --design count.mjs --seeds 2').code).toBe(0);
+  // The fifth seed has a second run.
+  expect(run('search --design count.mjs --seeds 5')).toMatchObject({
+    code: 2,
+    error: expect.stringContaining('reset its variables'),
+  });
+});
+
 test('20,000 nodes run within the limit of memory', () => {
   const { out } = run('run --design mean.mjs --nodes 20000 --rounds 1 --runs 1 --json');
   expect(JSON.parse(out)[0].rounds[0]).toEqual({ round: 0, spread: 19_999 });

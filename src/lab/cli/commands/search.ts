@@ -118,7 +118,7 @@ async function answer(command: Command, flags: SearchFlags): Promise<Answer> {
   const [own, startMs] = [ownDesign(), Date.now()];
   const progress = new Progress(flags.lang, flags.seeds, 'seeds');
   const result = own
-    ? searchFile(command, own, flags, progress)
+    ? await searchFile(command, own, flags, progress)
     : await search(command, flags, progress);
   progress.clear();
   const { details, found, seeds, verdict } = result;

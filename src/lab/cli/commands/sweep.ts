@@ -7,7 +7,6 @@ import { splitList } from '../../../core/setting-text.ts';
 import { pick } from '../../runner/experiment.ts';
 import { readList } from '../../runner/parameter.ts';
 import { seedsOf } from '../../runner/plan.ts';
-import { scenarioWork } from '../../scenario/scenario-work.ts';
 import { planSweep, type SweepParameter, type SweepPlan } from '../../sweep/sweep-plan.ts';
 import { csvRow, headOf, sweepRow, withTitles } from '../../sweep/sweep-results.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
@@ -18,7 +17,7 @@ import { joinedReport } from '../answer-each.ts';
 import { settingCharts } from '../charts/setting-charts.ts';
 import { comparisonCharts, overviewChart } from '../charts/system-charts.ts';
 import type { ResultReport } from '../html-report.ts';
-import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
+import { isolatedWork, ownDesign } from '../own/loaded-design.ts';
 import { addOwnDesign } from '../own/own-flags.ts';
 import { checkOutputFlags, printText, writeResultFiles } from '../result-files.ts';
 import { addPlanFlags, runPlan, type PlanFlags } from '../runner/run-plan.ts';
@@ -99,7 +98,7 @@ export function addSweepFlags(
       const names = parameters.map(({ name }) => name);
       warnIfIgnored(names, scenarios);
       if (!ownDesign()?.hasMeasure) checkMeasureNames([], names, flags.measure);
-      const [head, work] = [headOf(plan), scenarioWork(scenarios, knownDesigns())];
+      const [head, work] = [headOf(plan), isolatedWork(scenarios)];
       const rows = await runPlan(command, head, work, (result, i) => {
         const row = sweepRow(runs[i]!, result);
         if (row.ownMeasures) checkMeasureNames(row.ownMeasures, names, flags.measure);

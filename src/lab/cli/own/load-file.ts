@@ -1,6 +1,7 @@
 /** Loads a user's file into this thread, and turns its faults into errors with a line. */
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format } from 'node:util';
@@ -21,8 +22,15 @@ const FILE_BYTES_MAX = 2 ** 20;
 /** A search calls the file millions of times. */
 const CONSOLE_LINES_MAX = 1000;
 
+type Exports = Pick<OwnFile, 'check' | 'faults' | 'measure' | 'program'>;
+
+export interface LoadedFile extends OwnFile {
+  /** Evaluates the file again. Undefined unless `measure` or `check` could see earlier runs. */
+  readonly reload: (() => Promise<Exports>) | undefined;
+}
+
 /** @throws UsageError if the file cannot be read or is no program */
-export async function loadFile(path: string, activity = new Activity()): Promise<OwnFile> {
+export async function loadFile(path: string, activity = new Activity()): Promise<LoadedFile> {
   const url = checkedUrl(path);
   const placeOf = (thrown: unknown, line = lineIn(thrown, url)): string =>
     line ? `${path}:${line}` : path;
@@ -45,6 +53,43 @@ export async function loadFile(path: string, activity = new Activity()): Promise
   });
   redirectConsole(activity);
 
+  const source = sourceOf(path);
+  const exported = await importFile(path, url, activity, errorOf);
+  let copies = 0;
+  const reload = async (): Promise<Exports> => {
+    if (sourceOf(path) !== source) throw new FileError(path, 'it was edited between two runs');
+    delete createRequire(url).cache[fileURLToPath(url)];
+    return importFile(path, `${url}?copy=${++copies}`, activity, errorOf);
+  };
+
+  watchPromises((advice) => {
+    if (activity.moment === undefined) return; // Top-level await is fine.
+    // The rest of an async function runs after its call was refused, and fails then.
+    if (misuse === undefined && noteUse(advice))
+      process.off('unhandledRejection', ignore).on('unhandledRejection', ignore);
+  });
+  const guard: OwnFile['guard'] = (moment, run) => {
+    activity.enter(moment);
+    try {
+      run();
+      if (misuse !== undefined) throw misuse;
+    } catch (error) {
+      throw errorOf(misuse ?? error);
+    } finally {
+      misuse = undefined;
+      activity.leave();
+    }
+  };
+  const file = { name: basename(path), ...exported, guard, placeOf, format };
+  return { ...file, reload: mayRemember(source, exported) ? reload : undefined };
+}
+
+async function importFile(
+  path: string,
+  url: string,
+  activity: Activity,
+  errorOf: (thrown: unknown, line?: number) => FileError,
+): Promise<Exports> {
   activity.enter();
   const module = (await import(url)
     .catch((error: unknown) => {
@@ -64,25 +109,21 @@ export async function loadFile(path: string, activity = new Activity()): Promise
     const example = 'export default function agent(node, options) { … }';
     throw new FileError(path, `it has no function as its default export: write \`${example}\``);
   }
+  return { check, faults, measure, program };
+}
 
-  watchPromises((advice) => {
-    // The rest of an async function runs after its call was refused, and fails then.
-    if (misuse === undefined && noteUse(advice))
-      process.off('unhandledRejection', ignore).on('unhandledRejection', ignore);
-  });
-  const guard: OwnFile['guard'] = (moment, run) => {
-    activity.enter(moment);
-    try {
-      run();
-      if (misuse !== undefined) throw misuse;
-    } catch (error) {
-      throw errorOf(misuse ?? error);
-    } finally {
-      misuse = undefined;
-      activity.leave();
-    }
-  };
-  return { name: basename(path), program, check, faults, measure, guard, placeOf, format };
+/** Looks for variables outside the exports. Needless reloads would leak modules. */
+function mayRemember(source: string, { check, measure, program }: Exports): boolean {
+  if (!check && !measure) return false;
+  const rest = [program, measure, check].reduce(
+    (text, one) => text.replace(String(one), ''),
+    source,
+  );
+  return /\b(let|var|static|const(?! (check|faults|measure) =))\b/.test(rest);
+}
+
+function sourceOf(path: string): string {
+  return new TextDecoder().decode(readBytes(path, FILE_BYTES_MAX));
 }
 
 function ignore(): void {}
@@ -109,8 +150,7 @@ function textOf(thrown: unknown): string {
 /** The innermost line of the file in the stack of an error. */
 function lineIn(thrown: unknown, url: string): number | undefined {
   if (thrown instanceof ResultError) {
-    const text = new TextDecoder().decode(readBytes(fileURLToPath(url), FILE_BYTES_MAX));
-    const [before, after] = text.split(thrown.source);
+    const [before, after] = sourceOf(fileURLToPath(url)).split(thrown.source);
     return after === undefined ? undefined : before!.split('\n').length;
   }
   const [, after = ''] = thrown instanceof Error ? splitStack(thrown, url) : [];
@@ -119,7 +159,8 @@ function lineIn(thrown: unknown, url: string): number | undefined {
 
 /** Splits a stack at each frame of the file. ES modules appear as URLs, and CommonJS as paths. */
 function splitStack({ stack = '' }: Error, url: string): string[] {
-  return stack.split(`${stack.includes(url) ? url : fileURLToPath(url)}:`);
+  const frames = stack.replaceAll(/\?copy=\d+/g, '');
+  return frames.split(`${frames.includes(url) ? url : fileURLToPath(url)}:`);
 }
 
 /** An import does not say where a syntax error is, but `node --check` does. */
@@ -135,8 +176,7 @@ function syntaxErrorLine(path: string): number | undefined {
 
 /** Names causes of a syntax error that are hard to see. */
 function typingAdvice(path: string, line: number): string {
-  const text =
-    new TextDecoder().decode(readBytes(path, FILE_BYTES_MAX)).split('\n')[line - 1] ?? '';
+  const text = sourceOf(path).split('\n')[line - 1] ?? '';
   const [mark] =
     /[\uFFFD，；：（）“”‘’。]/.exec(text.replace(/\/\/.*|'.*?'|".*?"|`.*?`/g, '')) ?? [];
   if (mark === undefined) return '';

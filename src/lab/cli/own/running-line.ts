@@ -24,7 +24,7 @@ export async function runningLine(url: string): Promise<number | undefined> {
     });
     session.post('NodeWorker.sendMessageToWorker', { sessionId, message });
   };
-  let script: string | undefined;
+  const scripts = new Set<string | undefined>();
   let line: number | undefined;
   session.connect();
   await new Promise<void>((resolve) => {
@@ -35,8 +35,8 @@ export async function runningLine(url: string): Promise<number | undefined> {
     });
     session.on('NodeWorker.receivedMessageFromWorker', ({ params: { message, sessionId } }) => {
       const { id, params } = JSON.parse(message) as DebuggerNotice;
-      if (params?.url === url) script = params.scriptId;
-      const frame = params?.callFrames?.find(({ location }) => location.scriptId === script);
+      if (params?.url?.split('?')[0] === url) scripts.add(params.scriptId);
+      const frame = params?.callFrames?.find(({ location }) => scripts.has(location.scriptId));
       if (frame !== undefined) line = frame.location.lineNumber + 1;
       // A paused worker cannot be ended.
       if (params?.callFrames !== undefined) send(sessionId, 'disable');

@@ -3,22 +3,25 @@ import type { Command } from 'commander';
 import { BUILD } from '../../../live/version.ts';
 import type { FaultName } from '../../own/fault-episodes.ts';
 import type { OwnDesign } from '../../own/own-design.ts';
-import { OwnSearch } from '../../own/own-search.ts';
+import { FileError } from '../../own/own-file.ts';
+import { OwnSearch, type Finding } from '../../own/own-search.ts';
+import { examine } from '../../own/problems.ts';
 import { storyOf } from '../../own/story.ts';
 import type { Progress } from '../progress.ts';
 import { printText } from '../result-files.ts';
 import { saveFinding, shrinkOptions } from '../search-findings.ts';
 import type { SavedFinding, SearchFlags, SearchResult } from '../search-findings.ts';
 import { wrapped } from '../text/results.ts';
+import { withFreshFile } from './loaded-design.ts';
 import { OWN_TEXTS } from './own-texts.ts';
 import { ownFindingText } from './story-text.ts';
 
-export function searchFile(
+export async function searchFile(
   command: Command,
   design: OwnDesign,
   flags: SearchFlags,
   progress: Progress,
-): SearchResult {
+): Promise<SearchResult> {
   const { from, lang, nodes, settle, strict } = flags;
   const faults = flags.faults === 'all' ? undefined : (flags.faults as readonly FaultName[]);
   const settleMs = Math.round(1000 * settle);
@@ -26,7 +29,10 @@ export function searchFile(
   const [found, warnings]: [SavedFinding[], SavedFinding[]] = [[], []];
   let seeds = 0;
   for (; seeds < flags.seeds && found.length === 0; seeds++) {
-    for (const finding of search.run(from + seeds, shrinkOptions(flags, from + seeds, progress))) {
+    const seed = from + seeds;
+    const run = (): Finding[] => search.run(seed, shrinkOptions(flags, seed, progress));
+    for (const finding of await withFreshFile(run)) {
+      if (design.hasCheck) await confirm(design, finding);
       const { isWarning, recording } = finding;
       const suffix = isWarning ? `-warning${warnings.length + 1}` : '';
       const saved = saveFinding(command, flags, finding, suffix);
@@ -46,4 +52,11 @@ export function searchFile(
   ];
   const details = { warnings, checked, faults: injected };
   return { found, coverage, seeds, details, verdict: lines.map(wrapped).join('') };
+}
+
+/** The runs of one seed, including those that shrink it, share the file's variables. */
+async function confirm(design: OwnDesign, { scenario }: Finding): Promise<void> {
+  const { problems } = await withFreshFile(() => examine(design, scenario));
+  if (problems.length > 0) return;
+  throw new FileError(design.name, 'check() remembers other runs: reset its variables in round 0');
 }

@@ -1,6 +1,5 @@
 import type { Language } from '../../../cli/text/language.ts';
-import { runAll, usableWorkers, type Batch } from '../../pool/run-all.ts';
-import type { Work } from '../../runner/work.ts';
+import { runAll, usableWorkers, type Batch, type PoolWork } from '../../pool/run-all.ts';
 import { announceTime, forecast } from '../check-cost.ts';
 import { Progress } from '../progress.ts';
 import type { Remedy } from '../text/progress-texts.ts';
@@ -15,7 +14,7 @@ interface MeasureOptions<R> {
 
 /** Does the work on all cores, with an estimate and a progress bar. */
 export async function measureRuns<I, R>(
-  work: Work<I, R>,
+  work: PoolWork<I, R>,
   options: MeasureOptions<R>,
 ): Promise<R[]> {
   const { lang, onResult, remedy, signal } = options;

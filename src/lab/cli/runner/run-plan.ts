@@ -4,8 +4,7 @@ import { Option, type Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
 import { writeError } from '../../../cli/output.ts';
-import { usableWorkers } from '../../pool/run-all.ts';
-import type { Work } from '../../runner/work.ts';
+import { usableWorkers, type PoolWork } from '../../pool/run-all.ts';
 import { runsOption, seedOption, workersOption } from '../flags.ts';
 import { addOutputFlags, type OutputFlags } from '../result-files.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
@@ -44,7 +43,7 @@ export function addPlanFlags(command: Command, measure: Option, runs: string): C
 export async function runPlan<I, R, T extends SavedRow>(
   command: Command,
   head: SavedHead,
-  all: Work<I, R>,
+  all: PoolWork<I, R>,
   rowOf: (result: R, run: number) => T,
 ): Promise<T[]> {
   const { lang, out, shard = { index: 0, count: 1 }, ...flags } = command.opts<PlanFlags>();

@@ -28,6 +28,9 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} would falsify the run: use {1}': '{0} 会让模拟失真：请改用 {1}',
   'declare all variables inside the exported function': '请把所有变量都声明在导出的函数里',
   '"{0}" is {1}: return finite numbers': '“{0}”是 {1}：请返回有限的数值',
+  'check() remembers other runs: reset its variables in round 0':
+    'check() 受到了其他运行的影响：请在第 0 轮重置它的变量',
+  'it was edited between two runs': '文件在两次运行之间被修改了',
   'return the same keys every round': '每轮必须返回相同的键',
   'it modifies its input, which is read-only: copy it first, as in {0}':
     '它修改了只读的输入：请先复制，例如 {0}',
