@@ -1,12 +1,15 @@
 /** Reads a topology from text: a plain edge list, CSV, or a JSON array of pairs. */
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 import type { Edge } from '../../sim/scenario/topology.ts';
+import { namedColumns, nodeColumns } from './edge-columns.ts';
 import { FileError } from './own-file.ts';
 import { neighboursOf, separatedPair } from './topology.ts';
 
 interface Line {
   readonly number: number;
   readonly fields: readonly string[];
+  /** The fields of a CSV line, including the empty ones. */
+  readonly cells?: readonly string[];
 }
 
 const NUMBERED = /^n?\d+$/i;
@@ -15,8 +18,10 @@ const HEADER = /^(source|src|from)\w* (target|dst|dest|to)\w* /i;
 const NUMBERED_TITLES = /^(.+)[1a] \1[2b] /i;
 /** Comments but not errors such as #REF!, NetworkX's edge attributes, and Excel's `sep=;`. */
 const IGNORED = /(#(?!N\/A|[A-Z/0]+[!?])|%|\/\/).*|(?<=\s)\{.*\}\s*$|^sep=.$/;
+const DELIMITER = /[\t,;、|]/;
+const QUOTES = /["'“”‘’]/g;
 /** The first one that a line contains splits it, so names may have spaces and hyphens. */
-const SEPARATORS = [/<?-+>|--|\s[-–—]\s/, /[\t,;、|]/, /\s/, /(?<=\d)[-–—]/];
+const SEPARATORS = [/<?-+>|--|\s[-–—]\s/, DELIMITER, /\s/, /(?<=\d)[-–—]/];
 
 /**
  * Numbered nodes keep their order, and named ones are numbered as they appear.
@@ -24,8 +29,8 @@ const SEPARATORS = [/<?-+>|--|\s[-–—]\s/, /[\t,;、|]/, /\s/, /(?<=\d)[-–�
  * @throws FileError if a line is malformed or the graph is disconnected
  */
 export function parseEdges(text: string, path: string): Edge[] {
-  const lines = linesOf(text.normalize('NFKC'), path);
-  const header = hasHeader(lines) ? lines.shift() : undefined;
+  const all = linesOf(text.normalize('NFKC'), path);
+  const lines = hasHeader(all) ? nodeFields(all[0]!, all.slice(1), path) : all;
   if (lines.length === 0) throw new FileError(path, `it has no edges: ${ADVICE}`);
   const hasNumbers = 2 * lines.filter(isNumbered).length > lines.length;
   const labelOf = (field: string): string =>
@@ -33,9 +38,9 @@ export function parseEdges(text: string, path: string): Edge[] {
   const places = new Map<string, string>();
   const pairs = lines.map((line) => {
     const place = line.number > 0 ? `${path}:${line.number}` : path;
-    const problem = problemIn(line, hasNumbers, header !== undefined);
+    const problem = problemIn(line, hasNumbers);
     if (problem !== undefined) throw new FileError(place, `${problem}: ${ADVICE}`);
-    const pair = line.fields.slice(0, 2).map(labelOf);
+    const pair = line.fields.map(labelOf);
     for (const label of pair) if (!places.has(label)) places.set(label, place);
     if (places.size > NODES_MAX) throw new FileError(place, `the limit is ${NODES_MAX} nodes`);
     return pair;
@@ -51,25 +56,45 @@ export function parseEdges(text: string, path: string): Edge[] {
 }
 
 const ADVICE = 'write one pair of nodes per line, such as "0 1"';
+const AMBIGUOUS = 'its columns are ambiguous: name them all, with source and target for the nodes';
 
 function linesOf(text: string, path: string): Line[] {
   if (/^\s*\[/.test(text)) return jsonLines(text, path);
   return text
     .split(/\r\n?|\n/)
-    .map((line, i) => ({
-      number: i + 1,
-      fields: fieldsOf(line.replace(IGNORED, '')),
-    }))
+    .map((line) => line.replace(IGNORED, ''))
+    .map((line, i) => ({ number: i + 1, fields: fieldsOf(line), cells: cellsOf(line) }))
     .filter(({ fields }) => fields.length > 0);
 }
 
 function fieldsOf(line: string): string[] {
-  const text = line
-    .replaceAll(/["'“”‘’]/g, '')
-    .trim()
-    .replace(/[,;]$/, '');
+  const text = line.replaceAll(QUOTES, '').trim().replace(/[,;]$/, '');
   const separator = SEPARATORS.find((one) => one.test(text));
   return (separator ? text.split(separator) : [text]).map((field) => field.trim()).filter(Boolean);
+}
+
+function cellsOf(line: string): string[] {
+  return line
+    .replaceAll(/"[^"]*"/g, (quoted) => quoted.split(DELIMITER).join(' '))
+    .split(DELIMITER)
+    .map((cell) => cell.replaceAll(QUOTES, '').trim());
+}
+
+/** Reduces each line of a table to its two nodes. */
+function nodeFields(header: Line, lines: readonly Line[], path: string): Line[] {
+  const { cells = [], fields } = header;
+  // Tabs that only align the columns give lines different numbers of cells.
+  const isCsv =
+    cells.filter(Boolean).length === fields.length &&
+    cells.length > 1 &&
+    (cells[0] === '' || lines.every((line) => line.cells!.length === cells.length));
+  const rows = lines.map((line) => (isCsv ? line.cells! : line.fields));
+  const columns = nodeColumns(isCsv ? cells : fields, rows);
+  if (columns === undefined) throw new FileError(path, AMBIGUOUS);
+  return lines.map(({ number }, i) => ({
+    number,
+    fields: columns.flatMap((column) => rows[i]![column] || []),
+  }));
 }
 
 function jsonLines(text: string, path: string): Line[] {
@@ -86,7 +111,8 @@ function hasHeader([first, ...rest]: readonly Line[]): boolean {
   const text = `${first.fields.join(' ')} `;
   const isUnique =
     rest.length > 0 && !rest.some(({ fields }) => fields.some((one) => first.fields.includes(one)));
-  return isNumbered(rest[0]) || HEADER.test(text) || (NUMBERED_TITLES.test(text) && isUnique);
+  const hasTitles = NUMBERED_TITLES.test(text) || namedColumns(first.fields) !== undefined;
+  return isNumbered(rest[0]) || HEADER.test(text) || (hasTitles && isUnique);
 }
 
 function isNumbered(line: Line | undefined): boolean {
@@ -94,10 +120,9 @@ function isNumbered(line: Line | undefined): boolean {
 }
 
 /** Without a header, a third column could be a weight or another neighbour. */
-function problemIn({ fields }: Line, hasNumbers: boolean, hasTitles: boolean): string | undefined {
+function problemIn({ fields }: Line, hasNumbers: boolean): string | undefined {
   const quoted = `"${fields.join(' ').slice(0, 30)}"`;
-  if (fields.length < 2 || (fields.length > 2 && !hasTitles))
-    return `expected 2 nodes, but ${quoted} has ${fields.length}`;
-  const isMixed = hasNumbers && !fields.slice(0, 2).every((field) => NUMBERED.test(field));
+  if (fields.length !== 2) return `expected 2 nodes, but ${quoted} has ${fields.length}`;
+  const isMixed = hasNumbers && !fields.every((field) => NUMBERED.test(field));
   return isMixed ? `${quoted} is not a pair of node numbers` : undefined;
 }

@@ -36,6 +36,16 @@ test.for([
   'node1 node2\nnode2 node3',
   '０，１\n１，２',
   '[[0, 1], [1, 2]]',
+  ',source,target\n0,5,6\n1,6,7',
+  '\tu\tv\tweight\n0\t5\t6\t\n4\t6\t7\t1',
+  '"","from","to"\n"1","oslo","Portland, OR"\n"2","Portland, OR","bern"',
+  'Unnamed: 0,von,nach\n0,5,6\n1,6,7',
+  'label,source_id,total,target_id\n,oslo,9,rome\nx,rome,9,bern',
+  'weight u v\n9 0 1\n9 1 2',
+  'target,source\noslo,rome\nrome,bern',
+  'von,nach,km\n0,5,9\n5,7,9',
+  'source\ttarget\n0\t\t1\n1\t2',
+  '[["id", "from", "to"], [8, 0, 1], [9, 1, 2]]',
 ])('reads the edges %j', (text) => {
   expect(parseEdges(text, 'e').join(' ')).toBe('0,1 1,2');
 });
@@ -48,6 +58,9 @@ test.for([
   ['0 1\n1 x', 'e:2: "1 x" is not a pair of node numbers'],
   ['0 1\n1 -2', 'e:2: "1 -2" is not a pair of node numbers'],
   ['0 1\n\n2 3', 'e:3: the topology is disconnected: no path from 0 to 2'],
+  ['nr,von,nach\n1,1,2\n2,2,3', 'e: its columns are ambiguous'],
+  ['from to\n1 1 2\n2 2 3', 'e: its columns are ambiguous'],
+  ['source,target,weight\n0,1,1\n1,,2', 'e:3: expected 2 nodes'],
   ['[[0, 1]', 'not valid JSON'],
 ] as const)('refuses the edges %j', ([text, error]) => {
   expect(() => parseEdges(text, 'e')).toThrow(error);

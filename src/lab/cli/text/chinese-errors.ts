@@ -37,6 +37,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'unknown fault "{0}"; did you mean {1}?': '没有故障“{0}”，是想用 {1} 吗？',
   'unknown fault "{0}"; choose from {1}': '没有故障“{0}”，可选值：{1}',
   'the topology is disconnected: no path from {0} to {1}': '拓扑不连通：{0} 到 {1} 没有路径',
+  'its columns are ambiguous: name them all, with source and target for the nodes':
+    '无法确定哪两列是节点：请给每一列加上表头，并把节点列命名为 source 和 target',
   'write one pair of nodes per line, such as {0}': '请每行写一对节点，例如 {0}',
   "'{0}' is invalid. <1>": "不能是 '{0}'。<1>",
 
