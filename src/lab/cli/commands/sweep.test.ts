@@ -56,6 +56,16 @@ test('an interrupted sweep goes on after the last complete line', async () => {
   expect(readFileSync(at('all.jsonl'), 'utf8')).toBe(whole);
 });
 
+test.for(['sweep', 'converge'])('every format reports a missing shard of %s', async (name) => {
+  const at = workplace();
+  const words = name === 'sweep' ? [at('crash.yaml')] : [];
+  const flags = '--design heartbeat --mode push --nodes 4,5 --runs 2 --shard 1/2 --out'.split(' ');
+  await sim(name, ...words, ...flags, at('1.jsonl'));
+  for (const format of ['--json', '--csv=-'])
+    expect((await hearsay('sim', 'merge', at('1.jsonl'), format)).error).toContain('2 of 4 runs');
+  expect(await sim('merge', at('1.jsonl'), '--chart=-')).toContain('2 of 4 runs');
+});
+
 test('a part may have no runs', async () => {
   const at = workplace();
   const sweep = ['sweep', at('crash.yaml'), '--vary', 'nodes=4', '--runs', '2', '--shard', '3/3'];

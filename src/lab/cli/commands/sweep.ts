@@ -164,7 +164,16 @@ export async function printSweep(command: Command, results: SweepResults): Promi
   else
     printText(flags, rows.length > 0 ? report().table : texts.sweep.missing(head.runs, head.runs));
   if (isFailed(results)) process.exitCode = ExitCode.Failed;
-  if (rows.length > 0) await writeResultFiles(command, flags, rows.map(csvRow), report);
+  const missing = head.runs - rows.length;
+  const noted = (): ResultReport =>
+    missing > 0 ? withNote(report(), texts.sweep.missing(missing, head.runs)) : report();
+  if (rows.length > 0) await writeResultFiles(command, flags, rows.map(csvRow), noted);
+}
+
+/** Adds a note to the parts of a report that are read without its table. */
+function withNote(report: ResultReport, note: string): ResultReport {
+  const { charts, overview = charts[0]!, summary } = report;
+  return { ...report, summary: `${summary} ${note}`, overview: { ...overview, subtitle: note } };
 }
 
 /**
@@ -194,9 +203,11 @@ function sweepReport(
   );
   const measures = Array.from(new Set([key, ...side]), (one) => shownMeasure(one, texts));
   const main = measures[0]!;
+  const summaries = summarize(rows, key);
+  const fallback = summaries.some(({ found }) => found > 0) ? 'same' : 'unmeasured';
   return {
     title: names.includes('design') ? texts.sweep.designQuestion : texts.sweep.question(names),
-    summary: sweepSummary(summarize(rows, key), main, texts) || texts.sweep.same(main.label),
+    summary: sweepSummary(summaries, main, texts) || texts.sweep[fallback](main.label),
     charts: settingCharts(rows, measures, texts),
     table: sweepText({ head, rows }, main, texts),
   };

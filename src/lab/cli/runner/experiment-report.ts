@@ -59,7 +59,7 @@ export function experimentReport(
   }));
   return {
     title: question,
-    summary,
+    summary: `${summary} ${lastNote}`.trim(),
     get charts() {
       const [first, ...others] = chartsOf(shown, samples, measures, measure !== undefined);
       const drawn = first!.hasTheory ? formulas(shown, measures.slice(0, 1)) : [];

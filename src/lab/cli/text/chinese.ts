@@ -277,6 +277,8 @@ export const chinese: SimTexts = {
     theory: (measure, formula, hasOffset) =>
       `“${measure}”的理论值：${formula}${hasOffset ? '，再加一个常数' : ''}。`,
     unmeasured: (measure) => `没有一次运行得到“${measure}”的值。`,
+    uncounted: (measure, count, all) =>
+      `${all} 次运行中有 ${count} 次没有得到“${measure}”的值，未计入平均值。`,
     missing: (missing, all) => `${all} 次运行中缺少 ${missing} 次。`,
     violations: (count, first, settings) =>
       `违反检查项：${count} 次。第一次是 ${first}（${settings}）。`,

@@ -293,6 +293,8 @@ export const english = {
     theory: (measure: string, formula: string, hasOffset: boolean) =>
       `Theory for "${measure}": ${formula}${hasOffset ? ', plus a constant' : ''}.`,
     unmeasured: (measure: string) => `No run has a value for "${measure}".`,
+    uncounted: (measure: string, count: number, all: number) =>
+      `The means leave out ${count} of ${all} runs, which had no value for "${measure}".`,
     missing: (missing: number, all: number) => `${missing} of ${all} runs are missing.`,
     violations: (count: number, first: string, settings: string) =>
       `Violated checks: ${count}. The first is ${first}, with ${settings}.`,

@@ -100,8 +100,21 @@ export function curvesText(
   return most > 0 ? `\n${alignedTable(rows)}` : '';
 }
 
-/** Names the settings with the least and the most. Empty if there is no difference. */
+/** Compares the settings, and says how many runs that leaves out. */
 export function sweepSummary(
+  summaries: readonly SettingSummary[],
+  measure: ShownMeasure,
+  texts: SimTexts,
+): string {
+  const range = rangeText(summaries, measure, texts);
+  const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
+  const found = summaries.reduce((sum, one) => sum + one.found, 0);
+  if (found === 0 || found === runs) return range;
+  return `${range} ${texts.sweep.uncounted(measure.label, runs - found, runs)}`.trim();
+}
+
+/** Names the settings with the least and the most. Empty if there is no difference. */
+function rangeText(
   summaries: readonly SettingSummary[],
   { digits, key, label }: ShownMeasure,
   texts: SimTexts,

@@ -56,3 +56,11 @@ test('a sweep names the settings with the least and the most', () => {
   expect(sweepSummary(summaries, measure, SIM_TEXTS.en)).toBe(summary);
   expect(sweepSummary(summaries.slice(0, 1), measure, SIM_TEXTS.en)).toBe('');
 });
+
+test.for([0, 1])('a summary counts the unfinished runs of a setting with %i finished', (some) => {
+  const summaries = [5, some].map((found) => {
+    return { settings: { nodes: found }, found, runs: 5, mean: found, deviation: 0, confidence: 0 };
+  });
+  const measure = shownMeasure('healedMs', SIM_TEXTS.en);
+  expect(sweepSummary(summaries, measure, SIM_TEXTS.en)).toContain(`${5 - some} of 10 runs`);
+});
