@@ -6,7 +6,7 @@ import type { SweepResults, SweepRow } from '../../sweep/sweep-results.ts';
 import { VIEWS } from '../experiments/views.ts';
 import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
 import { printExperiment } from '../runner/experiment-command.ts';
-import { readResults, writeResults } from '../runner/results-file.ts';
+import { readResults, warnIfMixed, writeResults } from '../runner/results-file.ts';
 import type { PlanFlags } from '../runner/run-plan.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { printSweep, SWEEP_MEASURES } from './sweep.ts';
@@ -35,10 +35,11 @@ export function registerMerge(sim: Command): void {
       if (flags.measure !== undefined && !measures.includes(flags.measure))
         exitWithUsageError(command, '--measure', `choose one of ${measures.join(', ')}`);
       if (flags.out !== undefined) writeResults(flags.out, merged);
+      warnIfMixed(merged.releases, flags.lang);
       const missing = merged.head.runs - merged.rows.length;
       if (missing > 0) writeError(SIM_TEXTS[flags.lang].sweep.missing(missing, merged.head.runs));
       return view
         ? printExperiment(command, view, merged.head, merged.rows as Run[])
-        : printSweep(command, merged as SweepResults);
+        : printSweep(command, { head: merged.head, rows: merged.rows } as SweepResults);
     });
 }

@@ -2,6 +2,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
 import type { SweepRow } from '../../../entries/lab.ts';
+import { version } from '../../../live/version.ts';
 import { parseShard } from '../runner/shard.ts';
 
 const SCENARIO = `
@@ -64,6 +65,25 @@ test.for(['sweep', 'converge'])('every format reports a missing shard of %s', as
   for (const format of ['--json', '--csv=-'])
     expect((await hearsay('sim', 'merge', at('1.jsonl'), format)).error).toContain('2 of 4 runs');
   expect(await sim('merge', at('1.jsonl'), '--chart=-')).toContain('2 of 4 runs');
+});
+
+test.for([
+  ['<=0.5', ''],
+  ['9.0.0', ',"releases":["9.0.0"]'],
+] as const)('mixing in runs of release %s prints a warning', async ([release, field]) => {
+  const at = workplace();
+  const sweep = ['sweep', at('crash.yaml'), '--nodes=4', '--runs=2', '--resume', '--out'];
+  const errorOf = async (...words: string[]) => (await hearsay('sim', ...words)).error;
+  const [one, two] = [at('1.jsonl'), at('2.jsonl')];
+  await sim(...sweep, one, '--shard=1/2');
+  await sim(...sweep, two, '--shard=2/2');
+  expect(await errorOf('merge', one, two)).toBe('');
+  writeFileSync(one, readFileSync(one, 'utf8').replace(/,"releases":\[.*?\]/, field));
+  expect(await errorOf(...sweep, one, '--shard=1/2')).toBe('');
+  const both = `(${release}, ${version})`;
+  expect(await errorOf('merge', one, two, '--out', at('all.jsonl'))).toContain(both);
+  expect(await errorOf(...sweep, one)).toContain(both);
+  for (const mixed of [one, at('all.jsonl')]) expect(await errorOf('merge', mixed)).toContain(both);
 });
 
 test('a part may have no runs', async () => {

@@ -1,9 +1,12 @@
 /** The file of `--out`: a line of JSON for the plan, then one for each finished run. */
 import { appendFileSync, existsSync, lstatSync, renameSync, writeFileSync } from 'node:fs';
+import { writeError } from '../../../cli/output.ts';
+import type { Language } from '../../../cli/text/language.ts';
 import { UsageError } from '../../../core/index.ts';
 import { encodingOf, loadBytes } from '../../../live/files/text-file.ts';
 import type { Request, Results, Run } from '../../runner/experiment.ts';
 import type { SweepHead, SweepRow } from '../../sweep/sweep-results.ts';
+import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 
 export interface SavedHead extends Omit<SweepHead, 'parameters'> {
   /** A sweep has its parameters instead. */
@@ -12,15 +15,17 @@ export interface SavedHead extends Omit<SweepHead, 'parameters'> {
 
 export type SavedRow = SweepRow | Run;
 
-interface Saved {
+export interface Saved {
   readonly head: SavedHead;
   readonly rows: readonly SavedRow[];
+  /** The releases that measured the rows. Saved in the first line. */
+  readonly releases: readonly string[];
 }
 
 /** Replaces an existing file atomically, so that a crash loses no results. */
-export function writeResults(path: string, { head, rows }: Saved): void {
+export function writeResults(path: string, { head, releases, rows }: Saved): void {
   const target = existsSync(path) && lstatSync(path).isFile() ? `${path}.new` : path;
-  writeFileSync(target, lineOf(head));
+  writeFileSync(target, lineOf({ ...head, releases }));
   // All lines together can be longer than the longest string.
   for (let i = 0; i < rows.length; i += 1000)
     appendFileSync(
@@ -47,6 +52,8 @@ export function appendRow(path: string, row: SavedRow): void {
 export async function readResults(paths: readonly string[]): Promise<Saved | undefined> {
   let head: SavedHead | undefined;
   const rows = new Map<number, SavedRow>();
+  const releases = new Set<string>();
+  let measuredBy: readonly string[] = [];
   for (const path of paths) {
     for (const [i, line] of completeLines(await loadBytes(path, FILE_BYTES_MAX)).entries()) {
       if (line === '') continue;
@@ -56,6 +63,7 @@ export async function readResults(paths: readonly string[]): Promise<Saved | und
       };
       if (isHead(value)) {
         head ??= value;
+        measuredBy = releasesIn(value);
         if (value.plan !== head.plan) fail('belongs to another sweep');
       } else if (head === undefined || !isRow(value, head)) {
         fail('is not a result of --out');
@@ -64,10 +72,21 @@ export async function readResults(paths: readonly string[]): Promise<Saved | und
           fail(`run ${value.run} is there with another result: use one version of hearsay`);
         }
         rows.set(value.run, value);
+        for (const release of measuredBy) releases.add(release);
       }
     }
   }
-  return head && { head, rows: [...rows.values()].toSorted((a, b) => a.run - b.run) };
+  const ordered = [...rows.values()].toSorted((a, b) => a.run - b.run);
+  return head && { head, rows: ordered, releases: [...releases] };
+}
+
+export function warnIfMixed(releases: readonly string[], lang: Language): void {
+  if (releases.length > 1) writeError(PROGRESS_TEXTS[lang].mixed(releases.join(', ')));
+}
+
+/** Files up to release 0.5 don't name theirs. */
+function releasesIn(head: object): string[] {
+  return 'releases' in head && Array.isArray(head.releases) ? head.releases.map(String) : ['<=0.5'];
 }
 
 function completeLines(bytes: Uint8Array): string[] {

@@ -4,13 +4,14 @@ import { Option, type Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
 import { writeError } from '../../../cli/output.ts';
+import { version } from '../../../live/version.ts';
 import { usableWorkers, type PoolWork } from '../../pool/run-all.ts';
 import { runsOption, seedOption, workersOption } from '../flags.ts';
 import { addOutputFlags, type OutputFlags } from '../result-files.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 import { measureRuns } from './measure-runs.ts';
-import { appendRow, readResults, writeResults } from './results-file.ts';
-import type { SavedHead, SavedRow } from './results-file.ts';
+import { appendRow, readResults, warnIfMixed, writeResults } from './results-file.ts';
+import type { Saved, SavedHead, SavedRow } from './results-file.ts';
 import { parseShard, type Shard } from './shard.ts';
 
 export interface PlanFlags extends OutputFlags {
@@ -47,13 +48,17 @@ export async function runPlan<I, R, T extends SavedRow>(
   rowOf: (result: R, run: number) => T,
 ): Promise<T[]> {
   const { lang, out, shard = { index: 0, count: 1 }, ...flags } = command.opts<PlanFlags>();
-  const rows = [...(await earlierRows(command, head))] as T[];
+  const earlier = await earlierResults(command, head);
+  const rows = [...(earlier?.rows ?? [])] as T[];
   const done = new Set(rows.map(({ run }) => run));
   const missing = [...all.inputs.keys()].filter(
     (run) => run % shard.count === shard.index && !done.has(run),
   );
   const work = { ...all, inputs: missing.map((run) => all.inputs[run]!) };
   const workers = usableWorkers(work, flags.workers); // Refuses before a file exists.
+  const releases = [...(earlier?.releases ?? [])];
+  if (missing.length > 0 && !releases.includes(version)) releases.push(version);
+  warnIfMixed(releases, lang);
   const onResult = (result: R, index: number): void => {
     rows.push(rowOf(result, missing[index]!));
     if (out !== undefined) appendRow(out, rows.at(-1)!);
@@ -61,14 +66,14 @@ export async function runPlan<I, R, T extends SavedRow>(
   const interruption = new AbortController();
   const { signal } = interruption;
   const interrupt = (): void => interruption.abort();
-  if (out !== undefined) writeResults(out, { head, rows });
+  if (out !== undefined) writeResults(out, { head, releases, rows });
   process.on('SIGINT', interrupt);
   const remedy = missing.length === 1 ? 'smaller' : out === undefined ? 'save' : 'resume';
   await measureRuns(work, { lang, workers, remedy, signal, onResult }).finally(() =>
     process.off('SIGINT', interrupt),
   );
   rows.sort((a, b) => a.run - b.run);
-  if (out !== undefined) writeResults(out, { head, rows });
+  if (out !== undefined) writeResults(out, { head, releases, rows });
   if (signal.aborted) {
     const { interrupted } = PROGRESS_TEXTS[lang];
     writeError(interrupted(rows.length - done.size, missing.length, out !== undefined));
@@ -77,14 +82,14 @@ export async function runPlan<I, R, T extends SavedRow>(
   return rows;
 }
 
-async function earlierRows(command: Command, { plan }: SavedHead): Promise<readonly SavedRow[]> {
+async function earlierResults(command: Command, { plan }: SavedHead): Promise<Saved | undefined> {
   const { out, resume } = command.opts<PlanFlags>();
   if (out === undefined && resume) exitWithUsageError(command, '--resume', 'needs --out');
-  if (out === undefined || !existsSync(out)) return [];
+  if (out === undefined || !existsSync(out)) return undefined;
   if (!resume)
     exitWithUsageError(command, '--out', `${out} exists: continue it with --resume, or delete it`);
   const earlier = await readResults([out]);
-  if (earlier === undefined || earlier.head.plan === plan) return earlier?.rows ?? [];
+  if (earlier === undefined || earlier.head.plan === plan) return earlier;
   return exitWithUsageError(
     command,
     '--resume',

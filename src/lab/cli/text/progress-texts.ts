@@ -24,6 +24,9 @@ const en = {
   interrupted: (done: number, total: number, isSaved: boolean) =>
     `interrupted after ${done} of ${total} runs; ` +
     (isSaved ? 'continue with --resume' : 'add --out FILE to be able to resume'),
+  mixed: (releases: string) =>
+    `these runs come from releases that may measure differently (${releases}): ` +
+    'repeat them with one release',
   leftOut: (commands: string) => `left out, because not all protocols have it: ${commands}`,
 };
 
@@ -48,6 +51,8 @@ const zh: ProgressTexts = {
   interrupted: (done, total, isSaved) =>
     `已中断，完成了 ${total} 次运行中的 ${done} 次；` +
     (isSaved ? '可用 --resume 继续' : '下次加上 --out，就能用 --resume 继续'),
+  mixed: (releases) =>
+    `这些运行来自不同的版本（${releases}），测量方式可能不同：请用同一版本重新运行`,
   leftOut: (commands) => `以下命令并非所有协议都支持，已略去：${commands}`,
 };
 
