@@ -75,6 +75,8 @@ export function detect(options: DetectOptions): DetectResult {
   const known = (): boolean => crashes().every(({ allDeadMs }) => allDeadMs !== null);
   if (crash > 0 && trial.runUntil(() => crashes().length === crash && known(), WAIT_MS)) {
     trial.runUntil(Math.min(trial.elapsedMs + afterMs, beforeMs + WAIT_MS));
+    // Late gossip can revive a member that was falsely declared dead before it crashed.
+    if (!known()) trial.runUntil(known, beforeMs + WAIT_MS - trial.elapsedMs);
   } else {
     trial.runUntil(beforeMs + WAIT_MS);
   }
@@ -109,9 +111,11 @@ function planCrashes(
   for (let i = 0; i < options.crash; i++) {
     const victim = [...survivors][random.below(survivors.size)]!;
     survivors.delete(victim);
+    const times = new DetectionTimes(trial, victim, survivors);
     trial.at((options.beforeMs ?? CRASH_MS) + random.float() * INTERVAL_MS, () => {
       alarms.exclude(victim);
-      crashed.push(new DetectionTimes(trial, victim, survivors));
+      times.handleStop();
+      crashed.push(times);
       trial.apply({ type: options.powerOff ? 'power-off' : 'crash', node: trial.nameOf(victim) });
     });
   }

@@ -61,9 +61,10 @@ export function starve(options: StarveOptions): StarveResult {
     trial.at(atMs + STARVED_MS, all('feed'));
   }
   const [victim] = healthy.splice(random.below(healthy.length), 1);
+  const lastSeen = new DetectionTimes(trial, victim!, new Set(healthy));
   trial.runUntil(POWER_OFF_MS);
   alarms.exclude(victim!);
-  const lastSeen = new DetectionTimes(trial, victim!, new Set(healthy));
+  lastSeen.handleStop();
   trial.apply({ type: 'power-off', node: trial.nameOf(victim!) });
   trial.runUntil(END_MS);
   return {

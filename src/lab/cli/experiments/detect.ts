@@ -9,6 +9,7 @@ export const view: ViewOf<typeof detect> = {
   description: 'time to detect a crash, and false positives',
   help: `
 All nodes know each other at the start. Times are in ms after the crash.
+A node that already lists the victim as dead counts as knowing of the crash.
 
 Each false suspicion or death counts once. "nodes that believed them" is the
 total number of nodes that accepted them.
