@@ -5,7 +5,7 @@ import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 export interface HeartbeatConfig {
   /** 1 … 128 bytes, unique in the cluster. */
   readonly name: string;
-  /** Contacted while this node knows no other live member. */
+  /** Contacted while this node knows no other live member, and to heal partitions. */
   readonly seeds: readonly Address[];
   /** `push`: a node sends its table. `pull`: it asks for the receiver's. `push-pull`: both. */
   readonly mode: HeartbeatMode;

@@ -37,6 +37,10 @@ export class HeartbeatTable {
     return this.#live;
   }
 
+  get hasTombstones(): boolean {
+    return this.#tombstones.size > 0;
+  }
+
   /** 32 bits, equal for equal sets of live (name, incarnation). */
   get checksum(): number {
     return this.#checksum >>> 0;

@@ -130,6 +130,21 @@ test('a node without live members gossips to its seeds, but not to itself', () =
   expect(node.rounds).toBe(1);
 });
 
+test('a node with live members retries a removed seed until it is back', () => {
+  const { book, entry, env, node, receive, route } = setUp({ seeds: [SEED] });
+  const retries = (): number => {
+    env.take();
+    for (let round = 0; round < 20; round++) node.wake(env, Timer.Gossip);
+    return env.of('send').filter(({ to }) => to === book.peer(SEED, ANYONE)).length;
+  };
+  receive(entry('a'));
+  expect(retries()).toBe(0);
+  receive(entry('s', { peer: route(9), status: 'dead' }), entry('b', { status: 'dead' }));
+  expect(retries()).toBe(2);
+  receive(entry('s', { peer: route(9), heartbeat: 11 }));
+  expect(retries()).toBe(0);
+});
+
 test('gossip goes to `fanout` different live members with equal probability', () => {
   const { env, node, entry, receive } = setUp({ seeds: [SEED], fanout: 2 });
   const suspect = entry('s', { status: 'suspect' });

@@ -34,6 +34,9 @@ export const Timer = { Heartbeat: 0, Gossip: 1 } as const;
 /** Gossip rounds of a node that leaves: several, because packets can be lost. */
 const LEAVING_ROUNDS = 4;
 
+/** Gossip rounds between attempts to reach a lost seed: rare enough to add little traffic. */
+const SEED_RETRY_ROUNDS = 10;
+
 /** Gossip can contain a few incarnations of an earlier instance. A live node sends more. */
 const CONFLICTS_MAX = 5;
 
@@ -299,8 +302,16 @@ export class HeartbeatProtocol implements Protocol<HeartbeatMessage, HeartbeatEv
       live === 0
         ? randomSample(this.#seeds, fanout, env.random)
         : randomSample(candidates, fanout, env.random).map(({ peer }) => peer);
+    if (live > 0 && this.#rounds % SEED_RETRY_ROUNDS === 0 && this.#table.hasTombstones)
+      targets.push(...randomSample(this.#lostSeeds(candidates), 1, env.random));
     const parts = this.#tableMessages(this.#wantsReply);
     for (const to of targets) for (const part of parts) env.send(to, part);
+  }
+
+  /** Seeds that aren't live members, and so may be on the other side of a partition. */
+  #lostSeeds(live: readonly MemberEntry[]): Peer[] {
+    const addresses = new Set(live.map(({ peer }) => this.#book.addressOf(peer)));
+    return this.#seeds.filter((seed) => !addresses.has(this.#book.addressOf(seed)));
   }
 
   #tableMessages(wantsReply: boolean): HeartbeatMessage[] {
