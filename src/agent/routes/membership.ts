@@ -21,7 +21,10 @@ export const memberRoutes = [
     role: 'read',
     summary: 'Summarize failures by tag and service',
     query: {
-      recent: z.string().refine(isDuration, 'expected a duration such as 15m').default('15m'),
+      recent: z
+        .string()
+        .refine(isDurationOrEmpty, 'expected a duration such as 15m')
+        .default('15m'),
     },
     answer: clusterStatus,
     handle: ({ agent, query }) =>
@@ -80,9 +83,10 @@ export const memberRoutes = [
   }),
 ];
 
-function isDuration(text: string): boolean {
+/** As on other routes, an empty parameter selects the default. */
+function isDurationOrEmpty(text: string): boolean {
   const ms = parseDuration(text) ?? 0;
-  return ms > 0 && Number.isFinite(ms);
+  return text === '' || (ms > 0 && Number.isFinite(ms));
 }
 
 /** The released programs give a GET a content type and no `accept`, unlike other clients. */
