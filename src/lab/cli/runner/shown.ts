@@ -1,0 +1,91 @@
+/** The results of an experiment with the names that people see, for its table and its charts. */
+import type { Language } from '../../../cli/text/language.ts';
+import type { Row } from '../../../core/table.ts';
+import { bySetting, pick, type Results } from '../../runner/experiment.ts';
+import { median, sorted } from '../../statistics.ts';
+import type { SettingResult } from '../../sweep/sweep-summary.ts';
+import { theoryKey } from '../charts/setting-charts.ts';
+import type { SimTexts } from '../text/english.ts';
+import type { ShownMeasure } from '../text/measures.ts';
+import type { View } from './view.ts';
+
+export interface Shown extends Results {
+  readonly view: View;
+  readonly lang: Language;
+  readonly texts: SimTexts;
+}
+
+export function label({ lang, texts, view }: Shown, key: string): string {
+  return view[lang].labels[key] ?? texts.parameters[key] ?? key;
+}
+
+export function measuresOf(shown: Shown, keys: readonly string[]): ShownMeasure[] {
+  const { measures } = shown.view.experiment;
+  return keys.map((key) => ({ key, label: label(shown, key), digits: measures[key]! }));
+}
+
+/** Some fields of a setting, with the names and values that people see. */
+export function labelled(
+  shown: Shown,
+  fields: object,
+  names: readonly string[],
+): SettingResult['settings'] {
+  const { texts } = shown;
+  const entries = Object.entries(pick(fields, names)).map(([name, value]) => {
+    const word = name === 'design' ? texts.system(`${value}`) : label(shown, `${value ?? '-'}`);
+    return [
+      label(shown, name),
+      typeof value === 'number' || value === true ? value : word,
+    ] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** One run of each setting. */
+export function firstRuns({ runs }: Results): Results['runs'] {
+  return bySetting(runs).map((same) => same[0]!);
+}
+
+export function samplesOf(shown: Shown, names: readonly string[]): SettingResult[] {
+  const { experiment } = shown.view;
+  return shown.runs.flatMap(({ result, settings }) => {
+    const theory = Object.entries(experiment.theory?.(settings, result) ?? {});
+    const predicted = Object.fromEntries(theory.map(([key, one]) => [theoryKey(key), one?.value]));
+    return (experiment.samples?.(result) ?? [result as Row].flat()).map((sample) => ({
+      settings: labelled(shown, { ...settings, ...pick(sample, experiment.by ?? []) }, names),
+      measures: { ...sample, ...predicted } as SettingResult['measures'],
+    }));
+  });
+}
+
+export function formulas(shown: Shown, measures: readonly ShownMeasure[]): string[] {
+  const { texts, view } = shown;
+  const theories = firstRuns(shown).map(({ result, settings }) =>
+    view.experiment.theory?.(settings, result),
+  );
+  return measures.flatMap(({ key, label: name }) => {
+    const all = [...new Set(theories.flatMap((theory) => theory?.[key]?.formula ?? []))];
+    const some = all.slice(0, 3).join('; ') + (all.length > 3 ? '; …' : '');
+    return all.length > 0 ? texts.sweep.theory(name, some, key === 'rounds') : [];
+  });
+}
+
+/** The median curve of each setting. A run that has ended keeps its last value. */
+export function curveSamples(shown: Shown): SettingResult[] {
+  const {
+    runs,
+    texts,
+    varied,
+    view: { curve },
+  } = shown;
+  if (curve === undefined) return [];
+  const x = curve.seconds ? texts.columns.seconds : texts.columns.rounds;
+  return bySetting(runs).flatMap((same) => {
+    const curves = same.map(({ result }) => curve.percents(result));
+    const length = curves.reduce((most, one) => Math.max(most, one.length), 0);
+    return Array.from({ length }, (_, i) => ({
+      settings: { [x]: curve.seconds?.[i] ?? i, ...labelled(shown, same[0]!.settings, varied) },
+      measures: { curve: median(sorted(curves.map((one) => one[i] ?? one.at(-1)!))) },
+    }));
+  });
+}
