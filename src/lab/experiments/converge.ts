@@ -76,7 +76,13 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow> = {
   ],
   theory: ({ design, fanout, loss, mode, nodes }) =>
     design === 'heartbeat' && mode === 'push' && loss === 0
-      ? { rounds: { value: (2 * ln(nodes)) / fanout!, formula: '2 ln n / fanout' } }
+      ? {
+          rounds: {
+            value: (2 * ln(nodes)) / fanout!,
+            formula: '2 ln n / fanout',
+            isUpToConstant: true,
+          },
+        }
       : {},
   json: rowsOf,
   csv: (results) =>

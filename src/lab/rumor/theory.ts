@@ -16,6 +16,8 @@ import type { RumorMode } from '../../systems/rumor/config.ts';
 export interface Prediction {
   readonly value: number;
   readonly formula: string;
+  /** True if the formula lacks an unknown additive constant, so it predicts only a slope. */
+  readonly isUpToConstant?: boolean;
 }
 
 /**

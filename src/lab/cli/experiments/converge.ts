@@ -89,6 +89,7 @@ Examples:
       ? ['timeMs', ...Object.keys(converge.measures)]
       : undefined,
   unwrap: 'without-runs',
+  isModel: ({ engine }) => engine === 'model',
   table(results) {
     if (results.given.classic === undefined) return undefined;
     // The engine takes the place of the last column. Notes report failures and timeouts.

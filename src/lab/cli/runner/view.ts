@@ -19,6 +19,8 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   readonly unwrap?: 'always' | 'without-runs';
   /** Percent reached after each step of a run. Steps are rounds, unless `seconds` is set. */
   readonly curve?: { percents(result: R): readonly number[]; readonly seconds?: readonly number[] };
+  /** True if a model estimated this result, instead of a simulation of each packet. */
+  isModel?(result: R): boolean;
   notes?(results: Results<S, R>, lang: Language): readonly (string | false)[];
   /** Notes that the chart must show too. */
   caveats?(results: Results<S, R>, lang: Language): readonly (string | false)[];
