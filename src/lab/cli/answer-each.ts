@@ -86,10 +86,10 @@ function joined(
         curves.map((one) => ({ ...one, settings: { ...(setting as object), ...one.settings } })),
       );
       const whole = joinedReport(answers, text);
-      const { subtitle = '' } = whole.charts[0]!;
+      const { footnote = '' } = whole.charts[0]!;
       const charts = roundCharts(samples, measure, SIM_TEXTS[lang]).map((one) => ({
         ...one,
-        subtitle,
+        footnote,
       }));
       return { ...whole, ...(charts[0] && { charts, overview: charts[0] }) };
     },

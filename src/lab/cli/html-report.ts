@@ -26,9 +26,10 @@ export async function htmlReport(report: ResultReport, texts: SimTexts): Promise
       const { narrow, wide } = await pageSvgs(chart, texts);
       return html`<figure>
         ${chart.title === title ? '' : html`<h2>${chart.title}</h2>`}
+        ${chart.subtitle && !summary.includes(chart.subtitle) ? html`<p>${chart.subtitle}</p>` : ''}
         <div class="wide">${raw(wide)}</div>
         <div class="narrow">${raw(narrow)}</div>
-        <figcaption>${chart.subtitle && html`<p>${chart.subtitle}</p>`}${chart.caption}</figcaption>
+        <figcaption>${[chart.caption, chart.footnote].join('\n').trim()}</figcaption>
       </figure>`;
     }),
   );
@@ -100,8 +101,8 @@ body { font: 16px/1.5 system-ui, 'DejaVu Sans', sans-serif; max-width: 62rem; ma
   padding: 0 1rem; }
 h1 { font-size: 1.5rem; line-height: 1.25; }
 h2 { font-size: 1.1rem; }
-h1, h2, p, footer { overflow-wrap: anywhere; }
-p { white-space: pre-line; }
+h1, h2, p, figcaption, footer { overflow-wrap: anywhere; }
+p, figcaption { white-space: pre-line; }
 .summary { font-size: 1.15rem; }
 figure, footer { margin: 2rem 0; }
 figure svg { max-width: 100%; height: auto; overflow: visible; }

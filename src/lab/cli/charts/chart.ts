@@ -1,9 +1,12 @@
-/** A chart: a Vega-Lite specification with the sentence that says what it shows. */
+/** A chart: a Vega-Lite specification with the texts around it. */
 export interface Chart {
   readonly title: string;
-  /** The settings. A chart file shows them below the title, followed by the caption. */
+  /** What the chart shows, in one plain sentence below the title. */
   readonly subtitle?: string;
+  /** Explains the marks. It is the first line of the small print below the plot. */
   readonly caption: string;
+  /** Settings and caveats, after the caption. A line break starts a new paragraph. */
+  readonly footnote?: string;
   readonly hasTheory?: boolean;
   /** Vega-Lite, without the common style. */
   readonly spec: Readonly<Record<string, unknown>>;

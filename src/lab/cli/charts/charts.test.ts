@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { scratch } from '../../../../test/support/sim-command.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { lineChart } from './setting-charts.ts';
+import { sizeOf } from './frame.ts';
 import { htmlReport } from '../html-report.ts';
 import { pngProblem, chartSvg } from './render-chart.ts';
 import { checkOutputFlags, writeResultFiles, type OutputFlags } from '../result-files.ts';
@@ -25,6 +26,34 @@ test('a chart is the same SVG each time, with its labels and units', async () =>
   for (const text of [chart.title, 'nodes (logarithmic)', 'rounds', 'fanout'])
     expect(svg).toContain(text);
   expect(await chartSvg(chart)).toBe(svg);
+});
+
+test.each([
+  ['English', 'A long caveat about the model. '],
+  ['Chinese', '这是一条关于模型的很长的说明。'],
+])('the subtitle is above the plot, and a long footnote wraps below it: %s', async (_, text) => {
+  const bare = await chartSvg(chart);
+  const svg = await chartSvg({ ...chart, subtitle: '<b>$&', footnote: text.repeat(20) });
+  const lines = Array.from(svg.matchAll(/<text x="\d+" y="(\d+)"[^>]*>([^<]*)/g));
+  const [title, subtitle, caption, ...footnote] = lines;
+  expect([title![2], subtitle![2], caption![2]]).toEqual([
+    chart.title,
+    '&lt;b&gt;$&amp;',
+    chart.caption,
+  ]);
+  expect(Number(caption![1]) - Number(subtitle![1])).toBeGreaterThan(260);
+  expect(footnote.length).toBeGreaterThan(4);
+  expect(Number(footnote.at(-1)![1])).toBeLessThan(sizeOf(svg).height);
+  expect(sizeOf(svg).width).toBe(sizeOf(bare).width);
+});
+
+test('a report shows the footnote, and a subtitle unless the summary has it', async () => {
+  const charts = [report.summary, 'Another answer.'].map((subtitle) => {
+    return { ...chart, subtitle, footnote: 'nodes < 9' };
+  });
+  const page = await htmlReport({ ...report, charts }, SIM_TEXTS.en);
+  expect(page.match(/>An(other)? answer\.</g)).toEqual(['>An answer.<', '>Another answer.<']);
+  expect(page).toContain('nodes &lt; 9</figcaption>');
 });
 
 test('a report is one file that loads nothing, and texts stay texts', async () => {

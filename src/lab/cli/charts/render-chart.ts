@@ -11,16 +11,13 @@ import { SIM_TEXTS } from '../text/texts.ts';
 import type { SimTexts } from '../text/english.ts';
 import { inOneColumn, withNamesAbove, withScaleNotes, withWholeTicks } from './adapt-spec.ts';
 import { STATUS_COLOURS } from './status-colours.ts';
-import { wrap } from '../../../cli/text/width.ts';
+import { FONT, framed, PADDING, sizeOf } from './frame.ts';
 
-export function chartSvg(chart: Chart, texts: SimTexts = SIM_TEXTS.en): Promise<string> {
-  const lines = chart.subtitle === undefined ? [] : [...chart.subtitle.split('\n'), chart.caption];
-  const subtitle = lines.flatMap((line) => wrap(line, 76));
-  const title = { text: chart.title, ...(lines.length > 0 && { subtitle, subtitleColor: INK }) };
-  return draw(chart, { ...chart.spec, title }, texts);
+export async function chartSvg(chart: Chart, texts: SimTexts = SIM_TEXTS.en): Promise<string> {
+  return finished(await framed(await draw(chart.spec, texts), chart), chart);
 }
 
-/** The chart without its title, for a wide page and for a phone. */
+/** The chart without its texts, for a wide page and for a phone. */
 export async function pageSvgs(
   chart: Chart,
   texts: SimTexts,
@@ -28,7 +25,6 @@ export async function pageSvgs(
   const legend = { ...STYLE.legend, orient: 'bottom', columns: 2 };
   const narrow = (width: number): Promise<string> =>
     draw(
-      chart,
       {
         ...inOneColumn(withNamesAbove(chart.spec), width),
         config: { ...STYLE, legend },
@@ -37,31 +33,33 @@ export async function pageSvgs(
       texts,
     );
   // Only a drawing tells how much room the labels need.
-  const labels = Number(/ width="([\d.]+)"/.exec(await narrow(PHONE_WIDTH))![1]) - PHONE_WIDTH;
+  const labels = sizeOf(await narrow(PHONE_WIDTH)).width - PHONE_WIDTH;
+  const width = Math.max(PHONE_WIDTH / 2, PHONE_WIDTH - labels);
   return {
-    wide: await draw(chart, chart.spec, texts),
-    narrow: await narrow(Math.max(PHONE_WIDTH / 2, PHONE_WIDTH - labels)),
+    wide: await finished(await draw(chart.spec, texts), chart),
+    narrow: await finished(await narrow(width), chart),
   };
 }
 
 /** Pixels between the margins of a small phone. */
 const PHONE_WIDTH = 340;
 
-async function draw(
-  { caption, title }: Chart,
-  spec: Chart['spec'],
-  texts: SimTexts,
-): Promise<string> {
+async function draw(spec: Chart['spec'], texts: SimTexts): Promise<string> {
   const { compile, parse, View } = await import('./vega.ts');
   const styled = {
     config: STYLE,
     background: 'transparent',
-    padding: 12,
+    padding: PADDING,
     ...withScaleNotes(withWholeTicks(spec), texts.logarithmic),
   };
   const compiled = compile(styled as unknown as TopLevelSpec).spec;
-  const svg = await new View(parse(compiled), { renderer: 'none' }).toSVG();
-  const label: string = await html`${title}. ${caption}`;
+  return new View(parse(compiled), { renderer: 'none' }).toSVG();
+}
+
+/** Adds the label for screen readers, and the colours for light and dark pages. */
+async function finished(svg: string, { caption, subtitle, title }: Chart): Promise<string> {
+  const text = [title.replace(/[^.?。？]$/, '$&.'), subtitle, caption].filter(Boolean).join(' ');
+  const label: string = await html`${text}`;
   // XML has no control characters. A function keeps `$&` in a name from being a pattern.
   return printable(
     svg.replace('>', () => ` role="img" aria-label="${label}"><style>${coloursOf(svg)}</style>`),
@@ -93,8 +91,6 @@ function coloursOf(svg: string): string {
   const onDark = `svg{color:#d0d7de}${rules.join('')}`;
   return `svg{color:${LIGHT_INK}}@media (prefers-color-scheme:dark){${onDark}}`;
 }
-
-const FONT = "system-ui, 'DejaVu Sans', sans-serif";
 
 const STYLE = {
   aria: false, // One label for the whole picture.

@@ -118,7 +118,7 @@ async function answer(
   checkMeasureNames(own, varied, flags.measure);
   const size = varied.includes('nodes') ? {} : { [texts.columns.nodes]: nodesOf(scenario).length };
   const fixed = settingsText({ ...size, [texts.columns.runs]: runs.length });
-  const subtitle = `${scenario.design}, ${fixed}`;
+  const footnote = `${scenario.design}, ${fixed}`;
   const curves = roundSamples(runs, texts);
   const compared = [...new Set([flags.measure ?? [], own, WRITE_MEASURES].flat())]
     .filter((key) => key in runs[0]!.measures)
@@ -152,13 +152,13 @@ async function answer(
       title: scenario.title ?? texts.run.question,
       summary: [runSummary(runs, texts), scenario.description].join(' '),
       charts: [
-        ...roundCharts(curves, flags.measure, texts).map((chart) => ({ ...chart, subtitle })),
+        ...roundCharts(curves, flags.measure, texts),
         ...(own.length > 0 && Object.keys(runs[0]!.spread).length === 0
           ? []
-          : [spreadChart(runs, texts)]),
+          : [{ ...spreadChart(runs, texts), subtitle: runSummary(runs, texts) }]),
         ...(runs.some(({ spread }) => spread.crash) ? [detectionChart(runs, texts)] : []),
         ...(flags.report === undefined ? [] : timelinesOf({ ...scenario, seed: first }, texts)),
-      ],
+      ].map((chart, i) => (i === 0 ? { ...chart, footnote } : chart)),
       table: text,
     }),
   };

@@ -27,7 +27,8 @@ import { comparisonSummary, comparisonText } from '../text/comparison-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { shownMeasure, shownMeasures } from '../text/measures.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
-import { sweepSummary } from '../text/settings-table.ts';
+import { runLabel } from '../text/results.ts';
+import { settingsText, sweepSummary } from '../text/settings-table.ts';
 import { sweepText } from '../text/sweep-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { OWN_SETTINGS, settingsApplier, workloadOptions } from '../own/own-settings.ts';
@@ -173,7 +174,8 @@ export async function printSweep(command: Command, results: SweepResults): Promi
 /** Adds a note to the parts of a report that are read without its table. */
 function withNote(report: ResultReport, note: string): ResultReport {
   const { charts, overview = charts[0]!, summary } = report;
-  return { ...report, summary: `${summary} ${note}`, overview: { ...overview, subtitle: note } };
+  const footnote = [note, overview.footnote].join('\n');
+  return { ...report, summary: `${summary} ${note}`, overview: { ...overview, footnote } };
 }
 
 /**
@@ -205,10 +207,20 @@ function sweepReport(
   const main = measures[0]!;
   const summaries = summarize(rows, key);
   const fallback = summaries.some(({ found }) => found > 0) ? 'same' : 'unmeasured';
+  const title = names.includes('design') ? texts.sweep.designQuestion : texts.sweep.question(names);
+  const summary = sweepSummary(summaries, main, texts) || texts.sweep[fallback](main.label);
+  const [first, ...others] = settingCharts(rows, measures, texts);
+  const fixed = Object.entries(rows[0]!.settings).filter(([name, value]) =>
+    rows.every(({ settings }) => settings[name] === value),
+  );
+  const footnote = [settingsText(Object.fromEntries(fixed)), runLabel(rows, texts).trim()];
   return {
-    title: names.includes('design') ? texts.sweep.designQuestion : texts.sweep.question(names),
-    summary: sweepSummary(summaries, main, texts) || texts.sweep[fallback](main.label),
-    charts: settingCharts(rows, measures, texts),
+    title,
+    summary,
+    charts: [
+      { ...first!, title, subtitle: summary, footnote: footnote.filter(Boolean).join(', ') },
+      ...others,
+    ],
     table: sweepText({ head, rows }, main, texts),
   };
 }

@@ -21,12 +21,13 @@ export function experimentCharts(
   samples: readonly SettingResult[],
   measures: readonly ShownMeasure[],
   isChosen: boolean,
-  { caveats, fixed }: ChartTexts,
+  { caveats, finding, fixed }: ChartTexts,
 ): Chart[] {
   const [first, ...others] = chartsOf(shown, samples, measures, isChosen);
   const drawn = first!.hasTheory ? formulas(shown, measures.slice(0, 1)) : [];
-  const subtitle = [fixed, ...caveats, ...drawn].join('\n');
-  return [{ ...first!, title: shown.view[shown.lang].question, subtitle }, ...others];
+  const footnote = [...drawn, ...caveats, fixed].join('\n');
+  const title = shown.view[shown.lang].question;
+  return [{ ...first!, title, subtitle: finding, footnote }, ...others];
 }
 
 /** A number that the user varied goes on the x axis. Without one, time does. */
