@@ -16,15 +16,22 @@ export function csv(rows: readonly Row[]): string {
  * Table with aligned columns. Numbers and ranges are aligned to the right. Null is a dash.
  *
  * @param widthOf width of a text in columns of the terminal
+ * @param linesOf splits a column's title into lines
  */
 export function textTable(
   rows: readonly Row[],
   widthOf: (text: string) => number = ({ length }) => length,
+  linesOf: (title: string) => readonly string[] = (title) => [title],
 ): string {
   const columns = Object.keys(rows[0] ?? {});
   const body = rows.map((row) => columns.map((column) => cellText(row[column] ?? null)));
-  const widths = columns.map((column, i) =>
-    Math.max(...[column, ...body.map((cells) => cells[i]!)].map(widthOf)),
+  const titles = columns.map((column) => linesOf(column));
+  const height = Math.max(1, ...titles.map(({ length }) => length));
+  const head = Array.from({ length: height }, (_, i) =>
+    titles.map((lines) => lines.at(i - height) ?? ''),
+  );
+  const widths = columns.map((_, i) =>
+    Math.max(...[...head, ...body].map((cells) => widthOf(cells[i]!))),
   );
   const isNumeric = columns.map((column) =>
     rows.every((row) => NUMERIC.test(cellText(row[column] ?? null))),
@@ -38,7 +45,7 @@ export function textTable(
       .join('  ')
       .trimEnd();
   const rule = widths.map((width) => '-'.repeat(width));
-  return [columns, rule, ...body].map((cells) => `${line(cells)}\n`).join('');
+  return [...head, rule, ...body].map((cells) => `${line(cells)}\n`).join('');
 }
 
 /** A number, a lower bound, a range, a mean with its deviation, a dash, or bars below numbers. */

@@ -52,8 +52,20 @@ export function confidence95(values: ArrayLike<number>): number {
   return (studentT(values.length - 1) * deviation(values)) / Math.sqrt(values.length);
 }
 
+/**
+ * The same for a named measure. A count of rounds is a time that was rounded up, so a few runs often
+ * agree by chance. Its variance is taken to be at least that of rounding, which is 1/12.
+ */
+export function confidenceOf(measure: string, values: ArrayLike<number>): number {
+  const isRounded =
+    /rounds?$|^lastTold$/i.test(measure) &&
+    Array.from(values).every((value) => Number.isInteger(value) && value > 0);
+  const least = isRounded ? studentT(values.length - 1) / Math.sqrt(12 * values.length) : 0;
+  return Math.max(confidence95(values), least);
+}
+
 /** The 97.5 % quantile of Student's t, with an error below 0.2 %. */
-function studentT(freedom: number): number {
+export function studentT(freedom: number): number {
   const z = 1.96;
   return (
     T_QUANTILES[freedom] ??

@@ -58,6 +58,7 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
   },
   run: (setting) => simulate(setting),
   cost: (setting) => burstCost(completeBurst(setting)),
+  ending: ({ finished, observedMs }) => ({ observedMs, finished }),
   complete(setting) {
     const { crashAfter = 0, limit } = setting;
     if (limit < 1000 || limit > HOUR_MS) refuse('limit: expected a duration from 1s to 1h');

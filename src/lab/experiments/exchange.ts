@@ -44,6 +44,7 @@ export const exchange: Experiment<Omit<ExchangeOptions, 'seed'>, ExchangeRound[]
   measures: { rounds: 1, exchangeMessages: 0, messages: 0, bytes: 0 },
   run: exchangeRounds,
   cost: ({ nodes }) => ({ ms: 0.002 * nodes ** 2, bytes: 0 }),
+  ending: (all) => ({ observedRounds: all.at(-1)!.round, finished: all.at(-1)!.known === 1 }),
   samples(all) {
     const last = all.at(-1)!;
     // An entry counts once for each round in which some node lacks it.

@@ -22,6 +22,10 @@ export const fabric: Experiment<ClusterSetting & { readonly fanout: number }, Bl
   measures: { push: 1, pushMs: 0, pull: 1, pullMs: 0, missed: 1 },
   run: spreadBlock,
   cost: ({ nodes }) => ({ ms: 0.0004 * nodes ** 3, bytes: 0 }),
+  ending: (all) => ({
+    observedMs: Math.max(...all.map(({ delayMs }) => delayMs ?? WAIT_MS)),
+    finished: all.every(({ by }) => by !== null),
+  }),
   samples(all) {
     const sample: Record<string, number> = { push: 0, pull: 0, missed: 0 };
     for (const [way, same] of groupBy(all, ({ by }) => by ?? 'missed')) {
@@ -56,9 +60,11 @@ export function spreadBlock(options: ClusterOptions & { readonly fanout: number 
     missing--;
   });
   run.host(0).call((protocol, env) => protocol.publish(env, 'block'));
-  run.runUntil(() => missing === 0, 120_000);
+  run.runUntil(() => missing === 0, WAIT_MS);
   return arrivals;
 }
 
 /** One interval of alive messages, which open the connections. */
 const WARM_UP_MS = 5000;
+/** Enough for thirty pulls. */
+const WAIT_MS = 120_000;

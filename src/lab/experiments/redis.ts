@@ -29,6 +29,11 @@ export const redis: Experiment<ClusterSetting & { readonly timeout: number }, Re
   measures: Object.fromEntries(REDIS_STEPS.map((step) => [step, 0])),
   run: (setting) => measureRedis({ ...setting, timeoutMs: setting.timeout }),
   cost: ({ nodes }) => ({ ms: 50 + 0.5 * nodes ** 2, bytes: 0 }),
+  ending({ replicaKnownMs, slotKnownMs }, { timeout }) {
+    const times = [slotKnownMs, replicaKnownMs];
+    const [first, second] = times.map((ms) => ms ?? waitMs(timeout));
+    return { observedMs: milliseconds(first! + second!), finished: !times.includes(null) };
+  },
   complete: (setting) =>
     setting.timeout >= 500 && setting.timeout <= 120_000
       ? setting
@@ -57,9 +62,7 @@ export function measureRedis(options: ClusterOptions & { readonly timeoutMs: num
   const untilAllName = (isWanted: (owner: string | undefined) => boolean): number | null => {
     const agree = (): boolean =>
       run.hosts.every((host) => !host.isUp || isWanted(host.protocol.nodeForKey(KEY)));
-    return run.runUntil(agree, 10 * nodeTimeoutMs + 10_000)
-      ? milliseconds(run.elapsedMs - fromMs)
-      : null;
+    return run.runUntil(agree, waitMs(nodeTimeoutMs)) ? milliseconds(run.elapsedMs - fromMs) : null;
   };
 
   begin();
@@ -76,6 +79,11 @@ export function measureRedis(options: ClusterOptions & { readonly timeoutMs: num
     promotedMs: firstMs.get('promoted') ?? null,
     replicaKnownMs,
   };
+}
+
+/** Time limit for each of the two steps. It allows for several failed elections. */
+function waitMs(nodeTimeoutMs: number): number {
+  return 10 * nodeTimeoutMs + 10_000;
 }
 
 /** Its slot is 12,182, so the first master does not begin with it. */

@@ -23,6 +23,8 @@ export interface Experiment<S = object, R = unknown, J = R extends readonly (inf
   /** Checks a setting and fills in what follows from it, before anything runs. */
   complete?(setting: S): S;
   warnings?(lists: Lists<S>): string[];
+  /** For runs with a time limit. The runner adds it to each row of the result, and reports it. */
+  ending?(result: R, setting: S): Ending;
   /** Takes samples of the measures from a result. Default: the result is one sample. */
   samples?(result: R): readonly Row[];
   /** Fields that tell the samples of one run apart. */
@@ -34,6 +36,17 @@ export interface Experiment<S = object, R = unknown, J = R extends readonly (inf
   csv?(results: Results<S, R>): Row[];
   /** True if it measures CPU time, so that runs must not overlap. */
   readonly isTimed?: boolean;
+}
+
+/** In place of decimal places, it asks for four significant digits. */
+export const ANY_SCALE = -1;
+
+/** How long a run observed, in simulated time or in rounds, and why it stopped. */
+export interface Ending {
+  readonly observedMs?: number;
+  readonly observedRounds?: number;
+  /** False if the time limit came before what the run was waiting for. */
+  readonly finished: boolean;
 }
 
 /** What a run cannot get from its setting. */

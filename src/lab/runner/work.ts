@@ -33,5 +33,9 @@ export function experimentWork(
 
 export function runOnce(experiment: Experiment, planned: PlannedRun, host: ExperimentHost): Run {
   const { run, seed, settings } = planned;
-  return { run, seed, settings, result: experiment.run({ ...settings, seed }, host) };
+  const measured = experiment.run({ ...settings, seed }, host) as object;
+  const ending = experiment.ending?.(measured, settings);
+  const ended = (row: object): object => ({ ...row, ...ending });
+  const result = Array.isArray(measured) ? measured.map(ended) : ended(measured);
+  return { run, seed, settings, result };
 }

@@ -1,6 +1,6 @@
 import { bySetting } from '../runner/experiment.ts';
 import type { Measures } from '../scenario/measure-scenario.ts';
-import { confidence95, deviation, mean } from '../statistics.ts';
+import { confidenceOf, deviation, mean } from '../statistics.ts';
 import type { SweepParameter, SweepValue } from './sweep-plan.ts';
 
 export interface SettingResult {
@@ -31,7 +31,7 @@ export function summarize(rows: readonly SettingResult[], measure: string): Sett
       runs: group.length,
       mean: mean(found),
       deviation: deviation(found),
-      confidence: confidence95(found),
+      confidence: confidenceOf(measure, found),
     };
   });
 }

@@ -1,11 +1,14 @@
 /** Settings that have one name in all experiments, and their options in each design. */
 import { definedOnly } from '../../core/defined-only.ts';
+import type { LatencyModel } from '../../core/network/latency.ts';
 import type { Row } from '../../core/table.ts';
 import { HEARTBEAT_DEFAULTS, HEARTBEAT_MODES } from '../../systems/heartbeat/config.ts';
 import type { HeartbeatConfig, HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { DESIGN_NAMES, openTrial, type DesignName } from '../membership/trial.ts';
 import type { Lists } from '../runner/experiment.ts';
-import { choice, fanouts, LOSS, refuse, sizes, time, type Parameter } from '../runner/parameter.ts';
+import { choice, fanouts, LOSS, refuse, sizes, time, whole } from '../runner/parameter.ts';
+import type { Parameter } from '../runner/parameter.ts';
+import { DESIGN_OPTIONS } from './design-options.ts';
 import { systemKey } from './system-names.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 
@@ -39,11 +42,24 @@ export const TUNING = {
   ...TIMES,
 };
 
+/** How a run is observed, as opposed to how the protocol is tuned. */
+export interface LimitSetting {
+  readonly latency?: number;
+  readonly maxRounds?: number;
+  readonly until?: number;
+}
+
+export const LATENCY = time('one-way latency of every packet (default: 1 to 20 ms)');
+export const UNTIL = time('limit of simulated time');
+export const MAX_ROUNDS = whole('limit of gossip rounds, instead of --until', [1, 1_000_000]);
+/** Longer runs take hours, even with a few nodes. */
+const UNTIL_MS_MAX = 7 * 86_400_000;
+
 export const SCENARIO_PARAMETERS = {
   nodes: sizes(1, NODES_MAX),
   design: DESIGN,
   loss: LOSS,
-  latency: time('one-way latency of every packet'),
+  latency: LATENCY,
   ...TUNING,
 };
 
@@ -105,6 +121,35 @@ export function checkSetting<S extends CommonSetting>(setting: S): S {
   if (mode !== undefined && !HEARTBEAT_MODES.includes(mode)) refuse(`mode: ${TUNING.mode.advice}`);
   openTrial({ design, nodes: 1, seed: 0, start: 'seeded', tuning });
   return design === 'heartbeat' ? setting : { ...setting, mode: undefined };
+}
+
+/** @throws UsageError if the time limit is zero, too long or set twice */
+export function checkLimit({ maxRounds, until }: LimitSetting): void {
+  if (until === undefined) return;
+  if (maxRounds !== undefined) refuse('until: use either --until or --max-rounds');
+  if (until < 1 || until > UNTIL_MS_MAX) refuse('until: expected a duration from 1ms to 168h');
+}
+
+/** The time limit that the user set, if any. */
+export function limitMsOf({ maxRounds, until }: LimitSetting, roundMs: number): number | undefined {
+  return maxRounds === undefined ? until : maxRounds * roundMs;
+}
+
+export function latencyOf({ latency }: LimitSetting): LatencyModel | undefined {
+  return latency === undefined ? undefined : { type: 'constant', ms: latency };
+}
+
+/** Length of a gossip round. Redis has no option for it, and counts seconds. */
+export function roundMsOf(
+  { design, interval }: CommonSetting,
+  own?: { readonly roundMs: number },
+): number {
+  if (interval !== undefined) return interval;
+  if (isOwn(design)) return own?.roundMs ?? HEARTBEAT_DEFAULTS.gossipIntervalMs;
+  const option = DESIGN_OPTIONS[design].find(
+    ({ name }) => name === optionNames(design)['interval'],
+  );
+  return Number(option?.default ?? 1000);
 }
 
 export function ignoredSettings({ design = [], fanout, mode }: Lists<CommonSetting>): string[] {

@@ -37,16 +37,13 @@ const TEXTS = {
     counts: (nodes: number, counts: string[]) =>
       `Members that change, out of ${nodes}: ${counts.join(', ')}.`,
     period: (seconds: string) => ` in ${seconds} s`,
-    bound: '">" marks a lower bound.',
+    bound: '">" marks a lower bound. The counts of unfinished runs are incomplete.',
     axes: [
       'seconds until all lists agree',
       'seconds until all know of the crash',
       'kB per member over the whole run (lengths differ)',
     ],
     axis: (title: string) => `${title}: median (worst)`,
-    unfinished: (count: number, all: number) =>
-      `${count} of ${all} runs did not finish, so their counts are incomplete. ` +
-      'Raise --limit to wait longer.',
   },
   zh: {
     median: '中位数',
@@ -59,11 +56,9 @@ const TEXTS = {
     counts: (nodes: number, counts: string[]) =>
       `${nodes} 个成员中发生变化的数量：${counts.join('，')}。`,
     period: (seconds: string) => `，历时 ${seconds} 秒`,
-    bound: '“>”表示下限。',
+    bound: '“>”表示下限。未完成的运行，其计数不完整。',
     axes: ['所有列表一致所需秒数', '所有成员得知崩溃所需秒数', '每个成员全程发送的 kB（时长不一）'],
     axis: (title: string) => `${title}：中位数（最差）`,
-    unfinished: (count: number, all: number) =>
-      `${all} 次运行中有 ${count} 次未完成，其计数不完整。可调大 --limit。`,
   },
 };
 
@@ -110,13 +105,9 @@ Examples:
           runs.map(({ settings }) => settings),
           lang,
         )),
-    runs.some(({ result }) => !result.finished) && TEXTS[lang].bound,
   ],
   summary: () => '',
-  caveats({ runs }, lang) {
-    const { length } = runs.filter(({ result }) => !result.finished);
-    return [length > 0 && TEXTS[lang].unfinished(length, runs.length)];
-  },
+  caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],
   chart(results, lang) {
     const others = results.varied.filter((name) => name !== 'design');
     const pairs = groupBy(groupsOf(results, lang), ({ runs }) =>

@@ -13,7 +13,8 @@ test('detect --json prints the documented fields', async () => {
   expect(Object.keys(result).join(' ')).toBe(
     'design nodes crash loss seed firstSuspectedMs firstDeadMs allDeadMs falseSuspicions ' +
       'falseDeaths falseSuspicionViews falseDeathViews messagesPerNodePerSecond ' +
-      'bytesPerNodePerSecond events traceHash',
+      'bytesPerNodePerSecond events traceHash ' +
+      'observedMs finished falseSuspicionsPerNodeHour falseDeathsPerNodeHour',
   );
 });
 

@@ -11,8 +11,10 @@ export const view: ViewOf<typeof detect> = {
 All nodes know each other at the start. Times are in ms after the crash.
 A node that already lists the victim as dead counts as knowing of the crash.
 
-Each false suspicion or death counts once. "nodes that believed them" is the
-total number of nodes that accepted them.
+A run starts 30 s before the crash, and ends 30 s after all know of it, or at
+the time limit. Each false suspicion or death in that time counts once. Compare
+their rates per node-hour, because runs differ in length. "nodes that believed
+them" is the total number of nodes that accepted them.
 
 Traffic is what a node sends in the 30 s before the crash. Bytes include each
 message's 40-byte envelope, but no IP, UDP or TCP headers.
@@ -20,8 +22,15 @@ message's 40-byte envelope, but no IP, UDP or TCP headers.
 Examples:
   hearsay sim detect --design hearsay --nodes 100,1000,10000
   hearsay sim detect --design hearsay,serf --power-off --loss 0..30% --runs 20
-  hearsay sim detect --nodes 20 --suspect-after 1s..5s --fanout 1,3`,
-  compared: () => ['allDeadMs', 'falseDeaths', 'bytesPerNodePerSecond'],
+  hearsay sim detect --loss 0..30% --suspect-after 1s..5s --chart trade-off.svg
+  hearsay sim detect --nodes 20 --crash 0 --until 10min --latency 200ms`,
+  compared: ({ given }) => [
+    ...(given.crash?.join() === '0' ? [] : ['allDeadMs']),
+    'falseSuspicionsPerNodeHour',
+    'falseDeathsPerNodeHour',
+    'observedMs',
+    'bytesPerNodePerSecond',
+  ],
   unwrap: 'without-runs',
   notes({ given, runs }, lang) {
     const results = runs.map(({ result }) => result);
@@ -45,6 +54,12 @@ Examples:
       falseDeathViews: 'nodes that believed them',
       messagesPerNodePerSecond: 'messages/node/s',
       bytesPerNodePerSecond: 'bytes/node/s',
+      observedMs: 'observed, ms',
+      falseSuspicionsPerNodeHour: 'false suspicions per node-hour',
+      falseDeathsPerNodeHour: 'false deaths per node-hour',
+      latency: 'latency (ms)',
+      until: 'limit (ms)',
+      maxRounds: 'limit (rounds)',
     },
   },
   zh: {
@@ -62,6 +77,12 @@ Examples:
       falseDeathViews: '相信误判的节点数',
       messagesPerNodePerSecond: '消息/节点/秒',
       bytesPerNodePerSecond: '字节/节点/秒',
+      observedMs: '观测时长 (ms)',
+      falseSuspicionsPerNodeHour: '每节点每小时误怀疑次数',
+      falseDeathsPerNodeHour: '每节点每小时误判次数',
+      latency: '延迟 (ms)',
+      until: '时限 (ms)',
+      maxRounds: '轮数上限',
     },
   },
 };

@@ -10,6 +10,7 @@ import { runLabel, wrapped } from '../text/results.ts';
 import { curvesText, settingsTable, sweepSummary } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
+import { endingText, unfinishedText } from './endings.ts';
 import { experimentCharts } from './experiment-charts.ts';
 import { curveSamples, firstRuns, formulas, label, labelled, measuresOf } from './shown.ts';
 import { samplesOf, type Shown } from './shown.ts';
@@ -41,7 +42,9 @@ export function experimentReport(
   const summary =
     (measure === undefined ? view.summary?.(results, lang) : undefined) ??
     sweepSummary(summarize(samples, measures[0]!.key), measures[0]!, texts);
-  const caveats = [...(view.caveats?.(results, lang) ?? []), lastNote].flatMap((one) => one || []);
+  const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
+    (one) => one || [],
+  );
   const notes = [about, ...(view.notes?.(results, lang) ?? []), ...caveats, summary];
   const fixed = fixedText(shown, varied);
   const seeds = runs.map(({ result, seed }) => ({
@@ -50,7 +53,7 @@ export function experimentReport(
   }));
   return {
     title: question,
-    summary: `${summary} ${lastNote}`.trim(),
+    summary: [summary, unfinishedText(shown), lastNote].filter(Boolean).join(' '),
     get charts() {
       const about = { finding: summary, fixed, caveats };
       return experimentCharts(shown, samples, measures, measure !== undefined, about);

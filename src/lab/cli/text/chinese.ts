@@ -188,8 +188,6 @@ export const chinese: SimTexts = {
     unfinished: '有运行在此之前就结束了。用这些设置运行 `hearsay sim run` 可查看原因。',
     noCrash: '没有节点崩溃，所以没有时间可测。要测量请加 --crash 1。',
     noSuspicion: '节点未经怀疑就被判定失效时，没有“首次被怀疑”的时间。',
-    undetected: (late, runs, time) =>
-      `${runs} 次运行中有 ${late} 次，到崩溃 ${time}后运行结束时，仍有节点没有判定它失效。`,
   },
 
   run: {

@@ -191,10 +191,6 @@ export const english = {
     unfinished: 'A run ended before it happened. `hearsay sim run` with these settings says why.',
     noCrash: 'No node crashed, so there are no times. Pass --crash 1 to measure them.',
     noSuspicion: 'There is no time of suspicion if a node is declared dead without that step.',
-    undetected: (late: number, runs: number, time: string) =>
-      `In ${late} of ${counted(runs, 'run')}, ` +
-      'not all nodes had declared the death when the run ended, ' +
-      `${time} after the crash.`,
   },
 
   run: {

@@ -1,4 +1,4 @@
-import { confidence95, mean, median, quantile, sorted } from '../../statistics.ts';
+import { confidenceOf, mean, median, quantile, sorted } from '../../statistics.ts';
 import type { Expectation } from '../../scenario/theory.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SimTexts } from './english.ts';
@@ -9,6 +9,7 @@ type Range = Pick<Expectation, 'low' | 'high'>;
 
 /** Values of one measure in all runs. Null: it did not happen in that run. */
 export interface MeasuredValues<T = Expectation> extends Pick<ShownMeasure, 'label' | 'digits'> {
+  readonly key?: string;
   readonly values: readonly (number | null)[];
   readonly theory?: T | undefined;
 }
@@ -20,7 +21,7 @@ export function measureTable(
   { columns }: SimTexts,
 ): string {
   const hasTheory = measures.some(({ theory }) => theory !== undefined);
-  const rows = measures.map(({ digits, label, theory, values }): Row => {
+  const rows = measures.map(({ digits, key = '', label, theory, values }): Row => {
     const found = sorted(values.filter((value) => value !== null));
     const text = (value: number): string | null => numberText(value, digits);
     const range = hasTheory && { [columns.theory]: theory ? rangeText(theory, digits) : null };
@@ -30,7 +31,7 @@ export function measureTable(
     return {
       [columns.measure]: label,
       [columns.mean]: text(mean(found)),
-      [columns.confidence]: text(confidence95(found)),
+      [columns.confidence]: text(confidenceOf(key, found)),
       ...range,
       [columns.median]: text(median(found)),
       [columns.p95]: text(quantile(found, 0.95)),

@@ -1,6 +1,6 @@
 /** Says why something did not happen, where a table has a dash. */
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import { WAIT_MS, type DetectResult } from '../../membership/detect.ts';
+import type { DetectResult } from '../../membership/detect.ts';
 import { happenedFaults, lastingFaults } from '../../scenario/lasting-faults.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { SimTexts } from './english.ts';
@@ -58,17 +58,15 @@ function shortestOutage(scenario: Scenario): { node: string; ms: number } | unde
   return outages.toSorted((a, b) => a.ms - b.ms)[0];
 }
 
-export function detectReasons(results: readonly DetectResult[], texts: SimTexts): string {
-  const { reasons } = texts;
+export function detectReasons(results: readonly DetectResult[], { reasons }: SimTexts): string {
   const { crash, design, nodes } = results[0]!;
   if (crash === 0) return reasons.noCrash;
-  const late = results.filter(({ allDeadMs }) => allDeadMs === null).length;
-  if (late === 0)
+  if (results.every(({ allDeadMs }) => allDeadMs !== null))
     return results.some(({ firstSuspectedMs }) => firstSuspectedMs === null)
       ? reasons.noSuspicion
       : '';
   if (design === 'redis-cluster' && 2 * crash >= nodes)
     return reasons.noMajority(nodes - crash, nodes);
   if (design === 'akka' && 2 * crash >= nodes) return reasons.minority(nodes - crash, nodes);
-  return reasons.undetected(late, results.length, texts.duration(WAIT_MS));
+  return '';
 }

@@ -1,6 +1,7 @@
 import { textTable, type Row } from '../../../core/table.ts';
 import { widthOf, wrap } from '../../../cli/text/width.ts';
 import type { SimTexts } from './english.ts';
+import { ANY_SCALE } from '../../runner/experiment.ts';
 import { sorted } from '../../statistics.ts';
 
 /** A table with aligned columns, also with Chinese text. `titles` renames columns. */
@@ -14,8 +15,15 @@ export function alignedTable(
   return textTable(titled, widthOf);
 }
 
-/** As `digits`, it asks for four significant digits, for a number of unknown scale. */
-export const ANY_SCALE = -1;
+/** The same with its titles on several lines, which makes it narrower. */
+export function narrowTable(rows: readonly Row[]): string {
+  return textTable(rows, widthOf, (title) => wrap(title, TITLE_COLUMNS));
+}
+
+/** Fits the longest words in titles, and a mean with its interval. */
+const TITLE_COLUMNS = 11;
+
+export { ANY_SCALE };
 
 /** Formats a mean with a fixed number of digits. Null if no run has a value. */
 export function numberText(value: number, digits: number): string | null {

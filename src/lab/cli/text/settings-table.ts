@@ -8,7 +8,7 @@ import { dimensionsOf, summarize, xAxisOf } from '../../sweep/sweep-summary.ts';
 import type { SettingResult, SettingSummary } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
-import { alignedTable, ANY_SCALE, numberText, wrapped } from './results.ts';
+import { alignedTable, ANY_SCALE, narrowTable, numberText, wrapped } from './results.ts';
 import { outcomeText } from './run-summary.ts';
 import { sparkline } from './sparkline.ts';
 
@@ -64,17 +64,32 @@ function digitsOf(value: number, { digits }: ShownMeasure): number {
   return digits < 5 || !value ? digits : Math.max(0, 2 - Math.floor(Math.log10(value)));
 }
 
-/** Moves as many of the columns `names` into headings as it takes to fit into 80 columns. */
-export function sections(rows: readonly Row[], names: readonly string[], count = 0): string {
-  const moved = names.slice(0, count);
+/**
+ * Moves as many of the columns `names` into headings as it takes to fit into 80 columns. If that
+ * isn't enough, it starts over with the titles on several lines.
+ */
+export function sections(rows: readonly Row[], names: readonly string[]): string {
+  let text = '';
+  for (const table of [alignedTable, narrowTable]) {
+    for (let count = 0; count <= names.length; count++) {
+      text = underHeadings(rows, names.slice(0, count), table);
+      if (text.split('\n').every((line) => widthOf(line) <= 80)) return text;
+    }
+  }
+  return text;
+}
+
+function underHeadings(
+  rows: readonly Row[],
+  moved: readonly string[],
+  table: (rows: readonly Row[]) => string,
+): string {
   const kept = Object.keys(rows[0]!).filter((name) => !moved.includes(name));
-  const text = Array.from(
+  return Array.from(
     groupBy(rows, (row) => settingsText(pick(row, moved))),
     ([heading, same]) =>
-      wrapped(heading && `${heading}:`) + alignedTable(same.map((row) => pick(row, kept))),
+      wrapped(heading && `${heading}:`) + table(same.map((row) => pick(row, kept))),
   ).join('\n');
-  const fits = text.split('\n').every((line) => widthOf(line) <= 80);
-  return fits || count === names.length ? text : sections(rows, names, count + 1);
 }
 
 /** The lines of the chart as rows of bars. */
