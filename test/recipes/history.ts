@@ -55,10 +55,14 @@ export class History {
     appendFileSync(this.file, `${JSON.stringify({ atMs: monotonicMs(), pid, text })}\n`);
   }
 
-  /** Sends a signal and records it. */
+  /**
+   * Sends a signal and records it. The record precedes any reaction to the signal, except that a
+   * pause is recorded once it has begun: until then, the process can still take a lock.
+   */
   signal(pid: number, signal: NodeJS.Signals): void {
+    if (signal === 'SIGSTOP') process.kill(pid, signal);
     this.note(`gets ${signal}`, pid);
-    process.kill(pid, signal);
+    if (signal !== 'SIGSTOP') process.kill(pid, signal);
   }
 
   matching(pattern: RegExp, afterMs = 0): Entry[] {
