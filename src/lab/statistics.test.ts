@@ -1,6 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { confidence95, deviation, mean, median, quantile, sorted } from './statistics.ts';
+import { Xoshiro128 } from '../core/index.ts';
+import {
+  confidenceOf,
+  confidence95,
+  deviation,
+  mean,
+  median,
+  quantile,
+  sorted,
+} from './statistics.ts';
 
 test('quantiles interpolate as NumPy does', () => {
   const values = sorted([40, 15, 35, 20, 50]);
@@ -44,4 +53,18 @@ test.each([
   const values = Array.from({ length: runs }, (_, i) => i % 7);
   const error = deviation(values) / Math.sqrt(runs);
   expect(confidence95(values) / error).toBeCloseTo(t, 2);
+});
+
+test('the interval of five whole rounds covers the true mean in over 90 % of the samples', () => {
+  const random = new Xoshiro128(1, 'rounds');
+  for (const share of [0.05, 0.15, 0.3, 0.5]) {
+    const samples = Array.from({ length: 2000 }, () =>
+      Array.from({ length: 5 }, () => (random.float() < share ? 4 : 3)),
+    );
+    const covering = samples.filter(
+      (rounds) => Math.abs(mean(rounds) - 3 - share) <= confidenceOf('rounds', rounds),
+    );
+    expect(covering.length).toBeGreaterThan(1800);
+  }
+  expect(confidenceOf('members', [20, 20, 20])).toBe(0);
 });

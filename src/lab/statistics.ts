@@ -65,7 +65,7 @@ export function confidenceOf(measure: string, values: ArrayLike<number>): number
 }
 
 /** The 97.5 % quantile of Student's t, with an error below 0.2 %. */
-export function studentT(freedom: number): number {
+function studentT(freedom: number): number {
   const z = 1.96;
   return (
     T_QUANTILES[freedom] ??

@@ -25,10 +25,11 @@ import { readScenarioFile, withOwnDesign } from '../scenario-file.ts';
 import { addScenarioFlags, scenarioLists, warnIfIgnored } from '../scenario-flags.ts';
 import { comparisonSummary, comparisonText } from '../text/comparison-text.ts';
 import type { SimTexts } from '../text/english.ts';
+import { findingText } from '../text/finding.ts';
 import { shownMeasure, shownMeasures } from '../text/measures.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 import { runLabel } from '../text/results.ts';
-import { settingsText, sweepSummary } from '../text/settings-table.ts';
+import { settingsText } from '../text/settings-table.ts';
 import { sweepText } from '../text/sweep-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { OWN_SETTINGS, settingsApplier, workloadOptions } from '../own/own-settings.ts';
@@ -206,9 +207,8 @@ function sweepReport(
   const measures = Array.from(new Set([key, ...side]), (one) => shownMeasure(one, texts));
   const main = measures[0]!;
   const summaries = summarize(rows, key);
-  const fallback = summaries.some(({ found }) => found > 0) ? 'same' : 'unmeasured';
   const title = names.includes('design') ? texts.sweep.designQuestion : texts.sweep.question(names);
-  const summary = sweepSummary(summaries, main, texts) || texts.sweep[fallback](main.label);
+  const summary = findingText(summaries, main, texts);
   const [first, ...others] = settingCharts(rows, measures, texts);
   const fixed = Object.entries(rows[0]!.settings).filter(([name, value]) =>
     rows.every(({ settings }) => settings[name] === value),

@@ -10,7 +10,6 @@ Every round, each node sends half its sum and weight to a random peer.
 Examples:
   hearsay sim aggregate
   hearsay sim aggregate --nodes 10000 --loss 20% --chart error.svg`,
-  summary: () => '',
   extend: (command) => void command.alias('push-sum'),
   en: {
     question: 'How fast does push-sum find the mean?',

@@ -25,6 +25,7 @@ type Column = (typeof COLUMNS)[number];
 
 const TEXTS = {
   en: {
+    agreement: (isMedian: boolean) => `the ${isMedian ? 'median ' : ''}time until all lists agree`,
     median: 'Median',
     worst: 'Worst',
     legend:
@@ -46,6 +47,7 @@ const TEXTS = {
     axis: (title: string) => `${title}: median (worst)`,
   },
   zh: {
+    agreement: (isMedian: boolean) => `所有列表达成一致的用时${isMedian ? '（中位数）' : ''}`,
     median: '中位数',
     worst: '最差',
     legend:
@@ -106,7 +108,21 @@ Examples:
           lang,
         )),
   ],
-  summary: () => '',
+  summary(results, lang) {
+    const medians = groupsOf(results, lang)
+      .map(({ runs, settings }) => ({ ...statistic(runs, COLUMNS[0], 0.5), settings }))
+      .toSorted((a, b) => a.value! - b.value!)
+      .map(({ settings, text }) => ({
+        settings: Object.values(settings).join(', '),
+        value: SIM_TEXTS[lang].seconds(text!),
+      }));
+    const { range, value } = SIM_TEXTS[lang].finding;
+    const { agreement } = TEXTS[lang];
+    const subject = agreement(medians.length < results.runs.length);
+    return medians.length > 1
+      ? range(subject, medians[0]!, medians.at(-1)!)
+      : value(subject, medians[0]!.value, false, medians[0]!.settings);
+  },
   caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],
   chart(results, lang) {
     const others = results.varied.filter((name) => name !== 'design');

@@ -2,13 +2,13 @@
 import { chineseUnits, counted, durationText } from '../../../cli/text/quantities.ts';
 import { pick, type Ending, type Run } from '../../runner/experiment.ts';
 import { sorted } from '../../statistics.ts';
+import { spanText } from '../text/results.ts';
 import { flagsText } from '../text/settings-table.ts';
 import type { Shown } from './shown.ts';
 
 const en = {
   time: (ms: number) => (ms < 100_000 ? durationText(ms) : `${Math.round(ms / 1000)} s`),
   rounds: (count: number) => counted(count, 'round'),
-  range: (least: string, most: string) => `${least} to ${most}`,
   observed: (runs: number, period: string) =>
     `${runs === 1 ? 'The run' : 'Each run'} simulated ${period}.`,
   finished: (runs: number): string => (runs === 1 ? 'It finished.' : 'All finished.'),
@@ -21,7 +21,6 @@ const en = {
 const zh: typeof en = {
   time: (ms) => chineseUnits(en.time(ms)),
   rounds: (count) => `${count} 轮`,
-  range: (least, most) => `${least}至 ${most}`,
   observed: (runs, period) => `${runs === 1 ? '本次' : '每次'}运行模拟了 ${period}。`,
   finished: (runs) => (runs === 1 ? '运行已完成。' : '全部完成。'),
   unfinished: (count, runs, where) =>
@@ -70,8 +69,7 @@ function periodText(endings: readonly Ending[], texts: typeof en): string {
   const all = sorted(endings.flatMap((one) => one.observedMs ?? one.observedRounds ?? []));
   if (all.length < endings.length) return '';
   const text = isInRounds ? texts.rounds : texts.time;
-  const [least, most] = [text(all[0]!), text(all.at(-1)!)];
-  return least === most ? least : texts.range(least, most);
+  return spanText([all[0]!, all.at(-1)!], text);
 }
 
 /** Names the first setting of these runs, and counts the others. */

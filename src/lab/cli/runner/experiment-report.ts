@@ -5,9 +5,10 @@ import { pick, type Results } from '../../runner/experiment.ts';
 import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { theoryKey } from '../charts/setting-charts.ts';
 import type { ResultReport } from '../html-report.ts';
+import { findingText } from '../text/finding.ts';
 import { measureTable } from '../text/measure-table.ts';
 import { runLabel, wrapped } from '../text/results.ts';
-import { curvesText, settingsTable, sweepSummary } from '../text/settings-table.ts';
+import { curvesText, settingsTable } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { endingText, unfinishedText } from './endings.ts';
@@ -41,11 +42,11 @@ export function experimentReport(
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));
   const summary =
     (measure === undefined ? view.summary?.(results, lang) : undefined) ??
-    sweepSummary(summarize(samples, measures[0]!.key), measures[0]!, texts);
+    findingText(summarize(samples, measures[0]!.key), measures[0]!, texts);
   const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
     (one) => one || [],
   );
-  const notes = [about, ...(view.notes?.(results, lang) ?? []), ...caveats, summary];
+  const notes = [about, ...(view.notes?.(results, lang) ?? []), ...caveats];
   const fixed = fixedText(shown, varied);
   const seeds = runs.map(({ result, seed }) => ({
     seed,
@@ -59,8 +60,9 @@ export function experimentReport(
       return experimentCharts(shown, samples, measures, measure !== undefined, about);
     },
     table:
-      `${wrapped(question)}${wrapped(fixed)}\n${table}${curvesText(samples, measures[0]!, texts)}` +
-      runLabel(seeds, texts) +
+      `${wrapped(question)}${wrapped(summary)}\n${table}${curvesText(samples, measures[0]!, texts)}` +
+      `\n${wrapped(fixed)}` +
+      runLabel(seeds, texts).trimStart() +
       notes.map((note) => wrapped(note || '')).join(''),
   };
 }

@@ -4,6 +4,7 @@ import type { Formula } from '../../scenario/theory.ts';
 import { systemTitle } from '../../systems/system-names.ts';
 import { chineseComparison } from './chinese-comparison.ts';
 import { chineseFaults } from './chinese-faults.ts';
+import { chineseFinding } from './finding-texts.ts';
 import type { SimTexts } from './english.ts';
 
 /** `4 个节点` */
@@ -258,16 +259,13 @@ export const chinese: SimTexts = {
     },
   },
 
+  finding: chineseFinding,
   sweep: {
     designQuestion: '各协议有什么差别？',
     question: (parameters) => `${parameters.join('、')} 会带来什么影响？`,
-    summary: (measure, least, most) =>
-      `“${measure}”在 ${least.settings} 时最低，为 ${least.value}；` +
-      `在 ${most.settings} 时最高，为 ${most.value}。`,
     times: (what, least, most) =>
       `${what}，最快用时 ${least.value}（${least.settings}），` +
       `最慢用时 ${most.value}（${most.settings}）。`,
-    same: (measure) => `这些运行的“${measure}”没有差别。`,
     spread: '数值为各随机种子的平均值 ± 95% 置信区间。',
     cells: (measure) => `表中是“${measure}”；可用 --measure 选择其他指标。`,
     oneRun: '每组设置只运行了一次。加上 --runs 10 可得到平均值和置信区间。',

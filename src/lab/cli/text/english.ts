@@ -7,6 +7,7 @@ import { counted, durationText, percentText } from '../../../cli/text/quantities
 import { systemTitle } from '../../systems/system-names.ts';
 import { englishComparison } from './english-comparison.ts';
 import { englishFaults } from './english-faults.ts';
+import { englishFinding } from './finding-texts.ts';
 
 const changes: Readonly<Record<ChangeKind, string>> = {
   start: 'start',
@@ -272,16 +273,13 @@ export const english = {
     },
   },
 
+  finding: englishFinding,
   sweep: {
     designQuestion: 'How do the protocols compare?',
     question: (parameters: readonly string[]) => `What changes with ${parameters.join(' and ')}?`,
-    summary: (measure: string, least: SettingValue, most: SettingValue) =>
-      `"${measure}" ranges from ${least.value} (${least.settings}) ` +
-      `to ${most.value} (${most.settings}).`,
     times: (what: string, least: SettingValue, most: SettingValue) =>
       `${what} after ${least.value} at best (${least.settings}), ` +
       `and after ${most.value} at worst (${most.settings}).`,
-    same: (measure: string) => `These runs show no difference in "${measure}".`,
     spread: 'Mean over the seeds ± its 95 % confidence interval.',
     cells: (measure: string) => `The cells show "${measure}"; --measure selects another.`,
     oneRun: 'Each setting ran once. Add --runs 10 for means and confidence intervals.',

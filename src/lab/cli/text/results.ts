@@ -34,6 +34,13 @@ export function numberText(value: number, digits: number): string | null {
   return String(size >= 1000 ? Math.round(value) : Number(value.toPrecision(4)));
 }
 
+/** Formats the least and the most as `3–5 s`, or as one value if they look the same. */
+export function spanText(values: readonly number[], text: (value: number) => string): string {
+  const [least, most] = [text(Math.min(...values)), text(Math.max(...values))];
+  const [number, unit] = least.split(' ');
+  return least === most ? least : `${unit === most.split(' ')[1] ? number : least}–${most}`;
+}
+
 /** Two digits, or all before the point. */
 export function rounded(value: number | null): number | null {
   return value === null ? null : value >= 100 ? Math.round(value) : Number(value.toPrecision(2));

@@ -5,11 +5,10 @@ import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import { pick } from '../../runner/experiment.ts';
 import { dimensionsOf, summarize, xAxisOf } from '../../sweep/sweep-summary.ts';
-import type { SettingResult, SettingSummary } from '../../sweep/sweep-summary.ts';
+import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
-import { alignedTable, ANY_SCALE, narrowTable, numberText, wrapped } from './results.ts';
-import { outcomeText } from './run-summary.ts';
+import { alignedTable, narrowTable, numberText, wrapped } from './results.ts';
 import { sparkline } from './sparkline.ts';
 
 /** A longer table shows only the main measure, with a column for each value of one setting. */
@@ -113,39 +112,6 @@ export function curvesText(
     ),
   }));
   return most > 0 ? `\n${alignedTable(rows)}` : '';
-}
-
-/** Compares the settings, and says how many runs that leaves out. */
-export function sweepSummary(
-  summaries: readonly SettingSummary[],
-  measure: ShownMeasure,
-  texts: SimTexts,
-): string {
-  const range = rangeText(summaries, measure, texts);
-  const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
-  const found = summaries.reduce((sum, one) => sum + one.found, 0);
-  if (found === 0 || found === runs) return range;
-  return `${range} ${texts.sweep.uncounted(measure.label, runs - found, runs)}`.trim();
-}
-
-/** Names the settings with the least and the most. Empty if there is no difference. */
-function rangeText(
-  summaries: readonly SettingSummary[],
-  { digits, key, label }: ShownMeasure,
-  texts: SimTexts,
-): string {
-  const found = summaries.filter((one) => one.found > 0).toSorted((a, b) => a.mean - b.mean);
-  const what = digits === ANY_SCALE ? undefined : outcomeText(key, texts);
-  const text = (mean: number): string =>
-    what === undefined ? numberText(mean, digits)! : texts.duration(mean);
-  const [least, most] = [found[0], found.at(-1)].map((one) => ({
-    settings: one === undefined ? '' : settingsText(one.settings),
-    value: one === undefined ? '' : text(one.mean),
-  }));
-  if (least!.value === most!.value) return '';
-  return what === undefined
-    ? texts.sweep.summary(label, least!, most!)
-    : texts.sweep.times(what, least!, most!);
 }
 
 export function settingsText(settings: Row): string {

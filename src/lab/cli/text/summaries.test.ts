@@ -4,7 +4,7 @@ import type { MeasuredRun } from '../../../entries/lab.ts';
 import { parseScenario, type Scenario } from '../../../entries/sim.ts';
 import { shownMeasure } from './measures.ts';
 import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
-import { sweepSummary } from './settings-table.ts';
+import { sweepSummary } from './finding.ts';
 import { SIM_TEXTS } from './texts.ts';
 
 /** A run in which the nodes learned of a failed node one after the other. */
@@ -50,9 +50,9 @@ test('a fault before the nodes know each other has a warning', () => {
 test('a sweep names the settings with the least and the most', () => {
   const measure = shownMeasure('bytesPerNodePerSecond', SIM_TEXTS.en);
   const summaries = [30, 10, 20].map((mean) => {
-    return { settings: { nodes: mean }, found: 1, runs: 1, mean, deviation: 0, confidence: 0 };
+    return { settings: { nodes: mean }, found: 1, runs: 1, mean, deviation: NaN, confidence: NaN };
   });
-  const summary = '"bytes/s, mean node" ranges from 10 (nodes 10) to 30 (nodes 30).';
+  const summary = 'The traffic per node in bytes/s ranges from 10 (nodes 10) to 30 (nodes 30).';
   expect(sweepSummary(summaries, measure, SIM_TEXTS.en)).toBe(summary);
   expect(sweepSummary(summaries.slice(0, 1), measure, SIM_TEXTS.en)).toBe('');
 });

@@ -2,10 +2,11 @@ import { groupBy } from '../../../core/group-by.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { summarize, troubleMeasures } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
+import { findingText } from './finding.ts';
 import { shownMeasure, type ShownMeasure } from './measures.ts';
 import { majorityReason } from './reasons.ts';
 import { runLabel, wrapped } from './results.ts';
-import { curvesText, settingsTable, settingsText, sweepSummary } from './settings-table.ts';
+import { curvesText, settingsTable, settingsText } from './settings-table.ts';
 import { printable } from '../../../core/printable.ts';
 
 /** More of a user's own measures would not fit into 80 columns. */
@@ -18,14 +19,13 @@ export function sweepText(
   measure: ShownMeasure,
   texts: SimTexts,
 ): string {
-  const { missing: missingText, unmeasured, violations: violationsText } = texts.sweep;
+  const { missing: missingText, violations: violationsText } = texts.sweep;
   const summaries = summarize(rows, measure.key);
   const missing = head.runs - rows.length;
   const violations = rows.reduce((sum, row) => sum + row.violations, 0);
   const violated = rows.find((row) => row.violations > 0);
   const checked = [...new Set(rows.flatMap((row) => row.checked ?? []))];
   const notes = [
-    ...(summaries.every(({ found }) => found === 0) ? [unmeasured(measure.label)] : []),
     ...(missing > 0 ? [missingText(missing, head.runs)] : []),
     ...(violated === undefined
       ? []
@@ -38,12 +38,12 @@ export function sweepText(
         ]),
   ];
   return [
+    `${wrapped(findingText(summaries, measure, texts))}\n`,
     settingsTable(rows, [measure, ...sideMeasures(rows, measure, texts)], texts),
     curvesText(rows, measure, texts),
     runLabel(rows, texts),
     checked.length > 0 ? wrapped(texts.run.checked(checked)) : '',
     wrapped(notes.join(' ')),
-    wrapped(sweepSummary(summaries, measure, texts)),
     reasonsText(rows, measure, texts),
   ].join('');
 }

@@ -1,0 +1,104 @@
+/** The sentences that state a result. A subject is a singular noun phrase. */
+
+/** A value of the measure, and the settings that gave it. */
+interface Point {
+  readonly settings: string;
+  readonly value: string;
+}
+
+export const englishFinding = {
+  /** By measure. Others go by their label. */
+  subjects: {
+    rounds: 'the number of rounds',
+    timeMs: 'the time to converge',
+    messagesPerNode: 'the number of messages per node',
+    bytesPerNode: 'the number of bytes per node',
+    bytesPerNodePerSecond: 'the traffic per node in bytes/s',
+    residue: 'the share of nodes that miss the rumor',
+    firstSuspectedMs: 'the time to the first suspicion',
+    allDeadMs: 'the time until all know of a crash',
+    falseSuspicionsPerNodeHour: 'the rate of false suspicions per node-hour',
+    falseDeathsPerNodeHour: 'the rate of false deaths per node-hour',
+    agreedMs: 'the time until all lists agree',
+    slotKnownMs: 'the time until all know of a slot move',
+    replicaKnownMs: 'the time until all know of a failover',
+    writingBytesPerSecond: 'the traffic of a writing node in bytes/s',
+    error: 'the error in percent',
+    push: 'the percentage of peers that get a block by push',
+  } as Readonly<Record<string, string>>,
+  quoted: (label: string) => `"${label}"`,
+  value: (subject: string, value: string, isMean: boolean, settings: string) =>
+    sentence(`${subject} is ${value}${isMean ? ' on average' : ''}${settings && ` (${settings})`}`),
+  range: (subject: string, least: Point, most: Point) =>
+    sentence(
+      `${subject} ranges from ${least.value} (${least.settings}) ` +
+        `to ${most.value} (${most.settings})`,
+    ),
+  noDifference: (subject: string, span: string) =>
+    `These runs show no clear difference in ${subject} (${span}).`,
+  direction: (subject: string, isRising: boolean, name: string, from: Point, to: Point) =>
+    `As ${name} goes from ${from.settings} to ${to.settings}, ` +
+    `${subject} ${isRising ? 'rises' : 'falls'} from ${from.value} to ${to.value}.`,
+  tenfold: (effects: readonly string[], dependsOn: readonly string[]) =>
+    `Ten times as many agents ${listed(effects)}` +
+    (dependsOn.length > 0 ? `, depending on ${listed(dependsOn)}.` : '.'),
+  /** These two are about rounds if they have no subject. */
+  logarithmic: (amount: string, subject?: string) =>
+    subject === undefined
+      ? `need about ${amount} more round${amount === '1' ? '' : 's'}`
+      : `add about ${amount} to ${subject}`,
+  power: (factor: string, subject?: string) =>
+    subject === undefined
+      ? `need about ${factor} times as many rounds`
+      : `multiply ${subject} by about ${factor}`,
+  either: (points: readonly Point[]) =>
+    points.map(({ settings, value }) => `${value} (${settings})`).join(' or '),
+  given: (effect: string, settings: string) => `${effect} with ${settings}`,
+};
+
+export const chineseFinding: typeof englishFinding = {
+  subjects: {
+    rounds: '所需轮数',
+    timeMs: '收敛用时',
+    messagesPerNode: '每个节点的消息数',
+    bytesPerNode: '每个节点的字节数',
+    bytesPerNodePerSecond: '每个节点每秒的字节数',
+    residue: '未得知谣言的节点比例',
+    firstSuspectedMs: '首次怀疑的用时',
+    allDeadMs: '所有节点得知崩溃的用时',
+    falseSuspicionsPerNodeHour: '每节点每小时的误怀疑次数',
+    falseDeathsPerNodeHour: '每节点每小时的误判次数',
+    agreedMs: '所有列表达成一致的用时',
+    slotKnownMs: '所有节点得知槽迁移的用时',
+    replicaKnownMs: '所有节点得知故障转移的用时',
+    writingBytesPerSecond: '写入时每个节点每秒的字节数',
+    error: '误差（%）',
+    push: '靠推送得到区块的节点百分比',
+  },
+  quoted: (label) => `“${label}”`,
+  value: (subject, value, isMean, settings) =>
+    `${subject}${isMean ? '平均' : ''}为 ${value}${settings && `（${settings}）`}。`,
+  range: (subject, least, most) =>
+    `${subject}最低为 ${least.value}（${least.settings}），最高为 ${most.value}（${most.settings}）。`,
+  noDifference: (subject, span) => `在这些运行中，${subject}没有明显差别（${span}）。`,
+  direction: (subject, isRising, name, from, to) =>
+    `${name}从 ${from.settings} 增加到 ${to.settings} 时，` +
+    `${subject}从 ${from.value} ${isRising ? '升' : '降'}到 ${to.value}。`,
+  tenfold: (effects, dependsOn) =>
+    `节点数增加到十倍，${effects.join('，')}` +
+    (dependsOn.length > 0 ? `，具体取决于${dependsOn.join('、')}。` : '。'),
+  logarithmic: (amount, subject) =>
+    subject === undefined ? `大约多用 ${amount} 轮` : `${subject}大约增加 ${amount}`,
+  power: (factor, subject = '所需轮数') => `${subject}约为原来的 ${factor} 倍`,
+  either: (points) => points.map(({ settings, value }) => `${value}（${settings}）`).join('或 '),
+  given: (effect, settings) => `${effect}（${settings}）`,
+};
+
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
+/** `a`, `a and b`, `a, b and c`. */
+function listed(items: readonly string[]): string {
+  return [items.slice(0, -1).join(', '), items.at(-1)].filter(Boolean).join(' and ');
+}

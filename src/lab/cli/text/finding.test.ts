@@ -1,0 +1,120 @@
+import { expect, test } from 'vitest';
+import { Xoshiro128 } from '../../../core/index.ts';
+import { summarize } from '../../sweep/sweep-summary.ts';
+import { findingText } from './finding.ts';
+import { SIM_TEXTS } from './texts.ts';
+
+type Row = readonly [settings: Record<string, number | string>, ...values: (number | null)[]];
+
+function finding(key: string, rows: readonly Row[], lang: 'en' | 'zh' = 'en'): string {
+  const samples = rows.flatMap(([settings, ...values]) =>
+    values.map((value) => ({ settings, measures: { [key]: value } })),
+  );
+  return findingText(summarize(samples, key), { key, label: key, digits: 1 }, SIM_TEXTS[lang]);
+}
+
+/** Five runs around `f(nodes)`. */
+function bySize(f: (nodes: number) => number, more = {}, name = 'nodes'): Row[] {
+  return [10, 100, 1000].map((nodes) => [
+    { [name]: nodes, ...more },
+    ...[-0.2, -0.1, 0, 0.1, 0.2].map((noise) => f(nodes) + noise),
+  ]);
+}
+
+const twoPerDecade = (nodes: number): number => 2 * Math.log10(nodes);
+
+test('logarithmic growth is stated per factor of ten, in both languages', () => {
+  expect(finding('rounds', bySize(twoPerDecade))).toBe(
+    'Ten times as many agents need about 2 more rounds.',
+  );
+  expect(finding('rounds', bySize(twoPerDecade, {}, '节点数'), 'zh')).toContain('多用 2 轮');
+  expect(
+    finding('rounds', [
+      ...bySize(twoPerDecade, { fanout: 3 }),
+      ...bySize(Math.log2, { fanout: 2 }),
+    ]),
+  ).toContain('about 2–3.3 more rounds, depending on fanout.');
+});
+
+test('linear growth is a factor, and each kind of growth is named', () => {
+  expect(
+    finding(
+      'bytesPerNode',
+      bySize((nodes) => 40 * nodes),
+    ),
+  ).toMatch(/multiply .* about 10\./);
+  const rows = [
+    ...bySize((nodes) => nodes, { topology: 'grid' }),
+    ...bySize(twoPerDecade, { topology: 'full' }),
+  ];
+  expect(finding('rounds', rows)).toMatch(/10 times .* topology grid .* 2 more .* topology full/);
+});
+
+test('a rise that fits neither law is only called a rise', () => {
+  const rows = bySize((nodes) => (nodes < 1000 ? 2 : 20));
+  expect(finding('rounds', rows)).toContain('rises from 2.0 to 20.0');
+});
+
+test('settings and times have their units', () => {
+  const rows: Row[] = [
+    [{ loss: 0 }, 9000, 9100],
+    [{ loss: 0.3 }, 2000, 2100],
+  ];
+  expect(finding('allDeadMs', rows)).toMatch(/from 0 % to 30 %, .* falls from 9.1 s to 2 s/);
+});
+
+test.for<[string, Row[], RegExp]>([
+  [
+    'overlapping intervals',
+    [
+      [{ fanout: 1 }, 3, 5, 4],
+      [{ fanout: 2 }, 4, 6, 5],
+    ],
+    /no clear/,
+  ],
+  [
+    'a few single runs',
+    [
+      [{ nodes: 10 }, 2],
+      [{ nodes: 100 }, 4],
+      [{ nodes: 1000 }, 6],
+    ],
+    /ranges/,
+  ],
+  ['a series that turns around', bySize((nodes) => ({ 10: 2, 100: 9 })[nodes] ?? 5), /ranges/],
+  [
+    'series that disagree',
+    [...bySize(twoPerDecade, { k: 1 }), ...bySize((nodes) => 9 - twoPerDecade(nodes), { k: 2 })],
+    /ranges/,
+  ],
+  [
+    'an unfinished run',
+    [...bySize(twoPerDecade), [{ nodes: 1000 }, null]],
+    /ranges.* 1 of 16 runs/,
+  ],
+  [
+    'no finished run',
+    [
+      [{ nodes: 10 }, null],
+      [{ nodes: 100 }, null],
+    ],
+    /^No run/,
+  ],
+  ['one setting', [[{}, 2, 3]], /is 2.5 on average/],
+])('claims no trend for %s', ([, rows, expected]) => {
+  expect(finding('rounds', rows)).toMatch(expected);
+});
+
+test.for([1, 3, 5])('noise with %i runs per setting rarely passes for a trend', (runs) => {
+  const random = new Xoshiro128(runs, 'noise');
+  const texts = Array.from({ length: 1000 }, () =>
+    finding(
+      'rounds',
+      [10, 30, 100, 300, 1000].map((nodes) => [
+        { nodes },
+        ...Array.from({ length: runs }, () => 5 + random.float()),
+      ]),
+    ),
+  );
+  expect(texts.filter((text) => /Ten times|rises|falls/.test(text)).length).toBeLessThan(30);
+});

@@ -1,0 +1,179 @@
+/** States the result of an experiment or a sweep in a sentence. */
+import { percentText } from '../../../cli/text/quantities.ts';
+import { groupBy } from '../../../core/group-by.ts';
+import type { Row } from '../../../core/table.ts';
+import { pick } from '../../runner/experiment.ts';
+import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
+import { differsClearly, directionOf, growthOf, type TrendPoint } from '../../sweep/trend.ts';
+import type { SimTexts } from './english.ts';
+import type { ShownMeasure } from './measures.ts';
+import { ANY_SCALE, numberText, spanText } from './results.ts';
+import { outcomeText } from './run-summary.ts';
+import { settingsText } from './settings-table.ts';
+
+interface Data {
+  readonly summaries: readonly SettingSummary[];
+  readonly measure: ShownMeasure;
+  readonly texts: SimTexts;
+}
+
+/** The settings that differ only along the x axis of the chart. */
+interface Series {
+  readonly name: string;
+  readonly points: readonly TrendPoint[];
+}
+
+/** More series than this are summed up as a range, instead of being named one by one. */
+const NAMED_SERIES_MAX = 3;
+
+/**
+ * Compares the settings, and says how many runs that leaves out. It claims a trend only if no run
+ * is left out, because the missing ones are usually the slowest.
+ */
+export function sweepSummary(
+  summaries: readonly SettingSummary[],
+  measure: ShownMeasure,
+  texts: SimTexts,
+): string {
+  const data = { summaries, measure, texts };
+  const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
+  const found = summaries.reduce((sum, one) => sum + one.found, 0);
+  if (found === runs) return trendText(data) ?? rangeText(data);
+  if (found === 0) return '';
+  return `${rangeText(data)} ${texts.sweep.uncounted(measure.label, runs - found, runs)}`.trim();
+}
+
+/** The same, but with something to say about a single setting, or if no run has a value. */
+export function findingText(
+  summaries: readonly SettingSummary[],
+  measure: ShownMeasure,
+  texts: SimTexts,
+): string {
+  const data = { summaries, measure, texts };
+  const found = summaries.filter((one) => one.found > 0);
+  if (found.length === 0) return texts.sweep.unmeasured(measure.label);
+  const compared = sweepSummary(summaries, measure, texts);
+  if (found.length > 1) return compared;
+  const { mean, runs, settings } = found[0]!;
+  const where = summaries.length > 1 ? settingsWithUnits(settings, texts) : '';
+  return `${texts.finding.value(subjectOf(data), valueText(data, mean), runs > 1, where)} ${compared}`.trim();
+}
+
+function trendText(data: Data): string | undefined {
+  const { summaries, texts } = data;
+  const x = xAxisOf(summaries);
+  if (x === undefined) return undefined;
+  const others = dimensionsOf(summaries).flatMap(({ name }) => (name === x ? [] : name));
+  const groups = groupBy(summaries, ({ settings }) =>
+    settingsWithUnits(pick(settings, others), texts),
+  );
+  const series = Array.from(groups, ([name, same]) => ({
+    name,
+    points: same.map((one) => ({ ...one, x: Number(one.settings[x]) })).sort((a, b) => a.x - b.x),
+  }));
+  const isSize = x === (texts.parameters['nodes'] ?? 'nodes');
+  return (isSize ? growthText(data, series, others) : undefined) ?? directionText(data, series, x);
+}
+
+/** Says what ten times as many nodes change, if each series follows a logarithm or a power. */
+function growthText(
+  data: Data,
+  series: readonly Series[],
+  others: readonly string[],
+): string | undefined {
+  const { finding } = data.texts;
+  const growths = series.flatMap(({ points }) => growthOf(points) ?? []);
+  const isRising = series.some(({ points }) => directionOf(points) === 1);
+  if (!isRising || growths.length < series.length) return undefined;
+  const subject = data.measure.key === 'rounds' ? undefined : subjectOf(data);
+  const effect = (same: typeof growths): string => {
+    const { type } = same[0]!;
+    const amounts = same.map(({ amount }) =>
+      Number(amount.toPrecision(amount < 1 && subject === undefined ? 1 : 2)),
+    );
+    const isPlain = type === 'power' || subject === undefined;
+    const text = (amount: number): string => (isPlain ? `${amount}` : valueText(data, amount));
+    return finding[type](spanText(amounts, text), subject);
+  };
+  if (growths.every(({ type }) => type === growths[0]!.type)) {
+    const isSame = growths.every((growth) => effect([growth]) === effect([growths[0]!]));
+    return finding.tenfold([effect(growths)], isSame ? [] : others.map(withoutUnit));
+  }
+  if (series.length > NAMED_SERIES_MAX) return undefined;
+  const effects = growths.map((growth, i) => finding.given(effect([growth]), series[i]!.name));
+  return finding.tenfold(effects, []);
+}
+
+/** Says that the measure rises or falls, if all series agree. */
+function directionText(data: Data, series: readonly Series[], x: string): string | undefined {
+  const { texts } = data;
+  const [direction, ...others] = series.map(({ points }) => directionOf(points));
+  if (direction === 0 || others.some((other) => other !== direction)) return undefined;
+  const [firsts, lasts] = [0, -1].map((end) => series.map(({ points }) => points.at(end)!));
+  const [from, to] = [firsts!, lasts!].map((points) => ({
+    settings: spanText(
+      points.map((point) => point.x),
+      (one) => withUnit(x, one, texts),
+    ),
+    value: spanText(
+      points.map(({ mean }) => mean),
+      (mean) => valueText(data, mean),
+    ),
+  }));
+  if (series.length === 2 && differsClearly(lasts![0]!, lasts![1]!)) {
+    const ends = lasts!.map(({ mean }, i) => ({
+      settings: series[i]!.name,
+      value: valueText(data, mean),
+    }));
+    to!.value = texts.finding.either(ends);
+  }
+  return texts.finding.direction(subjectOf(data), direction === 1, withoutUnit(x), from!, to!);
+}
+
+/** Names the settings with the least and the most, unless their difference could be noise. */
+function rangeText(data: Data): string {
+  const { measure, summaries, texts } = data;
+  const found = summaries.filter((one) => one.found > 0).toSorted((a, b) => a.mean - b.mean);
+  if (found.length < 2) return '';
+  const [low, high] = [found[0]!, found.at(-1)!];
+  const [least, most] = [low, high].map(({ mean, settings }) => ({
+    settings: settingsWithUnits(settings, texts),
+    value: valueText(data, mean),
+  }));
+  const isNoise = low.found > 1 && high.found > 1 && !differsClearly(low, high);
+  if (isNoise || least!.value === most!.value) {
+    const span = spanText([low.mean, high.mean], (mean) => valueText(data, mean));
+    return texts.finding.noDifference(subjectOf(data), span);
+  }
+  const what = measure.digits === ANY_SCALE ? undefined : outcomeText(measure.key, texts);
+  return what === undefined
+    ? texts.finding.range(subjectOf(data), least!, most!)
+    : texts.sweep.times(what, least!, most!);
+}
+
+function subjectOf({ measure, texts: { finding } }: Data): string {
+  const { key, label } = measure;
+  return Object.hasOwn(finding.subjects, key) ? finding.subjects[key]! : finding.quoted(label);
+}
+
+function valueText({ measure: { digits, key }, texts }: Data, value: number): string {
+  if (digits !== ANY_SCALE && key.endsWith('Ms')) return texts.duration(value);
+  return numberText(value, digits < 5 ? digits : ANY_SCALE)!;
+}
+
+function settingsWithUnits(settings: Row, texts: SimTexts): string {
+  const entries = Object.entries(settings).map(([name, value]) => [
+    withoutUnit(name),
+    typeof value === 'number' ? withUnit(name, value, texts) : value,
+  ]);
+  return settingsText(Object.fromEntries(entries) as Row);
+}
+
+function withUnit(name: string, value: number, texts: SimTexts): string {
+  if (name === texts.columns.loss) return percentText(value);
+  return withoutUnit(name) === name ? `${value}` : texts.duration(value);
+}
+
+function withoutUnit(name: string): string {
+  return name.replace(/ \(ms\)$/, '');
+}

@@ -1,0 +1,75 @@
+/** Decides which trend a series of means supports, if any. */
+import { exp, ln } from '../../core/index.ts';
+import { mean } from '../statistics.ts';
+
+/** The mean of one setting. A series is ordered by `x`. */
+export interface TrendPoint {
+  readonly x: number;
+  readonly mean: number;
+  /** Half the width of the 95 % confidence interval; NaN for a single run. */
+  readonly confidence: number;
+}
+
+/** What multiplying `x` by ten does: it adds `amount`, or multiplies by it. */
+export interface Growth {
+  readonly type: 'logarithmic' | 'power';
+  readonly amount: number;
+}
+
+/** Five values in random order are sorted one way or the other with a probability below 2 %. */
+const SINGLE_RUNS_MIN = 5;
+/** A fitted curve may miss a mean by this share of the larger end, plus its interval. */
+const MISS_SHARE_MAX = 0.1;
+
+/** True if the confidence intervals don't overlap. Single runs never differ clearly. */
+export function differsClearly(a: Omit<TrendPoint, 'x'>, b: Omit<TrendPoint, 'x'>): boolean {
+  return Math.abs(a.mean - b.mean) > a.confidence + b.confidence;
+}
+
+/** 1 if the series rises, −1 if it falls, and 0 if it turns around or could be noise. */
+export function directionOf(points: readonly TrendPoint[]): number {
+  const [first, last] = [points[0]!, points.at(-1)!];
+  const sign = Math.sign(last.mean - first.mean);
+  const pairs = points.flatMap((a, i) => points.slice(i + 1).map((b) => [a, b] as const));
+  const along = (a: TrendPoint, b: TrendPoint): number => sign * (b.mean - a.mean);
+  const isSupported = points.some(({ confidence }) => Number.isNaN(confidence))
+    ? points.length >= SINGLE_RUNS_MIN && pairs.every(([a, b]) => along(a, b) > 0)
+    : differsClearly(first, last) &&
+      !pairs.some(([a, b]) => along(a, b) < 0 && differsClearly(a, b));
+  return isSupported ? sign : 0;
+}
+
+/** Needs at least three points that span a factor of ten. A level series grows by about 0. */
+export function growthOf(points: readonly TrendPoint[]): Growth | undefined {
+  if (points.length < 3 || points.at(-1)!.x < 10 * points[0]!.x) return undefined;
+  if (directionOf(points) === -1 || points[0]!.mean <= 0) return undefined;
+  const logarithmic = fit(points, Number, Number);
+  const power = fit(points, ln, exp);
+  // Slow growth fits both, and the logarithm is what gossip theory predicts.
+  if (power.miss <= 1 && (logarithmic.miss > 1 || exp(power.slope) > 3))
+    return { type: 'power', amount: exp(power.slope) };
+  const amount = Math.max(0, logarithmic.slope);
+  return logarithmic.miss <= 1 ? { type: 'logarithmic', amount } : undefined;
+}
+
+/**
+ * Fits `scale(mean)` to a straight line over log10(x) by least squares. `miss` is the worst error,
+ * relative to what is tolerated.
+ */
+function fit(
+  points: readonly TrendPoint[],
+  scale: (value: number) => number,
+  unscale: (value: number) => number,
+): { readonly slope: number; readonly miss: number } {
+  const xs = points.map(({ x }) => ln(x) / ln(10));
+  const ys = points.map((point) => scale(point.mean));
+  const [meanX, meanY] = [mean(xs), mean(ys)];
+  const slope =
+    mean(xs.map((x, i) => (x - meanX) * (ys[i]! - meanY))) / mean(xs.map((x) => (x - meanX) ** 2));
+  const tolerated = MISS_SHARE_MAX * Math.max(points[0]!.mean, points.at(-1)!.mean);
+  const misses = points.map((point, i) => {
+    const error = Math.abs(unscale(meanY + slope * (xs[i]! - meanX)) - point.mean);
+    return error / (tolerated + (point.confidence || 0));
+  });
+  return { slope, miss: Math.max(...misses) };
+}
