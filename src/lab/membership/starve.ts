@@ -1,7 +1,7 @@
 /**
- * Some nodes get no CPU for most of the time: their timers run, but their messages wait. They
- * declare healthy nodes dead. Measures the effect on the healthy nodes (Lifeguard, section 5,
- * "Anomalies"), and how fast they still detect one real failure.
+ * Holds back the messages of some nodes while their timers keep running, unlike in a paused
+ * process. These nodes declare healthy nodes dead. Measures the effect on the healthy nodes
+ * (Lifeguard, section 5, "Anomalies"), and how fast they still detect one real failure.
  */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
 import type { Tuning } from '../systems/adapter.ts';

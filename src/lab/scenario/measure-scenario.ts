@@ -162,7 +162,7 @@ function messagesPerWrite(scenario: Scenario, { totals }: TrafficMeasures): Meas
   return length > 0 ? { messagesPerWrite: messages / length } : {};
 }
 
-/** A starved node that gets the CPU for less than this is still overloaded. */
+/** A node whose messages flow for less than this between two `starve` faults is still faulty. */
 const RECOVERY_MS = 1000;
 
 /** Returns a check for whether a node is unhealthy, or `instance` is not its running instance. */

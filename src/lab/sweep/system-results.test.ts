@@ -6,6 +6,7 @@ import type { DesignEvent } from '../membership/status-change.ts';
 import type { DesignName } from '../membership/trial.ts';
 import { measureScenario } from '../scenario/measure-scenario.ts';
 import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
+import { mean } from '../statistics.ts';
 import { COMPARED_DESIGNS, planComparison, type Situation } from './compare-systems.ts';
 
 const NODES = 9;
@@ -14,6 +15,11 @@ const POLL_MS = 100;
 function scenarioOf(design: DesignName, situation: Situation, nodes = NODES): Scenario {
   const { runs } = planComparison({ designs: [design], sizes: [nodes], seeds: [1] });
   return runs.find(({ settings }) => settings['situation'] === situation)!.scenario;
+}
+
+/** The time of the first change, which depends on the seed. */
+function changeMsOf({ faults, nodes }: Scenario): number {
+  return typeof nodes === 'number' ? faults[0]!.atMs : nodes.at(-1)!.atMs!;
 }
 
 type Host = ObservedRun['hosts'][number];
@@ -47,24 +53,27 @@ const isHealed: Condition = (status, { isUp, protocol }, viewer) =>
 describe.for(COMPARED_DESIGNS)('%s', (design) => {
   test('start and join end when all list the new nodes', () => {
     expectTime(scenarioOf(design, 'crash'), 'startKnown100Ms', 0, isLive);
+    const join = scenarioOf(design, 'join');
     expectTime(
-      scenarioOf(design, 'join'),
+      join,
       'joinKnown100Ms',
-      180_000,
+      changeMsOf(join),
       (status, { name }) => name !== 'new' || isLive(status),
     );
   });
 
   test.for(['crash', 'power-off'] as const)('%s ends when all list the node as dead', (type) => {
     const isRemoved: Condition = (status, { isUp }) => isUp || !isLive(status);
-    expectTime(scenarioOf(design, type), 'crashKnown100Ms', 30_000, isRemoved);
+    const scenario = scenarioOf(design, type);
+    expectTime(scenario, 'crashKnown100Ms', changeMsOf(scenario), isRemoved);
   });
 
   test('a side that is only suspected has not been given up', () => {
     const isMinority = ({ index }: Host): boolean => index < NODES / 3;
     const isGivenUp: Condition = (status, member, viewer) =>
       isMinority(member) === isMinority(viewer) || !isLive(status);
-    expectTime(scenarioOf(design, 'partition'), 'separatedMs', 30_000, isGivenUp);
+    const scenario = scenarioOf(design, 'partition');
+    expectTime(scenario, 'separatedMs', changeMsOf(scenario), isGivenUp);
   });
 
   test.for([33_000, 36_000, 120_000])('a heal at %i ms ends with the last suspicion', (atMs) => {
@@ -84,7 +93,7 @@ describe.for(COMPARED_DESIGNS)('%s', (design) => {
   });
 });
 
-test('false deaths count only between nodes that are not overloaded', () => {
+test('false deaths count only between nodes whose messages are not held back', () => {
   const scenario = scenarioOf('serf', 'overload', 30);
   const isHealthy = (name: string): boolean => !['n1', 'n2', 'n3'].includes(name);
   let deaths = 0;
@@ -96,4 +105,30 @@ test('false deaths count only between nodes that are not overloaded', () => {
   });
   expect(deaths).toBeGreaterThan(0);
   expect(measureScenario(scenario).measures['falseDeathViews']).toBe(deaths);
+});
+
+test("Cassandra's detector has warmed up before the failure", () => {
+  const detectedMs = (scenario: Scenario): number =>
+    mean(
+      [1, 2, 3, 4].map(
+        (seed) => measureScenario({ ...scenario, seed }).measures['crashKnown100Ms']!,
+      ),
+    );
+  const at = (atMs: number): Scenario => {
+    const timeline = [{ atMs, type: 'power-off', node: 'n2' }];
+    return parseScenario({ design: 'cassandra', nodes: 12, timeline }, SCENARIO_DESIGNS);
+  };
+  const settledMs = detectedMs(at(600_000));
+  expect(detectedMs(at(30_000))).toBeGreaterThan(1.1 * settledMs);
+  expect(detectedMs(scenarioOf('cassandra', 'power-off', 12))).toBeLessThan(1.1 * settledMs);
+});
+
+test('each seed has its own moment of failure, the same for all designs and seed lists', () => {
+  const moments = (design: DesignName, seeds: number[]): number[] =>
+    planComparison({ designs: [design], sizes: [NODES], seeds })
+      .runs.filter(({ settings }) => settings['situation'] === 'crash')
+      .map(({ scenario }) => changeMsOf(scenario));
+  const all = moments('hearsay', [1, 2, 3]);
+  expect(new Set(all).size).toBe(3);
+  expect(moments('serf', [2, 3])).toEqual(all.slice(1));
 });

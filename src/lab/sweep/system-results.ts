@@ -1,8 +1,14 @@
-import { median, sorted } from '../statistics.ts';
-import { middleOf, SITUATION, type Situation } from './compare-systems.ts';
+/** Summarizes the runs of a standard comparison for each design. */
+import { ln } from '../../core/logarithm.ts';
+import { confidence95, mean, median, sorted } from '../statistics.ts';
+import { middleOf, OBSERVED_MS, PARTITION_MS, SITUATION, WARM_UP_MS } from './compare-systems.ts';
+import type { Situation } from './compare-systems.ts';
 import type { SweepResults } from './sweep-results.ts';
 
-/** A median over the seeds. Null: it did not happen in most runs. Undefined: no run measured it. */
+/**
+ * A median over all seeds. Null: at least half of the runs didn't finish. Undefined: no run
+ * measured it.
+ */
 export type SystemValue = number | null | undefined;
 
 /** Results of one design in a standard comparison. */
@@ -22,34 +28,114 @@ export interface SystemResult {
   readonly bytes: readonly SystemValue[];
 }
 
+export type SystemMeasure = Exclude<keyof SystemResult, 'design' | 'bytes'>;
+
+/** The values of one measure in all runs of one design. */
+export interface Sample {
+  /** In ascending order. Infinite: the run didn't finish. */
+  readonly values: Float64Array;
+  /** How long each run observed it. */
+  readonly observedMs: number;
+}
+
+export interface SystemSamples extends Readonly<Record<SystemMeasure, Sample>> {
+  readonly design: string;
+  readonly bytes: readonly Sample[];
+}
+
 export function isComparison({ head }: SweepResults): boolean {
   return head.parameters[0]?.name === SITUATION;
 }
 
-export function systemResults({ head, rows }: SweepResults): SystemResult[] {
+export function systemResults(results: SweepResults): SystemResult[] {
+  return systemSamples(results).map((system) => ({
+    design: system.design,
+    startMs: medianOf(system.startMs),
+    joinMs: medianOf(system.joinMs),
+    crashMs: medianOf(system.crashMs),
+    powerOffMs: medianOf(system.powerOffMs),
+    falseDeaths: medianOf(system.falseDeaths),
+    separatedMs: medianOf(system.separatedMs),
+    healedMs: medianOf(system.healedMs),
+    stoppedNodes: medianOf(system.stoppedNodes),
+    bytes: system.bytes.map(medianOf),
+  }));
+}
+
+export function systemSamples({ head, rows }: SweepResults): SystemSamples[] {
   const [, nodes, design] = head.parameters;
-  const faultSize = middleOf(nodes!.values as readonly number[]);
+  const sizes = nodes!.values as readonly number[];
   return design!.values.map((name) => {
-    const valueOf = (situation: Situation, measure: string, size?: unknown): SystemValue => {
+    const sample = (
+      situation: Situation,
+      measure: string,
+      { observedMs = OBSERVED_MS[situation], size = middleOf(sizes) } = {},
+    ): Sample => {
       const values = rows
         .filter(({ settings }) => settings['design'] === name && settings[SITUATION] === situation)
-        .filter(({ settings }) => size === undefined || settings['nodes'] === size)
-        .map(({ measures }) => measures[measure] ?? Infinity);
-      const middle = median(sorted(values));
-      if (Number.isNaN(middle)) return undefined;
-      return middle === Infinity ? null : middle;
+        .filter(({ settings }) => settings['nodes'] === size)
+        // A run that an error cut short would flatter its design with low counts.
+        .map((row) => (row.violatedCheck === 'failure' ? null : row.measures[measure]) ?? Infinity);
+      return { values: sorted(values), observedMs };
     };
+    const phase = { observedMs: PARTITION_MS };
     return {
       design: String(name),
-      startMs: valueOf('crash', 'startKnown100Ms'),
-      joinMs: valueOf('join', 'joinKnown100Ms', faultSize),
-      crashMs: valueOf('crash', 'crashKnown100Ms'),
-      powerOffMs: valueOf('power-off', 'crashKnown100Ms'),
-      falseDeaths: valueOf('overload', 'falseDeathViews'),
-      separatedMs: valueOf('partition', 'separatedMs'),
-      healedMs: valueOf('partition', 'healedMs'),
-      stoppedNodes: valueOf('partition', 'stoppedNodes'),
-      bytes: nodes!.values.map((size) => valueOf('join', 'calmBytesPerNodePerSecond', size)),
+      startMs: sample('crash', 'startKnown100Ms', { observedMs: WARM_UP_MS }),
+      joinMs: sample('join', 'joinKnown100Ms'),
+      crashMs: sample('crash', 'crashKnown100Ms'),
+      powerOffMs: sample('power-off', 'crashKnown100Ms'),
+      falseDeaths: sample('overload', 'falseDeathViews'),
+      separatedMs: sample('partition', 'separatedMs', phase),
+      healedMs: sample('partition', 'healedMs', phase),
+      stoppedNodes: sample('partition', 'stoppedNodes'),
+      bytes: sizes.map((size) =>
+        sample('join', 'calmBytesPerNodePerSecond', { observedMs: WARM_UP_MS / 2, size }),
+      ),
     };
   });
+}
+
+/** Unfinished runs count as the slowest. */
+export function medianOf({ values }: Sample): SystemValue {
+  if (values.length === 0) return undefined;
+  const middle = median(values);
+  return middle === Infinity ? null : middle;
+}
+
+export function unfinishedRuns({ values }: Sample): number {
+  return values.filter((value) => value === Infinity).length;
+}
+
+export function perMinute(count: number, { observedMs }: Sample): number {
+  return (count * 60_000) / observedMs;
+}
+
+/**
+ * The designs that are fastest at something: the one with the lowest median, and all up to the last
+ * one that it doesn't clearly beat. They keep their order, because the runs don't rank them.
+ */
+export function fastest(
+  systems: readonly SystemSamples[],
+  measure: SystemMeasure,
+): readonly SystemSamples[] {
+  const rank = (system: SystemSamples): number => medianOf(system[measure]) ?? Number.MAX_VALUE;
+  const ranked = systems.toSorted((a, b) => rank(a) - rank(b));
+  const last = ranked.findLastIndex((one) => !isClearlyFaster(ranked[0]![measure], one[measure]));
+  return systems.filter((system) => ranked.indexOf(system) <= last);
+}
+
+/**
+ * True if the 95 % confidence intervals of the mean times don't overlap, which takes at least two
+ * runs. Compares logarithms, because times are skewed. Unfinished runs never count as faster.
+ */
+function isClearlyFaster(one: Sample, other: Sample): boolean {
+  const [fast, slow] = [logarithms(one), logarithms(other)];
+  const gap = mean(slow) - mean(fast);
+  return unfinishedRuns(one) === 0 && gap > confidence95(fast) + confidence95(slow);
+}
+
+/** An unfinished run took at least as long as it was observed. */
+function logarithms({ observedMs, values }: Sample): Float64Array {
+  return values.map((ms) => ln(1 + Math.min(ms, observedMs)));
 }

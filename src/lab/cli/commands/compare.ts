@@ -12,8 +12,10 @@ import { ownDesign } from '../own/loaded-design.ts';
 
 const HELP = `
 Without a file, this is the standard comparison: crashes, joins, traffic,
-overloaded members and a partition. It takes a minute or two, with 3 runs.
-Traffic is measured at each size, and the rest only at the middle size.
+held-back messages and a partition. It takes a few minutes, with 3 runs; use
+more --runs to tell close protocols apart. Each cluster warms up for 3 minutes
+of simulated time, plus up to 30 s that depend on the seed. Traffic is measured
+at each size, and the rest only at the middle size.
 
 With a file, each protocol runs that scenario, as in \`hearsay sim sweep\`.
 Failed checks are reported as results, so the exit code stays 0.

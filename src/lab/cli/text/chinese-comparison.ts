@@ -1,7 +1,19 @@
 import type { englishComparison } from './english-comparison.ts';
 
 export const chineseComparison: typeof englishComparison = {
-  head: (nodes) => `${nodes} 个节点，各协议使用默认设置。时间单位：秒。`,
+  space: '',
+  to: ' 至 ',
+  answer: {
+    alone: (design, seconds) => `${design} 发现断电需要 ${seconds} 秒。`,
+    leaders: (first, seconds, rest, later) =>
+      `${first.join('、')} 发现断电最快，需要 ${seconds} 秒${first.length > 1 ? '，彼此难分高下' : ''}；` +
+      `${rest.length === 1 ? `${rest[0]} ` : '其余协议'}需要 ${later} 秒。`,
+    unclear: (seconds, runs) => `各协议发现断电需要 ${seconds} 秒，${runs} 次运行还分不出高下。`,
+    none: (seconds) => `没有协议能在 ${seconds} 秒内可靠地发现断电。`,
+  },
+  head: (nodes, runs) =>
+    `模拟 ${nodes} 个节点，${runs === 1 ? '运行 1 次' : `取 ${runs} 次运行的中位数`}。时间单位：秒。`,
+  ranges: '各次运行的最小值和最大值。范围重叠时，差异可能只是随机波动。',
   columns: {
     design: '协议',
     crash: '崩溃',
@@ -15,39 +27,45 @@ export const chineseComparison: typeof englishComparison = {
     crash: '所有节点把崩溃的进程判为失效的用时',
     power: '所有节点把断电的机器判为失效的用时',
     join: '所有节点得知新成员的用时',
-    deaths: '十分之一的节点过载时，健康节点误以为另一个健康节点已失效的次数',
+    deaths:
+      '十分之一的节点消息被扣留、定时器照常运行（不同于进程暂停）时，健康节点把另一个健康节点判为失效的次数',
     split: '网络分区后，两侧都把对方判为失效的用时',
     merged: '分区结束后，恢复为一个集群的用时',
   },
+  observed: (seconds) => `（观察 ${seconds} 秒）`,
   size: (nodes) => `n=${nodes}`,
   traffic: '平静的 n 节点集群中，每个节点每秒为成员协议发送的字节数',
-  never: '本次运行内没有发生，或缺少这次运行',
+  unmeasured: '未测得：节点已停止，或运行缺失、出错',
+  rate: (design, deaths) => `${design}：每分钟误判 ${deaths} 次。`,
   stopped: (design, nodes) => `${design}：分区期间有 ${nodes} 个节点停止运行。`,
-  medians: (runs) => (runs === 1 ? '' : `数值为 ${runs} 次运行的中位数。`),
+  unfinished: (design, column, count, runs) =>
+    `${design}（${column}）：${runs} 次运行中有 ${count} 次未完成。`,
+  aborted: (runs) => `${runs} 次运行因出错而提前结束，按未完成计。`,
   summary: {
-    power: (least, most) =>
-      `机器断电后，${least.design} 最快，${least.value} 秒后所有节点都已将其判为失效；` +
-      `${most.design} 需要 ${most.value} 秒。`,
     undetected: (design) => `${design}：运行结束时，仍有节点把断电的机器列为成员。`,
-    bytes: (least, most, nodes) =>
-      `平静的 ${nodes} 节点集群中，每个节点每秒最少发送 ${least.value} 字节（${least.design}），` +
-      `最多 ${most.value} 字节（${most.design}）。`,
+    bytes: (bytes, nodes) => `平静的 ${nodes} 节点集群中，每个节点每秒发送 ${bytes} 字节。`,
   },
   overview: '各协议对比',
   charts: {
-    failure: {
-      title: '所有节点多久把故障节点判为失效？',
-      caption: '断电的机器无法拒绝连接，而有些协议会利用被拒绝的连接。',
-      seconds: '秒',
-      crash: '进程崩溃',
-      power: '机器断电',
+    lines: '灰线表示各次运行的最小值到最大值；灰线重叠时，差异可能只是随机波动。',
+    kinds: { median: '中位数', unfinished: '未完成' },
+    seconds: '秒',
+    axis: (label, seconds) => `${label}（观察 ${seconds} 秒）`,
+    power: {
+      title: '所有节点多久发现机器断电？',
+      caption: '机器不再有任何响应。灰线表示各次运行的最小值到最大值。',
+    },
+    crash: {
+      title: '所有节点多久发现进程崩溃？',
+      caption: '机器仍会拒绝连接，有些协议会利用这一点。',
     },
     join: {
-      title: '所有节点多久互相认识？',
-      caption: '一个新成员，以及所有节点同时启动的新集群。',
-      seconds: '秒',
-      member: '新成员',
-      cluster: '新集群',
+      title: '所有节点多久得知新成员？',
+      caption: '一个节点加入正在运行的集群。',
+    },
+    start: {
+      title: '新集群多久形成？',
+      caption: '所有节点同时启动，使用同一个种子节点。',
     },
     traffic: {
       title: '每个节点发送多少数据？',
@@ -56,15 +74,17 @@ export const chineseComparison: typeof englishComparison = {
       bytes: '每秒字节数',
     },
     deaths: {
-      title: '过载的成员会造成误判吗？',
-      caption: '十分之一的节点大部分时间得不到 CPU。统计健康节点误以为另一个健康节点已失效的次数。',
-      deaths: '健康节点误判失效的次数',
+      title: '消息被扣留会造成误判吗？',
+      caption:
+        '测量误判时，十分之一的节点的消息每次被扣留 32 秒，定时器照常运行，这不同于进程暂停。',
+      rate: '每分钟次数',
     },
     partition: {
       title: '网络分区时会发生什么？',
-      caption: '三分之一的节点被隔离 90 秒。',
+      caption: '三分之一的节点被隔离 90 秒。图中为中位数。',
       seconds: '分区开始后的时间（秒）',
       heals: '网络恢复',
+      merged: (seconds) => `${seconds} 秒后合并`,
       stopped: (nodes) => `${nodes} 个节点已停止`,
       phases: {
         unaware: '另一侧仍在线或被怀疑',

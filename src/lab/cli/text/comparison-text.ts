@@ -1,81 +1,161 @@
-import { middleOf } from '../../sweep/compare-systems.ts';
-import { systemResults, type SystemResult, type SystemValue } from '../../sweep/system-results.ts';
-import type { Cell, Row } from '../../../core/table.ts';
+import { middleOf, OBSERVED_MS, PARTITION_MS } from '../../sweep/compare-systems.ts';
+import { fastest, medianOf, perMinute } from '../../sweep/system-results.ts';
+import { systemSamples, unfinishedRuns } from '../../sweep/system-results.ts';
+import type { Sample, SystemSamples } from '../../sweep/system-results.ts';
+import type { Row } from '../../../core/table.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { padEnd, widthOf, wrap } from '../../../cli/text/width.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable, wrapped } from './results.ts';
+import { roundedBytes, COUNT, medianText, rangeText, SECONDS, type Unit } from './sample-text.ts';
 
-/** One row for each protocol, and what the columns mean. */
+type Column = keyof SimTexts['comparison']['meanings'];
+
+/** The result, then medians and ranges for each protocol, and what the columns mean. */
 export function comparisonText(results: SweepResults, texts: SimTexts): string {
-  const { columns, head, meanings, medians, never, size, stopped, traffic } = texts.comparison;
-  const { parameters, runs } = results.head;
-  const sizes = parameters[1]!.values as readonly number[];
-  const systems = systemResults(results);
-  const rows = systems.map((system): Row => ({
+  const { columns, head, ranges, size } = texts.comparison;
+  const sizes = sizesOf(results);
+  const systems = systemSamples(results);
+  const runs = seedCount(results);
+  const rowOf = (system: SystemSamples, textOf: typeof medianText): Row => ({
     [columns.design]: system.design,
-    [columns.crash]: seconds(system.crashMs),
-    [columns.power]: seconds(system.powerOffMs),
-    [columns.join]: seconds(system.joinMs),
-    [columns.deaths]: system.falseDeaths ?? null,
-    [columns.split]: seconds(system.separatedMs),
-    [columns.merged]: seconds(mergedMs(system)),
-    ...Object.fromEntries(sizes.map((nodes, i) => [size(nodes), rounded(system.bytes[i])])),
-  }));
-  const legend = [
-    ...Object.entries(meanings).map(([key, text]) => [columns[key as keyof typeof meanings], text]),
-    ['n', traffic],
-    ...(rows.some((row) => Object.values(row).includes(null)) ? [['-', never]] : []),
-  ] as [string, string][];
-  const seeds = new Set(results.rows.map(({ seed }) => seed)).size;
-  const missing = runs - results.rows.length;
-  const notes = [
-    medians(seeds),
-    ...systems
-      .filter(({ stoppedNodes }) => (stoppedNodes ?? 0) > 0)
-      .map(({ design, stoppedNodes }) => stopped(design, stoppedNodes!)),
-    ...(missing > 0 ? [texts.sweep.missing(missing, runs)] : []),
-  ];
-  return [
-    `${head(middleOf(sizes))}\n\n`,
-    `${alignedTable(rows)}\n`,
-    `${legendText(legend)}\n`,
-    wrapped(notes.filter((note) => note !== '').join(' ')),
-  ].join('');
-}
-
-/** Undefined if nodes have stopped, because these do not return. */
-export function mergedMs({ healedMs, stoppedNodes }: SystemResult): SystemValue {
-  return (stoppedNodes ?? 0) > 0 ? undefined : healedMs;
-}
-
-/** The protocols with the shortest detection and the least traffic, and those with the most. */
-export function comparisonSummary(results: SweepResults, texts: SimTexts): string {
-  const { power, undetected, bytes } = texts.comparison.summary;
-  const systems = systemResults(results);
-  const extremes = (sentence: typeof power, valueOf: (system: SystemResult) => Cell): string => {
-    const found = systems
-      .map((system) => ({ design: system.design, value: valueOf(system) }))
-      .filter(({ value }) => value !== null)
-      .toSorted((a, b) => Number(a.value) - Number(b.value))
-      .map(({ design, value }) => ({ design, value: String(value) }));
-    const [least, most] = [found[0], found.at(-1)];
-    return least === undefined || least === most ? '' : sentence(least, most!);
-  };
-  const nodes = results.head.parameters[1]!.values.at(-1) as number;
-  return [
-    extremes(power, ({ powerOffMs }) => seconds(powerOffMs)),
-    ...systems
-      .filter(({ powerOffMs }) => powerOffMs === null)
-      .map(({ design }) => undetected(design)),
-    extremes(
-      (least, most) => bytes(least, most, nodes),
-      (system) => rounded(system.bytes.at(-1)),
+    ...Object.fromEntries(
+      cellsOf(system).map(([column, sample, unit]) => [columns[column], textOf(sample, unit)]),
     ),
-  ].join(' ');
+  });
+  const medians = systems.map((system): Row => ({
+    ...rowOf(system, medianText),
+    ...Object.fromEntries(sizes.map((nodes, i) => [size(nodes), roundedBytes(system.bytes[i]!)])),
+  }));
+  const spreads = systems.map((system) => rowOf(system, rangeText));
+  const missing = results.head.runs - results.rows.length;
+  return [
+    wrapped(comparisonAnswer(results, texts)),
+    wrapped(head(middleOf(sizes), runs)),
+    alignedTable(medians),
+    ...(runs > 1 ? [wrapped(ranges), alignedTable(spreads)] : []),
+    legendText(medians, texts),
+    wrapped(
+      sentences(texts, [
+        ...comparisonNotes(results, texts),
+        ...(missing > 0 ? [texts.sweep.missing(missing, results.head.runs)] : []),
+      ]),
+    ),
+  ]
+    .filter((part) => part !== '')
+    .join('\n');
 }
 
-function legendText(entries: readonly (readonly [string, string])[]): string {
+/** Says who detects a power failure soonest, without ranking protocols within the noise. */
+export function comparisonAnswer(results: SweepResults, texts: SimTexts): string {
+  const { alone, leaders, none, unclear } = texts.comparison.answer;
+  const systems = systemSamples(results).filter(({ powerOffMs }) => powerOffMs.values.length > 0);
+  if (systems.length === 0) return '';
+  if (systems.every(({ powerOffMs }) => medianOf(powerOffMs) === null))
+    return none(OBSERVED_MS['power-off'] / 1000);
+  const span = (some: readonly SystemSamples[]): string => {
+    const rank = (sample: Sample): number => medianOf(sample) ?? Number.MAX_VALUE;
+    const samples = some.map(({ powerOffMs }) => powerOffMs).toSorted((a, b) => rank(a) - rank(b));
+    const ends = [samples[0]!, samples.at(-1)!].map((sample) => medianText(sample, SECONDS)!);
+    return [...new Set(ends)].join(texts.comparison.to);
+  };
+  if (systems.length === 1) return alone(systems[0]!.design, span(systems));
+  const first = fastest(systems, 'powerOffMs');
+  const others = systems.filter((system) => !first.includes(system));
+  if (others.length === 0) return unclear(span(systems), seedCount(results));
+  return leaders(designsOf(first), span(first), designsOf(others), span(others));
+}
+
+/** The answer, with the protocols that miss a failure and the range of the traffic. */
+export function comparisonSummary(results: SweepResults, texts: SimTexts): string {
+  const { undetected, bytes } = texts.comparison.summary;
+  const systems = systemSamples(results);
+  const traffic = systems.flatMap((system) => roundedBytes(system.bytes.at(-1)!) ?? []);
+  const ends = new Set([Math.min(...traffic), Math.max(...traffic)]);
+  return sentences(texts, [
+    comparisonAnswer(results, texts),
+    ...systems
+      .filter(({ powerOffMs }) => medianOf(powerOffMs) === null)
+      .map(({ design }) => undetected(design)),
+    traffic.length > 0 ? bytes([...ends].join(texts.comparison.to), sizesOf(results).at(-1)!) : '',
+  ]);
+}
+
+/** What the medians don't show: rates, stopped nodes and unfinished runs. */
+export function comparisonNotes(results: SweepResults, texts: SimTexts): string[] {
+  const { aborted, columns, rate, stopped, unfinished } = texts.comparison;
+  const failures = results.rows.filter(({ violatedCheck }) => violatedCheck === 'failure').length;
+  const notes = systemSamples(results).flatMap((system) => {
+    const { design, falseDeaths } = system;
+    const deaths = medianOf(falseDeaths);
+    return [
+      deaths ? rate(design, Number(perMinute(deaths, falseDeaths).toPrecision(2))) : '',
+      stoppedNodesOf(system) > 0 ? stopped(design, stoppedNodesOf(system)) : '',
+      ...cellsOf(system).map(([column, sample]) => {
+        const count = unfinishedRuns(sample);
+        return count > 0 ? unfinished(design, columns[column], count, sample.values.length) : '';
+      }),
+    ];
+  });
+  return [...notes, failures > 0 ? aborted(failures) : ''].filter((note) => note !== '');
+}
+
+/** Empty if nodes have stopped, because they don't return. */
+export function mergedSample(system: SystemSamples): Sample {
+  const { healedMs } = system;
+  return stoppedNodesOf(system) > 0 ? { ...healedMs, values: new Float64Array() } : healedMs;
+}
+
+export function stoppedNodesOf({ stoppedNodes }: SystemSamples): number {
+  return medianOf(stoppedNodes) ?? 0;
+}
+
+export function sizesOf({ head }: SweepResults): readonly number[] {
+  return head.parameters[1]!.values as readonly number[];
+}
+
+export function seedCount({ rows }: SweepResults): number {
+  return new Set(rows.map(({ seed }) => seed)).size;
+}
+
+export function sentences({ comparison }: SimTexts, all: readonly string[]): string {
+  return all.filter((sentence) => sentence !== '').join(comparison.space);
+}
+
+function designsOf(systems: readonly SystemSamples[]): string[] {
+  return systems.map(({ design }) => design);
+}
+
+function cellsOf(system: SystemSamples): (readonly [Column, Sample, Unit])[] {
+  return [
+    ['crash', system.crashMs, SECONDS],
+    ['power', system.powerOffMs, SECONDS],
+    ['join', system.joinMs, SECONDS],
+    ['deaths', system.falseDeaths, COUNT],
+    ['split', system.separatedMs, SECONDS],
+    ['merged', mergedSample(system), SECONDS],
+  ];
+}
+
+const OBSERVED_MS_BY_COLUMN: Readonly<Record<Column, number>> = {
+  crash: OBSERVED_MS.crash,
+  power: OBSERVED_MS['power-off'],
+  join: OBSERVED_MS.join,
+  deaths: OBSERVED_MS.overload,
+  split: PARTITION_MS,
+  merged: PARTITION_MS,
+};
+
+function legendText(rows: readonly Row[], { comparison }: SimTexts): string {
+  const { columns, meanings, observed, traffic, unmeasured } = comparison;
+  const entries = [
+    ...(Object.keys(meanings) as Column[]).map((column) => [
+      columns[column],
+      meanings[column] + observed(OBSERVED_MS_BY_COLUMN[column] / 1000),
+    ]),
+    ['n', traffic],
+    ...(rows.some((row) => Object.values(row).includes(null)) ? [['-', unmeasured]] : []),
+  ] as [string, string][];
   const width = Math.max(...entries.map(([name]) => widthOf(name))) + 2;
   return entries
     .flatMap(([name, text]) =>
@@ -84,17 +164,6 @@ function legendText(entries: readonly (readonly [string, string])[]): string {
       ),
     )
     .join('');
-}
-
-/** `0.3`, `6.9`, `28` */
-function seconds(ms: SystemValue): string | null {
-  if (ms === undefined || ms === null) return null;
-  return (ms / 1000).toFixed(ms < 9950 ? 1 : 0);
-}
-
-/** Two digits are as exact as the model. */
-function rounded(value: SystemValue): number | null {
-  return value === undefined || value === null ? null : Number(value.toPrecision(2));
 }
 
 const COLUMNS = 78;

@@ -1,12 +1,29 @@
-/** The protocol with the least or the most of a measure. */
-export interface Extreme {
-  readonly design: string;
-  readonly value: string;
+/** `a`, `a and b`, `a, b and c` */
+function listed(names: readonly string[]): string {
+  return [names.slice(0, -1).join(', '), names.at(-1)].filter(Boolean).join(' and ');
 }
 
 /** Texts of `hearsay sim compare` without a file. */
 export const englishComparison = {
-  head: (nodes: number) => `${nodes} nodes, each protocol with its defaults. Times in seconds.`,
+  space: ' ',
+  to: ' to ',
+  answer: {
+    alone: (design: string, seconds: string) =>
+      `${design} detects a power failure in ${seconds} s.`,
+    leaders: (first: readonly string[], seconds: string, rest: readonly string[], later: string) =>
+      (first.length === 1
+        ? `${first[0]} detects a power failure soonest, in ${seconds} s; `
+        : `${listed(first)} detect a power failure soonest, in ${seconds} s, with no clear winner; `) +
+      `${rest.length === 1 ? `${rest[0]} takes` : 'the others take'} ${later} s.`,
+    unclear: (seconds: string, runs: number) =>
+      `The protocols detect a power failure in ${seconds} s, with no clear winner after ` +
+      `${runs === 1 ? 'one run' : `${runs} runs`}.`,
+    none: (seconds: number) => `No protocol reliably detects a power failure within ${seconds} s.`,
+  },
+  head: (nodes: number, runs: number) =>
+    `${runs === 1 ? 'One run' : `Medians of ${runs} runs`} with ${nodes} simulated nodes. ` +
+    'Times are in seconds.',
+  ranges: 'Lowest and highest run. Where ranges overlap, a difference may be noise.',
   columns: {
     design: 'design',
     crash: 'crash',
@@ -17,44 +34,52 @@ export const englishComparison = {
     merged: 'merged',
   },
   meanings: {
-    crash: 'until all have declared a crashed process dead',
-    power: 'until all have declared a machine without power dead',
+    crash: 'until all declare a crashed process dead',
+    power: 'until all declare a machine without power dead',
     join: 'until all know a new member',
     deaths:
-      'times that a healthy node thought another healthy one dead, while a tenth was overloaded',
-    split: 'until both sides of a partition have declared each other dead',
-    merged: 'until all are one cluster again after the partition',
+      'times a healthy node declared another healthy node dead, while a tenth of the nodes had ' +
+      'their messages held back but their timers running, unlike a paused process',
+    split: 'until both sides of a partition declare each other dead',
+    merged: 'from the heal until all are one cluster again',
   },
+  observed: (seconds: number) => ` (observed for ${seconds} s)`,
   size: (nodes: number) => `n=${nodes}`,
   traffic: 'membership bytes per second that a node sends in a calm cluster of n nodes',
-  never: 'not within the run, or the run is missing',
+  unmeasured: 'not measured: nodes stopped, or the runs are missing or failed',
+  rate: (design: string, deaths: number) => `${design}: ${deaths} false deaths per minute.`,
   stopped: (design: string, nodes: number) => `${design}: ${nodes} nodes stop in the partition.`,
-  medians: (runs: number) => (runs === 1 ? '' : `Medians of ${runs} runs.`),
+  unfinished: (design: string, column: string, count: number, runs: number) =>
+    `${design}, ${column}: ${count} of ${runs} runs didn't finish.`,
+  aborted: (runs: number) =>
+    `Runs that ended early with an error, and count as unfinished: ${runs}.`,
   summary: {
-    power: (least: Extreme, most: Extreme) =>
-      `With ${least.design}, all declare a machine without power dead after ${least.value} s; ` +
-      `${most.design} takes ${most.value} s.`,
     undetected: (design: string) =>
       `With ${design}, some nodes still list the machine without power when the run ends.`,
-    bytes: (least: Extreme, most: Extreme, nodes: number) =>
-      `In a calm cluster of ${nodes} nodes, each sends between ${least.value} bytes per second ` +
-      `with ${least.design} and ${most.value} with ${most.design}.`,
+    bytes: (bytes: string, nodes: number) =>
+      `In a calm cluster of ${nodes} nodes, each sends ${bytes} bytes per second.`,
   },
   overview: 'The protocols compared',
   charts: {
-    failure: {
-      title: 'How soon do all declare a failed node dead?',
-      caption: 'Without power, a machine cannot refuse connections, which some protocols notice.',
-      seconds: 'seconds',
-      crash: 'process crashed',
-      power: 'machine without power',
+    lines: 'Grey lines span the lowest to the highest run; where they overlap, a gap may be noise.',
+    kinds: { median: 'median', unfinished: "didn't finish" },
+    seconds: 'seconds',
+    axis: (label: string, seconds: number) => `${label} (observed for ${seconds} s)`,
+    power: {
+      title: 'How soon do all detect a power failure?',
+      caption: 'The machine stops responding. Grey lines span the lowest to the highest run.',
+    },
+    crash: {
+      title: 'How soon do all detect a crashed process?',
+      caption: 'The machine still refuses connections, which some protocols notice.',
     },
     join: {
-      title: 'How soon do all know each other?',
-      caption: 'One new member, and all nodes of a new cluster that start at once.',
-      seconds: 'seconds',
-      member: 'new member',
-      cluster: 'new cluster',
+      title: 'How soon do all know a new member?',
+      caption: 'One node joins a running cluster.',
+    },
+    start: {
+      title: 'How soon does a new cluster form?',
+      caption: 'All nodes start at the same time, with one seed.',
     },
     traffic: {
       title: 'How much does a node send?',
@@ -65,17 +90,18 @@ export const englishComparison = {
       bytes: 'bytes per second',
     },
     deaths: {
-      title: 'Do overloaded members cause false deaths?',
+      title: 'Do held-back messages cause false deaths?',
       caption:
-        'A tenth of the nodes gets no CPU most of the time. Counts how often a healthy node ' +
-        'thought another healthy one dead.',
-      deaths: 'false deaths seen by healthy nodes',
+        'For false deaths, a tenth of the nodes have their messages held back for 32 s at a time ' +
+        'while their timers keep running, unlike a paused process.',
+      rate: 'per minute',
     },
     partition: {
       title: 'What happens in a partition?',
-      caption: 'A third of the nodes is separated for 90 s.',
+      caption: 'A third of the nodes is separated for 90 s. Bars show medians.',
       seconds: 'seconds since the partition began',
       heals: 'network heals',
+      merged: (seconds: string) => `merged in ${seconds} s`,
       stopped: (nodes: number) => `${nodes} nodes stopped`,
       phases: {
         unaware: 'other side alive or suspect',
