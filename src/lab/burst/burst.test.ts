@@ -45,9 +45,11 @@ test.each(CASES)('$design, $change: the measures match raw lists and events', (s
   const sent: number[] = [];
   const lastFailureMs = new Map<string, number>();
   const apply = vi.spyOn(Simulation.prototype, 'apply');
+  let observedMs = (): number => 0;
   const victims = () => apply.mock.calls.flatMap(([one]) => (one.type === 'crash' ? one.node : []));
   const result = observedBurst({ ...setting, nodes: 10, seed: 1 }, (simulation) => {
     const startMs = simulation.elapsedMs;
+    observedMs = () => simulation.elapsedMs - startMs;
     const checkAt = (ms: number): void =>
       simulation.at(startMs + ms, () => {
         if (listsAreRight(simulation, victims())) rightAtMs.push(ms);
@@ -67,6 +69,8 @@ test.each(CASES)('$design, $change: the measures match raw lists and events', (s
   expect([result.finished, victims().length]).toEqual([true, 1]);
   expect(changeMs + agreedMs!).toBeCloseTo(rightAtMs.find((ms) => ms > changeMs)!);
   expect(crashedAtMs! + crashKnownMs!).toBeCloseTo(lastFailureMs.get(victims()[0]!)!);
+  expect(result.observedMs).toBeCloseTo(observedMs());
+  expect(result.bytesPerNodePerSecond).toBeCloseTo((1000 * bytesPerNode) / observedMs());
   // Handshakes come on top, and a message isn't sent if its connection never opens.
   const senders = Object.values(sent);
   const mean = senders.reduce((a, b) => a + b) / senders.length;
@@ -96,22 +100,42 @@ test('failures of running and cleanly departed members are false, and a crash is
   const failed: Peer[] = [];
   let blamed: Peer[] = [];
   const options = { change: 'restart', nodes: 10, count: 2, rate: 0.05, seed: 1 } as const;
-  const { falseFailures } = observedBurst({ ...options, crashAfter: 30_000 }, (simulation) => {
-    blamed = [5, 8].map((node) => simulation.host(node).self);
-    simulation.apply({ type: 'pause', node: 'node-5' });
-    simulation.apply({ type: 'partition', groups: [['node-8']] }); // Nobody hears that it leaves.
-    simulation.after(25_000, () => {
-      simulation.apply({ type: 'resume', node: 'node-5' });
-      simulation.apply({ type: 'heal' });
-    });
-    simulation.on((_, event: DesignEvent) => {
-      const change = statusChangeOf(event);
-      if (change?.verdict === 'dead') failed.push(change.peer);
-    });
-  });
+  const { falseFailures, falseFailuresPerNodeHour, observedMs } = observedBurst(
+    { ...options, crashAfter: 30_000 },
+    (simulation) => {
+      blamed = [5, 8].map((node) => simulation.host(node).self);
+      simulation.apply({ type: 'pause', node: 'node-5' });
+      simulation.apply({ type: 'partition', groups: [['node-8']] }); // Nobody hears that it leaves.
+      simulation.after(25_000, () => {
+        simulation.apply({ type: 'resume', node: 'node-5' });
+        simulation.apply({ type: 'heal' });
+      });
+      simulation.on((_, event: DesignEvent) => {
+        const change = statusChangeOf(event);
+        if (change?.verdict === 'dead') failed.push(change.peer);
+      });
+    },
+  );
   const real = failed.filter((peer) => peer === failed.at(-1));
   expect(failed).toEqual(expect.arrayContaining(blamed));
   expect([real.length, falseFailures]).toEqual([9, failed.length - 9]);
+  expect((falseFailuresPerNodeHour * 10 * observedMs) / 3_600_000).toBeCloseTo(failed.length - 9);
+});
+
+test('a run whose lists never become right is unfinished, and counts until its limit', () => {
+  const options = { change: 'tags', nodes: 10, crash: 0, limit: 3000, seed: 1 } as const;
+  let rightChecks = 0;
+  let dials = (): number => 0;
+  const result = observedBurst(options, (simulation) => {
+    const before = simulation.counters.dials;
+    dials = () => simulation.counters.dials - before;
+    simulation.apply({ type: 'partition', groups: [['node-8']] });
+    for (let ms = 10; ms <= 3000; ms += 10)
+      simulation.after(ms, () => void (rightChecks += Number(listsAreRight(simulation, []))));
+  });
+  expect(rightChecks).toBe(0);
+  expect(result).toMatchObject({ finished: false, agreedMs: null, observedMs: 3000 });
+  expect(result.connectionsPerNode).toBe(dials() / 10);
 });
 
 test('a member that lists the crashed one as alive again does not know of the crash', () => {

@@ -34,6 +34,9 @@ export interface BurstResult extends BurstSetting, BurstTimes {
   readonly falseFailures: number;
   readonly events: number;
   readonly traceHash: string;
+  /** `bytesPerNode` and `falseFailures` as rates over `observedMs`. */
+  readonly bytesPerNodePerSecond: number;
+  readonly falseFailuresPerNodeHour: number;
 }
 
 /** Lets members open their watches. */
@@ -66,16 +69,21 @@ export function burst({ seed, tuning = {}, ...given }: BurstOptions): BurstResul
   const alarms = new FalseAlarms(trial, (_, peer) => peer !== undefined && cluster.hasFailed(peer));
   const times = observe(cluster, change, setting);
   const senders = setting.nodes - (setting.change === 'outage' ? setting.count : 0);
+  const bytesPerNode = (trial.counters.bytes - before.bytes) / senders;
+  const falseFailures = alarms.counts.falseDeathViews;
+  const seconds = times.observedMs / 1000;
   return {
     ...setting,
     seed,
     ...times,
-    bytesPerNode: (trial.counters.bytes - before.bytes) / senders,
+    bytesPerNode,
     busiestBytes: Math.max(...nodesBetween(0, trial.size).map((node) => traffic.bytesOf(node))),
     connectionsPerNode: (trial.counters.dials - before.dials) / senders,
-    falseFailures: alarms.counts.falseDeathViews,
+    falseFailures,
     events: trial.counters.events,
     traceHash: trial.traceHash,
+    bytesPerNodePerSecond: bytesPerNode / seconds,
+    falseFailuresPerNodeHour: (3600 * falseFailures) / senders / seconds,
   };
 }
 

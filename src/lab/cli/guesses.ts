@@ -42,15 +42,31 @@ const FLAG_HINTS: Hints = [
   ...SCENARIO_HINTS,
 ];
 
-/** Adds a missing `sim`, and replaces synonyms of flags. */
+/** Adds a missing `sim`, replaces synonyms of flags, and reads `--nodes 10 20` as a list. */
 export function understood(words: readonly string[], topCommands: readonly string[]): string[] {
   const [first = ''] = words;
   const lacksSim = Object.hasOwn(SIM_COMMANDS, first) && !topCommands.includes(first);
   if (!lacksSim && first !== 'sim' && first !== 'simulate') return [...words];
-  return ['sim', ...words.slice(lacksSim ? 0 : 1)].map((word) =>
+  return withLists(['sim', ...words.slice(lacksSim ? 0 : 1)]).map((word) =>
     word.replace(/^--\w+(?==|$)/, (flag) => SYNONYMS.get(flag) ?? flag),
   );
 }
+
+/** Joins the numbers that follow a flag with commas. */
+function withLists(words: readonly string[]): string[] {
+  const joined: string[] = [];
+  for (const word of words) {
+    const [flag = '', value = ''] = joined.slice(-2);
+    if (LIST_FLAG.test(flag) && NUMBERS.test(value) && NUMBERS.test(word))
+      joined.push(`${joined.pop()},${word}`);
+    else joined.push(word);
+  }
+  return joined;
+}
+
+/** Excludes the switches that can come before files, which may have numbers as names. */
+const LIST_FLAG = /^--(?!json$|resume$)[a-z-]+$/;
+const NUMBERS = /^\d[\d.]*(k|%|ms|s|min)?(,\d[\d.]*(k|%|ms|s|min)?)*$/;
 
 /** Ends an error about an unknown command or flag with what to type instead. */
 export function withSimHint(line: string, command: string, flags: readonly string[]): string {

@@ -4,7 +4,7 @@ import { PRESETS } from '../../membership/contract/config.ts';
 import { BURST_DEFAULTS, CHANGE_NAMES, completeBurst, RATES } from '../burst/burst-setting.ts';
 import { SEEDS, type BurstSetting } from '../burst/burst-setting.ts';
 import { burst as simulate, type BurstResult } from '../burst/burst.ts';
-import { pick, type Experiment } from '../runner/experiment.ts';
+import { ANY_SCALE, pick, type Experiment } from '../runner/experiment.ts';
 import { choice, LOSS, NODES_MAX, refuse, sizes, time, whole } from '../runner/parameter.ts';
 import type { Parameter } from '../runner/parameter.ts';
 import { burstCost } from '../runner/run-cost.ts';
@@ -55,6 +55,8 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
     connectionsPerNode: 1,
     falseFailures: 0,
     observedMs: 0,
+    bytesPerNodePerSecond: 0,
+    falseFailuresPerNodeHour: ANY_SCALE,
   },
   run: (setting) => simulate(setting),
   cost: (setting) => burstCost(completeBurst(setting)),

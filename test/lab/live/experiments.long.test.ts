@@ -53,6 +53,39 @@ test.for([...Object.keys(EXPERIMENTS), 'compare'] as (keyof typeof SMALL)[])(
   },
 );
 
+test.for([
+  ['converge', { nodes: 6, fanout: 2, mode: 'push' }, { nodes: [9, 6] }],
+  ['detect', { nodes: 4, loss: 0.3, suspectAfter: 1000 }, { suspectAfter: [2000, 1000] }],
+  ['burst', { nodes: 5, change: 'tags' }, { change: ['outage', 'tags'] }],
+  ['compare', { nodes: 4, design: 'serf' }, { design: ['hearsay', 'serf'] }],
+] as const)('%s: a row is the same alone and in a list', async ([name, alone, list]) => {
+  const [rows, all] = await Promise.all(
+    [alone, { ...alone, ...list }].map((options) => experiment(name, { ...options, runs: 2 })),
+  );
+  // A row's position in its plan is the one thing that may differ.
+  for (const { run: _, ...row } of rows as { run?: number }[])
+    expect(all).toContainEqual(expect.objectContaining(row));
+});
+
+test.for([
+  'exchange --nodes 9 --loss 99%',
+  'fabric --nodes 9 --loss 99%',
+  'detect --nodes 5 --until 1s',
+])('every format of %s says that the run did not finish', async (line) => {
+  const output = async (flags: string) => (await sim(`${line} --runs 1${flags}`)).out;
+  for (const flags of ['', ' --chart -', ' --report -'])
+    expect(await output(flags)).toMatch(/did\s+not\s+finish/);
+  expect(await output(' --csv -')).toMatch(/,observed(Ms|Rounds),finished\b[^]*,false\b/);
+  expect(JSON.parse(await output(' --json'))).toContainEqual(
+    expect.objectContaining({ finished: false }),
+  );
+});
+
+test('--out with the name of a CSV file points to --csv', async () => {
+  const { code, error } = await sim('rumor --runs 1 --out', scratch()('results.csv'));
+  expect([code, error]).toEqual([0, expect.stringMatching(/JSON.*--csv/)]);
+});
+
 test('adding a size changes no row of the table, which has both modes', async () => {
   const rows = async (nodes: string) => {
     const { out } = await sim(`converge --runs 1 --nodes ${nodes}`);

@@ -6,7 +6,7 @@ import type { SweepResults, SweepRow } from '../../sweep/sweep-results.ts';
 import { VIEWS } from '../experiments/views.ts';
 import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
 import { printExperiment } from '../runner/experiment-command.ts';
-import { readResults, warnIfMixed, writeResults } from '../runner/results-file.ts';
+import { readResults, warnIfMisnamed, warnIfMixed, writeResults } from '../runner/results-file.ts';
 import type { PlanFlags } from '../runner/run-plan.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { printSweep, SWEEP_MEASURES } from './sweep.ts';
@@ -34,7 +34,10 @@ export function registerMerge(sim: Command): void {
         : [...(own?.ownMeasures ?? []), ...SWEEP_MEASURES];
       if (flags.measure !== undefined && !measures.includes(flags.measure))
         exitWithUsageError(command, '--measure', `choose one of ${measures.join(', ')}`);
-      if (flags.out !== undefined) writeResults(flags.out, merged);
+      if (flags.out !== undefined) {
+        warnIfMisnamed(flags.out, flags.lang);
+        writeResults(flags.out, merged);
+      }
       warnIfMixed(merged.releases, flags.lang);
       const missing = merged.head.runs - merged.rows.length;
       if (missing > 0) writeError(SIM_TEXTS[flags.lang].sweep.missing(missing, merged.head.runs));

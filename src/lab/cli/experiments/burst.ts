@@ -16,6 +16,7 @@ const COLUMNS = [
   { key: 'agreedMs', unit: 1000, digits: 2, en: 'agree, s', zh: '一致/秒' },
   { key: 'crashKnownMs', unit: 1000, digits: 2, en: 'crash, s', zh: '崩溃/秒' },
   { key: 'bytesPerNode', unit: 1000, digits: 0, en: 'mean kB', zh: '平均 kB' },
+  { key: 'bytesPerNodePerSecond', unit: 1000, digits: 1, en: 'kB/s', zh: 'kB/秒' },
   { key: 'busiestBytes', unit: 1000, digits: 0, en: 'max kB', zh: '最多 kB' },
   { key: 'connectionsPerNode', unit: 1, digits: 1, en: 'conns', zh: '连接' },
   { key: 'falseFailures', unit: 1, digits: 0, en: 'false', zh: '误判' },
@@ -155,6 +156,7 @@ Examples:
       crash: 'crashes',
       crashAfter: 'crash after (ms)',
       limit: 'limit (ms)',
+      finished: 'done',
       agreedMs: 'all lists agree, ms',
       crashKnownMs: 'crash known to all, ms',
       bytesPerNode: 'bytes/member',
@@ -162,6 +164,8 @@ Examples:
       connectionsPerNode: 'connections/member',
       falseFailures: 'false failures',
       observedMs: 'observed, ms',
+      bytesPerNodePerSecond: 'bytes/member/s',
+      falseFailuresPerNodeHour: 'false failures / node-h',
     },
   },
   zh: {
@@ -190,6 +194,8 @@ Examples:
       connectionsPerNode: '连接数/成员',
       falseFailures: '误判次数',
       observedMs: '观测时长 (ms)',
+      bytesPerNodePerSecond: '字节/成员/秒',
+      falseFailuresPerNodeHour: '每节点每小时误判次数',
     },
   },
 };

@@ -18,6 +18,23 @@ test('detect --json prints the documented fields', async () => {
   );
 });
 
+test.each(['--until 0', '--max-rounds 0', '--until 5s --max-rounds 3'])(
+  'detect refuses %s',
+  async (flags) => {
+    const { code, error } = await hearsay('sim', 'detect', ...flags.split(' '));
+    expect([code > 0, error]).toEqual([true, expect.stringContaining(flags.split(' ')[0]!)]);
+  },
+);
+
+test('detect counts --max-rounds in rounds of the design, and delays packets by --latency', async () => {
+  const run = async (flags: string) =>
+    JSON.parse((await hearsay(...`sim detect --nodes 5 --json ${flags}`.split(' '))).out);
+  expect(await run('--max-rounds 4')).toEqual(await run('--until 2s'));
+  expect(await run('--max-rounds 4 --interval 1s')).toEqual(await run('--until 4s --interval 1s'));
+  expect((await run('--design hearsay --latency 200ms')).allDeadMs).toBeGreaterThan(400);
+  expect((await run('--design hearsay')).allDeadMs).toBeLessThan(400);
+});
+
 test('detect prints a table', async () => {
   const { out } = await hearsay(...'sim detect --nodes 10 --runs 2'.split(' '));
   expect(out).toMatch(/Heartbeat, nodes 10, loss 0, crash 1\n\nmeasure +mean +±/);

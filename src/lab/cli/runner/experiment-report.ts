@@ -60,9 +60,9 @@ export function experimentReport(
       return experimentCharts(shown, samples, measures, measure !== undefined, about);
     },
     table:
-      `${wrapped(question)}${wrapped(summary)}\n${table}${curvesText(samples, measures[0]!, texts)}` +
-      `\n${wrapped(fixed)}` +
-      runLabel(seeds, texts).trimStart() +
+      `${wrapped(question)}${wrapped(summary)}\n${wrapped(fixed)}\n${table}` +
+      curvesText(samples, measures[0]!, texts) +
+      runLabel(seeds, texts) +
       notes.map((note) => wrapped(note || '')).join(''),
   };
 }

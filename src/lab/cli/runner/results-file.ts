@@ -1,5 +1,6 @@
 /** The file of `--out`: a line of JSON for the plan, then one for each finished run. */
 import { appendFileSync, existsSync, lstatSync, renameSync, writeFileSync } from 'node:fs';
+import { extname } from 'node:path';
 import { writeError } from '../../../cli/output.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { UsageError } from '../../../core/index.ts';
@@ -80,6 +81,12 @@ export async function readResults(paths: readonly string[]): Promise<Saved | und
   return head && { head, rows: ordered, releases: [...releases] };
 }
 
+/** Warns about a name such as `results.csv`, which promises another format. */
+export function warnIfMisnamed(path: string, lang: Language): void {
+  const flag = FLAG_BY_EXTENSION.get(extname(path).toLowerCase());
+  if (flag !== undefined) writeError(PROGRESS_TEXTS[lang].misnamed(path, flag));
+}
+
 export function warnIfMixed(releases: readonly string[], lang: Language): void {
   if (releases.length > 1) writeError(PROGRESS_TEXTS[lang].mixed(releases.join(', ')));
 }
@@ -144,6 +151,12 @@ function lineOf(value: object): string {
   return `${JSON.stringify(value)}\n`;
 }
 
+const FLAG_BY_EXTENSION = new Map([
+  ['.csv', '--csv'],
+  ['.svg', '--chart'],
+  ['.png', '--chart'],
+  ['.html', '--report'],
+]);
 const HEAD_START = '{"type":"hearsay-sweep"';
 const NEWLINE = 0x0a;
 /** More than a sweep can have. */

@@ -10,8 +10,8 @@ import { runsOption, seedOption, workersOption } from '../flags.ts';
 import { addOutputFlags, type OutputFlags } from '../result-files.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 import { measureRuns } from './measure-runs.ts';
-import { appendRow, readResults, warnIfMixed, writeResults } from './results-file.ts';
-import type { Saved, SavedHead, SavedRow } from './results-file.ts';
+import { appendRow, readResults, warnIfMisnamed, warnIfMixed } from './results-file.ts';
+import { writeResults, type Saved, type SavedHead, type SavedRow } from './results-file.ts';
 import { parseShard, type Shard } from './shard.ts';
 
 export interface PlanFlags extends OutputFlags {
@@ -59,6 +59,7 @@ export async function runPlan<I, R, T extends SavedRow>(
   const releases = [...(earlier?.releases ?? [])];
   if (missing.length > 0 && !releases.includes(version)) releases.push(version);
   warnIfMixed(releases, lang);
+  if (out !== undefined) warnIfMisnamed(out, lang);
   const onResult = (result: R, index: number): void => {
     rows.push(rowOf(result, missing[index]!));
     if (out !== undefined) appendRow(out, rows.at(-1)!);

@@ -27,6 +27,8 @@ const en = {
   mixed: (releases: string) =>
     `these runs come from releases that may measure differently (${releases}): ` +
     'repeat them with one release',
+  misnamed: (file: string, flag: string) =>
+    `--out writes JSON lines to ${file}. For the format that its name suggests, use ${flag}`,
   leftOut: (commands: string) => `left out, because not all protocols have it: ${commands}`,
 };
 
@@ -53,6 +55,7 @@ const zh: ProgressTexts = {
     (isSaved ? '可用 --resume 继续' : '下次加上 --out，就能用 --resume 继续'),
   mixed: (releases) =>
     `这些运行来自不同的版本（${releases}），测量方式可能不同：请用同一版本重新运行`,
+  misnamed: (file, flag) => `--out 向 ${file} 写入的是 JSON 行。如需文件名所示的格式，请用 ${flag}`,
   leftOut: (commands) => `以下命令并非所有协议都支持，已略去：${commands}`,
 };
 
