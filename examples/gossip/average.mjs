@@ -3,6 +3,7 @@
 // shrinks by a factor of about 0.3 per round, regardless of the size of the network.
 //
 //   hearsay sim run --design average.mjs --nodes 1000 --rounds 20 --latency 1ms
+//   hearsay sim converge --design average.mjs --nodes 16,64,256 --topology grid,full
 //   hearsay sim search --design average.mjs
 
 /** @type {import('hearsay/lab').LabProgram} */
@@ -36,6 +37,13 @@ export function measure({ states, round }) {
   const remaining = variance / (varianceOf(nodes.map(({ initial }) => initial)) || 1);
   // The factor per round is the geometric mean over all rounds so far.
   return { variance, factor: round === 0 ? 1 : remaining ** (1 / round), mean: meanOf(values) };
+}
+
+// `sim converge` reports the first round in which every node is within 1% of the true average.
+export function done({ states }) {
+  const nodes = Object.values(states);
+  const expected = meanOf(nodes.map(({ initial }) => initial));
+  return nodes.every(({ value }) => Math.abs(value - expected) <= expected / 100);
 }
 
 // Agreeing isn't enough: every node must end up within 1% of the true average.

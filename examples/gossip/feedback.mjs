@@ -49,6 +49,11 @@ export function measure({ states }) {
   };
 }
 
+// `sim converge` reports the round in which the rumor dies out.
+export function done({ states }) {
+  return Object.values(states).every(({ status }) => status !== 'infective');
+}
+
 // The rumor may miss some nodes, but it must die out, unless nobody is left to send feedback.
 export function check({ states, isFinal }) {
   const names = Object.keys(states);

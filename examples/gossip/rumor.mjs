@@ -31,6 +31,11 @@ export default function gossiper(node, { fanout = 1, intervalMs = 500, rounds = 
   };
 }
 
+// `sim converge` writes one value at n0. Runs in which the rumor misses a node never finish.
+export function done({ states, writes }) {
+  return writes.length > 0 && Object.values(states).every((known) => writes[0].key in known);
+}
+
 function rowOf({ rumor, roundsLeft }) {
   return { value: rumor.value, status: roundsLeft > 0 ? 'fresh' : 'stale', roundsLeft };
 }

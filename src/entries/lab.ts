@@ -50,7 +50,11 @@ export type {
   SimulateResult,
 } from '../lab/api/own-protocols.ts';
 export { converge, detect, estimateConverge, rumor } from '../lab/api/single-runs.ts';
-export type { ConvergeOptions, ConvergeResult } from '../lab/membership/converge.ts';
+export type {
+  ConvergeOptions,
+  ConvergeResult,
+  ObservedConvergeResult,
+} from '../lab/membership/converge.ts';
 export type { ConvergeRoundsOptions } from '../lab/membership/converge-rounds.ts';
 export { dataHealing } from '../lab/state/data-healing.ts';
 export type { DataHealingOptions, DataHealingResult } from '../lab/state/data-healing.ts';
@@ -134,6 +138,7 @@ export { SearchCoverage as Coverage } from '../lab/search/search-coverage.ts';
 export { SimulatorBenchmark as SpeedRun } from '../lab/membership/speed.ts';
 export type {
   GossipAgent,
+  GossipDone,
   GossipNode,
   GossipProgram,
   GossipStatus,

@@ -1,11 +1,13 @@
 /** Runs the experiments of `hearsay sim` from code. */
 import { definedOnly } from '../../core/defined-only.ts';
+import type { ConvergeRow, ConvergeSetting } from '../experiments/converge.ts';
 import { EXPERIMENTS } from '../experiments/registry.ts';
-import type { LabProgram } from '../own/gossip-program.ts';
-import type { OwnDesign } from '../own/own-design.ts';
+import { EXAMPLES_ADVICE, isExample, type ExampleName } from '../own/examples.ts';
+import type { GossipModule, LabProgram } from '../own/gossip-program.ts';
+import type { Goal, OwnDesign } from '../own/own-design.ts';
 import { cpuMs } from '../pool/cpu-time.ts';
 import type * as Pool from '../pool/run-all.ts';
-import { flatRows, type Experiment, type Request } from '../runner/experiment.ts';
+import { flatRows, type Experiment, type Request, type Run } from '../runner/experiment.ts';
 import {
   choice,
   readOption,
@@ -32,6 +34,8 @@ import { designOf, unknownOptions, warnOnce } from './options.ts';
 type All = typeof EXPERIMENTS & {
   compare: Experiment<CommonSetting & { nodes: number; loss: number; latency: number }, SweepRow>;
 };
+/** An agent function, a module from `import * as design`, or the name of an example. */
+type CustomDesign = LabProgram | GossipModule<never> | ExampleName;
 type OneOrMore<T> = T | readonly T[];
 
 /** The flags of the command, in camel case. Times are in milliseconds. */
@@ -41,7 +45,7 @@ export type ExperimentOptions<N extends keyof All> = {
   /** Number of threads. Default: one per core. */
   readonly workers?: number;
 } & (All[N] extends Experiment<infer S, infer _R, unknown>
-  ? { readonly [K in keyof S]?: OneOrMore<K extends 'design' ? S[K] | LabProgram : S[K]> }
+  ? { readonly [K in keyof S]?: OneOrMore<K extends 'design' ? S[K] | CustomDesign : S[K]> }
   : never);
 
 /** A row of `--json`. It also has each setting that varies. */
@@ -67,14 +71,32 @@ export async function experiment(name: keyof All, options: object = {}): Promise
     { ...(declared?.parameters ?? SCENARIO_PARAMETERS) },
     options,
   );
-  const request = { ...read, name };
+  const given = name === 'converge' && own ? withGoal(read.given, own) : read.given;
+  const request = { ...read, given, name };
   if (declared === undefined) return compare(request, own, workers);
   const { runs: planned, varied, warnings } = planExperiment(declared, request, false);
   for (const warning of warnings) warnOnce(warning);
   const runs = await runAll(experimentWork(declared, planned, { own, cpuMs }), workers);
   for (const option of own?.unreadOptions ?? []) warnOnce(`${own!.name} never reads ${option}`);
-  const results = { given: request.given, varied, runs };
+  if (runs.some(isDoneAtStart))
+    warnOnce(`${own!.name}: done() is true in round 0, before any message has arrived`);
+  const results = { given, varied, runs };
   return declared.json?.(results) ?? flatRows(results);
+}
+
+function withGoal(given: { readonly goal?: readonly Goal[] }, own: OwnDesign): object {
+  const goal = own.chooseGoals(given.goal);
+  if (goal.includes('done')) return { ...given, goal };
+  if (own.exportsDone && !given.goal)
+    warnOnce(
+      `${own.name}: done() is not used: it needs state(), and must read its world synchronously`,
+    );
+  return given;
+}
+
+function isDoneAtStart({ result, settings }: Run): boolean {
+  const { goal, nodes } = settings as Partial<ConvergeSetting>;
+  return goal === 'done' && nodes! > 1 && (result as ConvergeRow).rounds === 0;
 }
 
 function readOptions(
@@ -92,11 +114,18 @@ function readOptions(
   let own: OwnDesign | undefined;
   const given = Object.entries(settings).map(([name, values]) => {
     const list = [...new Set([values].flat())].map((value) => {
-      if (name !== 'design' || typeof value !== 'function')
-        return readOption(name, parameters[name]!, value);
-      if (parameters[name]!.isBuiltInOnly) refuse(`design: ${parameters[name]!.advice}`);
+      const parameter = parameters[name]!;
+      if (name !== 'design') return readOption(name, parameter, value);
+      const { advice, isBuiltInOnly } = parameter;
+      if (Object(value) !== value && !isExample(value))
+        return readOption(
+          name,
+          isBuiltInOnly ? parameter : { ...parameter, advice: `${advice} ${EXAMPLES_ADVICE}` },
+          value,
+        );
+      if (isBuiltInOnly) refuse(`design: ${advice}`);
       if (own !== undefined) refuse('design: pass one function at a time');
-      return (own = designOf(value as LabProgram)).name;
+      return (own = designOf(value as GossipModule)).name;
     });
     return list.length > 0 ? ([name, list] as const) : refuse(`${name}: the list is empty`);
   });

@@ -1,8 +1,10 @@
 /** Reads the options of experiments that are called from code. */
 import { nearestName } from '../../core/setting-text.ts';
+import { EXAMPLES_ADVICE, isExample, type ExampleName } from '../own/examples.ts';
 import type { GossipModule, LabProgram } from '../own/gossip-program.ts';
 import { OwnDesign } from '../own/own-design.ts';
 import { FileError, ResultError, thrownText, type OwnFile } from '../own/own-file.ts';
+import { KEEP_STATE_INSIDE } from '../own/own-node.ts';
 import { refuse } from '../runner/parameter.ts';
 import { systemKey } from '../systems/system-names.ts';
 import type { Topology } from '../../sim/scenario/topology.ts';
@@ -31,15 +33,24 @@ export function warnOnce(text: string): void {
 
 /** Unlike the CLI, this patches no globals, so it cannot stop an endless loop. */
 export function designOf(
-  design: LabProgram | GossipModule,
+  design: LabProgram | GossipModule | ExampleName,
   options?: OwnOptions,
   topology?: Topology,
 ): OwnDesign {
-  const module = typeof design === 'function' ? { default: design } : design;
+  const module =
+    typeof design === 'function'
+      ? { default: design }
+      : isExample(design)
+        ? loadExample(design)
+        : design;
   if (typeof module?.default !== 'function')
-    refuse("design: pass an agent function, or a module: import * as design from './agent.mjs'");
-  const { check, default: program, faults, measure } = module;
-  const name = systemKey(program.name) ? `own ${program.name}` : program.name || 'agent';
+    refuse(
+      "design: pass an agent function, or a module: import * as design from './agent.mjs'. " +
+        EXAMPLES_ADVICE,
+    );
+  const { check, done, default: program, faults, measure } = module;
+  const given = systemKey(program.name) ? `own ${program.name}` : program.name || 'agent';
+  const name = isExample(design) ? `${design}.mjs` : given;
   const placeOf = (thrown: unknown): string =>
     (thrown instanceof Error &&
       !(thrown instanceof ResultError) &&
@@ -52,9 +63,30 @@ export function designOf(
       throw Object.assign(new FileError(placeOf(cause), thrownText(cause), moment), { cause });
     }
   };
+  // An imported module can't be reloaded. `measure` only warns, because released programs do this.
+  const onMemory: OwnFile['onMemory'] = (problem, where) => {
+    if (where === 'done()') throw new Error(problem);
+    warnOnce(`${name}: ${where}: ${problem}`);
+  };
+  const exported = { program, check, done, faults, measure };
   // Only the CLI and the playground show logs.
-  const file = { name, program, check, faults, measure, guard, placeOf, format: () => '' };
-  return new OwnDesign(file, options, topology);
+  const file = { name, ...exported, guard, onMemory, placeOf, format: () => '' };
+  const own = new OwnDesign(file, options, topology);
+  if (!own.hasRepeatableState)
+    warnOnce(`${name}: state() differs between two runs with one seed: ${KEEP_STATE_INSIDE}`);
+  return own;
+}
+
+/** Needs Node.js and the files of the package. Bundlers don't follow this import. */
+function loadExample(name: ExampleName): GossipModule {
+  try {
+    const load = process.getBuiltinModule('node:module').createRequire(import.meta.url);
+    return load(`../../../examples/gossip/${name}.mjs`) as GossipModule;
+  } catch {
+    return refuse(
+      `design: ${name} can't be loaded here: copy examples/gossip/${name}.mjs and import it`,
+    );
+  }
 }
 
 /** The file name and line of the innermost call outside Node.js and installed packages. */

@@ -4,6 +4,7 @@ import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { topologyFormat, type Topology } from '../../sim/scenario/topology.ts';
+import type { ExampleName } from '../own/examples.ts';
 import { readFaults, type FaultName } from '../own/fault-episodes.ts';
 import type { GossipModule, GossipWorld, LabProgram } from '../own/gossip-program.ts';
 import type { CheckName, OwnDesign } from '../own/own-design.ts';
@@ -32,8 +33,8 @@ import { startMeasures, type Measures } from '../scenario/measure-scenario.ts';
 import { designOf, unknownOptions, warnOnce } from './options.ts';
 
 interface DesignOptions<M extends object = object> {
-  /** An agent function, or a module from `import * as design`. */
-  readonly design: LabProgram | GossipModule<never, M>;
+  /** An agent function, a module from `import * as design`, or the name of an example. */
+  readonly design: LabProgram | GossipModule<never, M> | ExampleName;
   /** The agent's second argument, like `--set`. */
   readonly options?: Readonly<Record<string, unknown>>;
   /** A name, or edges such as `[[0, 1], [1, 2]]`. Default: `full`. */

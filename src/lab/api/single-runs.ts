@@ -7,7 +7,7 @@ import * as detection from '../membership/detect.ts';
 import type { DesignName } from '../membership/trial.ts';
 import type { LabProgram } from '../own/gossip-program.ts';
 import * as rumors from '../rumor/rumor.ts';
-import { choice, LOSS, readOption, whole, type Parameter } from '../runner/parameter.ts';
+import { choice, LOSS, readOption, time, whole, type Parameter } from '../runner/parameter.ts';
 import { DESIGN } from '../systems/common-settings.ts';
 import { designOf, unknownOptions, warnOnce } from './options.ts';
 
@@ -21,12 +21,16 @@ const CLUSTER = { design: 'heartbeat', nodes: 100, loss: 0, seed: 1 } as const;
 /** Simulates every packet until all nodes know each other. Default: 100 nodes, fanout 3. */
 export function converge(
   options?: Optional<convergence.ConvergeOptions>,
-): convergence.ConvergeResult;
+): convergence.ObservedConvergeResult;
 export function converge(options: convergence.ConvergeOptions): convergence.ConvergeResult;
 export function converge(
   given: Optional<convergence.ConvergeOptions> = {},
 ): convergence.ConvergeResult {
-  const options = checked(given, { ...CLUSTER, fanout: 3 }, 'mode peers heartbeat tuning open');
+  const options = checked(
+    given,
+    { ...CLUSTER, fanout: 3 },
+    'mode peers latency untilMs heartbeat tuning open',
+  );
   if (typeof given.design !== 'function') return convergence.converge(options);
   const own = designOf(given.design);
   const { fanout, heartbeat, mode, peers } = given;
@@ -35,11 +39,13 @@ export function converge(
 }
 
 /** Estimates the same for the heartbeat design with a bitset model, much faster. */
-export function estimateConverge(options?: Partial<ModelOptions>): convergence.ConvergeResult;
+export function estimateConverge(
+  options?: Partial<ModelOptions>,
+): convergence.ObservedConvergeResult;
 export function estimateConverge(options: ModelOptions): convergence.ConvergeResult;
 export function estimateConverge(given: Partial<ModelOptions> = {}): convergence.ConvergeResult {
   const defaults = { ...CLUSTER, fanout: 3, mode: 'push-pull' } as const;
-  return convergence.estimateConverge(checked(given, defaults, 'peers intervalMs'));
+  return convergence.estimateConverge(checked(given, defaults, 'peers intervalMs untilMs'));
 }
 
 /** Crashes nodes, and measures when the others notice. Default: one of 100 nodes. */
@@ -69,6 +75,7 @@ const RULES: Readonly<Record<string, Parameter>> = {
   nodes: whole('', [1, rumors.RUMOR_NODES_MAX]),
   fanout: whole('', [0, rumors.RUMOR_NODES_MAX]),
   peers: whole('', [0, rumors.RUMOR_NODES_MAX]),
+  untilMs: time(''),
   loss: { ...LOSS, read: (text) => (text === '1' ? 1 : LOSS.read(text)) },
 };
 

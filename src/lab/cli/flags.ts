@@ -1,12 +1,14 @@
 /** Options that several commands of `sim` have. */
+import { existsSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
 import { integerBetween } from '../../cli/flags.ts';
 import { kebabCase } from '../../cli/flag-names.ts';
 import { writeError } from '../../cli/output.ts';
 import { wantsChinese } from '../../cli/text/language.ts';
 import { nearestName } from '../../core/setting-text.ts';
+import { EXAMPLES_ADVICE } from '../own/examples.ts';
 import { usableCores } from '../pool/cgroup.ts';
-import { NODES_MAX, readList, readValue, RUNS, SEED, sizes } from '../runner/parameter.ts';
+import { NODES_MAX, readList, readValue, refuse, RUNS, SEED, sizes } from '../runner/parameter.ts';
 import type { Parameter } from '../runner/parameter.ts';
 import { systemKey } from '../systems/system-names.ts';
 import { isDesignPath, splitDesigns } from './own/design-path.ts';
@@ -18,10 +20,8 @@ export function listOption(name: string, parameter: Parameter): Option {
   const flag = `--${kebabCase(name)}`;
   if (placeholder === undefined) return new Option(flag, help);
   const read = (text: string): unknown[] => {
-    if (name === 'design' && !parameter.isBuiltInOnly)
-      return splitDesigns(text).flatMap((one) =>
-        isDesignPath(one) ? one : readList(parameter, one),
-      );
+    if (name === 'design' && !parameter.isBuiltInOnly) return readDesigns(parameter, text);
+    if (name === 'topology') return splitTopologies(text);
     // This is a valid list too, so it is not refused.
     if (name === 'nodes' && /^[1-4],(?!000)\d{3}$/.test(text))
       warn(`nodes: ${text} is a list of two sizes. For one, write ${text.replace(',', '')}`);
@@ -29,6 +29,20 @@ export function listOption(name: string, parameter: Parameter): Option {
   };
   const option = new Option(`${flag} <${placeholder},…>`, help).argParser(parser(read));
   return defaults ? option.default(defaults, parameter.defaultsText ?? defaults.join()) : option;
+}
+
+function readDesigns(parameter: Parameter, text: string): unknown[] {
+  const designs = splitDesigns(text);
+  if (designs.filter(isDesignPath).length > 1) refuse('Pass one file or example at a time.');
+  const advice = `${parameter.advice} ${EXAMPLES_ADVICE}`;
+  return designs.flatMap((one) =>
+    isDesignPath(one) ? one : readList({ ...parameter, advice }, one),
+  );
+}
+
+/** Each is a name or a file of edges, whose path may contain commas. */
+export function splitTopologies(text: string): string[] {
+  return existsSync(text) ? [text] : [...new Set(text.split(/[,，]/))];
 }
 
 export function nodesOption(help: string, min = 1, max = NODES_MAX): Option {
@@ -92,12 +106,16 @@ export function designOption(
 ): Option {
   const option = new Option(
     '--design <name>',
-    description + (takesFile ? '; or a file such as ./agent.mjs' : ''),
+    description + (takesFile ? '; an example such as swim; or a file such as ./agent.mjs' : ''),
   ).choices(designs);
   const parseChoice = option.parseArg!;
   return option.argParser((name, previous) => {
     if (takesFile && isDesignPath(name)) return name;
     const design = systemKey(name) ?? name;
+    if (takesFile && !designs.includes(design))
+      throw new InvalidArgumentError(
+        `Allowed choices are ${designs.join(', ')}. ${EXAMPLES_ADVICE}`,
+      );
     return parseChoice(designs.includes(design) ? design : name, previous);
   });
 }

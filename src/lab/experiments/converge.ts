@@ -1,28 +1,37 @@
-/** Rounds until every node knows every other, by simulating each packet or with a bitset model. */
+/**
+ * Rounds until every node knows every other, by simulating each packet or with a bitset model. A
+ * user's file can set another goal with `done`.
+ */
 import { ln } from '../../core/index.ts';
 import type { Row } from '../../core/table.ts';
+import { TOPOLOGIES } from '../../sim/scenario/topology.ts';
 import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { converge as simulate, estimateConverge } from '../membership/converge.ts';
-import type { ConvergeResult } from '../membership/converge.ts';
+import type { ObservedConvergeResult } from '../membership/converge.ts';
+import { ROUNDS_MAX } from '../membership/converge-rounds.ts';
+import { GOALS, type Goal } from '../own/own-design.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
 import type { Lists, Results, Run } from '../runner/experiment.ts';
 import { choice, LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../runner/parameter.ts';
-import { convergeCost, modelCost } from '../runner/run-cost.ts';
+import { convergeCost, modelCost, type RunCost } from '../runner/run-cost.ts';
 import { mean } from '../statistics.ts';
 import { checkSetting, DESIGN, designConfig, heartbeatTimes } from '../systems/common-settings.ts';
 import { ignoredSettings, isOwn, optionNames, TIMES, TUNING } from '../systems/common-settings.ts';
-import type { CommonSetting } from '../systems/common-settings.ts';
-import { DESIGN_OPTIONS } from '../systems/design-options.ts';
+import { checkLimit, LATENCY, latencyOf, limitMsOf } from '../systems/common-settings.ts';
+import { MAX_ROUNDS, roundMsOf, UNTIL } from '../systems/common-settings.ts';
+import type { CommonSetting, LimitSetting } from '../systems/common-settings.ts';
 
-export interface ConvergeSetting extends CommonSetting {
+export interface ConvergeSetting extends CommonSetting, LimitSetting {
   readonly classic?: boolean;
   readonly engine: 'auto' | 'packets' | 'model';
   readonly nodes: number;
   readonly loss: number;
   readonly peers?: number;
+  readonly topology?: (typeof TOPOLOGIES)[number] | undefined;
+  readonly goal?: Goal | undefined;
 }
 
-export interface ConvergeRow extends ConvergeResult {
+export interface ConvergeRow extends ObservedConvergeResult {
   readonly peers: number | null;
   /** Length of a round. */
   readonly intervalMs: number;
@@ -31,6 +40,10 @@ export interface ConvergeRow extends ConvergeResult {
   readonly couldTimeOut: boolean;
 }
 
+/** Null if no time has passed. */
+type Rates = Record<'messagesPerNodePerSecond' | 'bytesPerNodePerSecond', number | null>;
+
+type JsonRow = ConvergeRow & Rates & { readonly finished: boolean };
 type ConvergeResults = Results<ConvergeSetting, ConvergeRow>;
 
 /** Above this size, a run with packets takes too long for an interactive answer. */
@@ -39,6 +52,14 @@ export const AUTO_PACKETS_MAX = 2000;
 const MODEL_NODES_MAX = 100_000;
 /** From this size on, one random peer per node connects fewer than one network in five. */
 const ISLANDS_NODES_MIN = 500;
+
+/**
+ * Default time limit of `done` on a sparse topology, where news diffuses instead of doubling.
+ * Push-sum needs about 700 rounds on a grid of 256 nodes, and 1,200 on a ring of 64.
+ */
+export const SPARSE_ROUNDS_MAX = 5000;
+/** They came after release 0.5, so their columns are last. */
+const LATER_SETTINGS = ['topology', 'goal', 'latency', 'until', 'maxRounds'];
 
 const FANOUT = 3;
 const SMALL_TABLE = { nodes: [5, 10, 20, 50, 100], fanout: [2, 3, 5] };
@@ -50,26 +71,46 @@ const OVERVIEW = {
 };
 const BOTH_MODES = ['push', 'push-pull'] as const;
 
-export const converge: Experiment<ConvergeSetting, ConvergeRow> = {
+export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
   parameters: {
     classic: toggle('the classic experiment: agents push heartbeat tables'),
     design: DESIGN,
     mode: TUNING.mode,
+    goal: choice('what to wait for; done is the default if the file exports it', GOALS),
+    topology: choice('sets node.peers in your own protocol; a file of edges, or', TOPOLOGIES),
     loss: LOSS,
+    latency: LATENCY,
     nodes: sizes(1, MODEL_NODES_MAX, [100]),
     fanout: TUNING.fanout,
     peers: whole('start with this many random peers instead of one seed node', [1, 64]),
     ...TIMES,
+    until: UNTIL,
+    maxRounds: MAX_ROUNDS,
     engine: choice('how to simulate', ['auto', 'packets', 'model'], ['auto']),
   },
   runs: 5,
-  measures: { rounds: 1, timeMs: 0, messagesPerNode: 1, bytesPerNode: 0 },
+  measures: {
+    rounds: 1,
+    timeMs: 0,
+    messagesPerNode: 1,
+    bytesPerNode: 0,
+    messagesPerNodePerSecond: 1,
+    bytesPerNodePerSecond: 0,
+  },
   run,
-  cost: (setting) => (setting.engine === 'model' ? modelCost : convergeCost)(setting),
+  ending(result) {
+    const observedMs = observedMsOf(result);
+    return { ...(observedMs !== undefined && { observedMs }), finished: result.converged };
+  },
+  samples: (result) => [{ ...result, ...ratesOf(result) }],
+  cost,
   defaults,
   complete,
   warnings: (lists) => [
     ...ignoredSettings(lists),
+    ...(lists.topology && !lists.design!.every(isOwn)
+      ? ['topology: it only applies to your own protocol']
+      : []),
     ...(lists.peers?.includes(1) && lists.nodes!.some((nodes) => nodes >= ISLANDS_NODES_MIN)
       ? ['peers: with only 1, most large networks split into islands that never converge: use 2']
       : []),
@@ -100,6 +141,9 @@ function defaults(
   isShown: boolean,
 ): Lists<ConvergeSetting> & { runs?: number } {
   const { classic, design = DESIGN.defaults!, engine, loss: _, mode = [], ...others } = given;
+  for (const name of ['goal', 'topology'] as const)
+    if (given[name] && !design.some(isOwn))
+      refuse(`${name}: it needs a file: add --design ./agent.mjs`);
   if (classic?.[0]) return { ...SMALL_TABLE, peers: [2], ...given };
   if (design.some(isOwn)) return { nodes: SMALL_TABLE.nodes, ...given };
   const isPlain = design.join() === 'heartbeat' && mode.length < 2 && !engine?.includes('packets');
@@ -120,52 +164,105 @@ function complete(setting: ConvergeSetting): ConvergeSetting {
     fanout = FANOUT,
     mode = classic ? 'push' : 'push-pull',
   } = setting;
+  checkLimit(setting);
   const hasModel = design === 'heartbeat';
-  const auto = hasModel && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';
+  const hasLatency = setting.latency !== undefined;
+  const auto = hasModel && !hasLatency && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';
   const engine = setting.engine === 'auto' ? auto : setting.engine;
   if (classic && !hasModel && !isOwn(design))
     refuse('classic: it runs the design heartbeat: leave out --design');
   if (engine === 'model' && !hasModel) refuse('engine: only the heartbeat design has a model');
-  if (engine === 'packets' && nodes > NODES_MAX)
+  if (hasLatency && (engine === 'model' || (hasModel && nodes > NODES_MAX)))
+    refuse(`latency: the model has none: use --engine packets, with up to ${NODES_MAX} nodes`);
+  if (engine === 'packets' && nodes > NODES_MAX && !(isOwn(design) && setting.goal === 'done'))
     refuse(`nodes: more than ${NODES_MAX} need --design heartbeat --engine model`);
   return checkSetting({
     ...setting,
-    ...(!isOwn(design) && { mode, ...('fanout' in optionNames(design) && { fanout }) }),
+    ...(!isOwn(design) && {
+      mode,
+      goal: undefined,
+      topology: undefined,
+      ...('fanout' in optionNames(design) && { fanout }),
+    }),
     engine,
   });
 }
 
 function run(setting: ConvergeSetting & { seed: number }, { own }: ExperimentHost): ConvergeRow {
   const { design, fanout = FANOUT, mode, peers = null } = setting;
-  const intervalMs = setting.interval ?? (isOwn(design) ? own!.roundMs : defaultRoundMs(setting));
+  const intervalMs = roundMsOf(setting, own);
+  const untilMs = limitMsOf(setting, intervalMs);
   if (setting.engine === 'model') {
-    const result = estimateConverge({ ...setting, fanout, mode: mode!, intervalMs });
-    const couldTimeOut = (result.timeMs ?? Infinity) > heartbeatTimes(setting).failureTimeoutMs;
-    return { ...result, peers, intervalMs, engine: 'model', couldTimeOut };
+    const { observedMs, ...result } = estimateConverge({
+      ...setting,
+      fanout,
+      mode: mode!,
+      intervalMs,
+      untilMs,
+    });
+    const couldTimeOut = observedMs > heartbeatTimes(setting).failureTimeoutMs;
+    return { ...result, peers, intervalMs, engine: 'model', couldTimeOut, observedMs };
   }
+  const options = { ...setting, fanout, latency: latencyOf(setting), untilMs };
   const config = designConfig(setting);
   // `heartbeat` also sets the time limit of the run.
   const heartbeat = setting.interval === undefined ? {} : { gossipIntervalMs: intervalMs };
-  const result = isOwn(design)
-    ? own!.converge({ ...setting, fanout }, config)
-    : simulate({ ...setting, fanout, heartbeat, tuning: { [design]: config } });
-  return { ...result, peers, intervalMs, engine: 'packets', couldTimeOut: false };
+  const { observedMs, ...result } =
+    setting.goal === 'done'
+      ? own!.convergeUntilDone(
+          { ...options, untilMs: untilMs ?? doneRoundsMax(setting) * intervalMs },
+          config,
+        )
+      : isOwn(design)
+        ? own!.converge(options, config)
+        : simulate({ ...options, heartbeat, tuning: { [design]: config } });
+  return { ...result, peers, intervalMs, engine: 'packets', couldTimeOut: false, observedMs };
 }
 
-/** Redis has no option for it, and counts seconds. */
-function defaultRoundMs({ design }: ConvergeSetting): number {
-  const option = DESIGN_OPTIONS[design].find(
-    ({ name }) => name === optionNames(design)['interval'],
-  );
-  return Number(option?.default ?? 1000);
+/** A short limit on a full mesh keeps a `done` that never returns true from taking minutes. */
+function doneRoundsMax({ peers, topology = 'full' }: ConvergeSetting): number {
+  return topology === 'full' && peers === undefined ? ROUNDS_MAX : SPARSE_ROUNDS_MAX;
 }
 
-function rowsOf({ given, runs, varied }: ConvergeResults): ConvergeRow[] {
+function cost(setting: ConvergeSetting): RunCost {
+  if (setting.goal !== 'done')
+    return (setting.engine === 'model' ? modelCost : convergeCost)(setting);
+  // Without member lists, the cost is linear. The number of rounds is a guess, based on averaging.
+  const { maxRounds = doneRoundsMax(setting), nodes, topology = 'full' } = setting;
+  const rounds = Math.min(maxRounds, topology === 'full' ? 30 : 2 * nodes);
+  return { ms: nodes * rounds * MS_PER_NODE_ROUND, bytes: nodes * BYTES_PER_NODE };
+}
+
+/** Measured with average.mjs. */
+const MS_PER_NODE_ROUND = 0.008;
+const BYTES_PER_NODE = 5000;
+
+/** Release 0.5 didn't record it, so it is unknown for the unfinished runs in its files. */
+function observedMsOf({ observedMs, timeMs }: Partial<ConvergeRow>): number | undefined {
+  return observedMs ?? timeMs ?? undefined;
+}
+
+function ratesOf(result: ConvergeRow): Rates {
+  const seconds = (observedMsOf(result) ?? 0) / 1000;
+  const rate = (total: number): number | null => (seconds > 0 ? total / seconds : null);
+  return {
+    messagesPerNodePerSecond: rate(result.messagesPerNode),
+    bytesPerNodePerSecond: rate(result.bytesPerNode),
+  };
+}
+
+function rowsOf({ given, runs, varied }: ConvergeResults): JsonRow[] {
   const modes = defaults(given, false).mode;
   const times = varied.filter((name) => name in TIMES);
+  const later = LATER_SETTINGS.filter((name) => name in given);
   return runs
     .filter(({ result: { mode } }) => mode === null || (modes?.includes(mode) ?? true))
-    .map(({ result, settings }) => ({ ...result, ...pick(settings, times) }));
+    .map(({ result, settings }) => {
+      const { finished: _, observedMs: __, ...released } = result as JsonRow;
+      const ending = { observedMs: observedMsOf(result) ?? null, finished: result.converged };
+      const added = { ...ending, ...ratesOf(result), ...pick(settings, later) };
+      return { ...released, ...pick(settings, times), ...added } as JsonRow;
+    });
 }
 
 /** One row per setting, with the column names that introductions to gossip use. */

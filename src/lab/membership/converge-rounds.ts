@@ -15,6 +15,8 @@ export interface ConvergeRoundsOptions {
   /** Fraction of messages lost, 0 … 1. */
   readonly loss: number;
   readonly seed: number;
+  /** Time limit in rounds, which may be a fraction. Default: 240. */
+  readonly roundsMax?: number | undefined;
 }
 
 /** Assumptions in which programs for this experiment differ. */
@@ -28,7 +30,7 @@ interface Assumptions {
 }
 
 export interface ConvergeRoundsResult {
-  /** False if some node did not know all others after {@link ROUNDS_MAX} rounds. */
+  /** False if some node did not know all others within the time limit. */
   readonly converged: boolean;
   /** Rounds that any node had begun when the last list was complete. */
   readonly rounds: number;
@@ -79,26 +81,27 @@ class MemberBits {
   }
 
   run(): ConvergeRoundsResult {
-    const { nodes, isInStep = false } = this.#options;
+    const { nodes, isInStep = false, roundsMax = ROUNDS_MAX } = this.#options;
     // Each node has its own phase, and gossips in the same order in each round.
     const phases = Float64Array.from({ length: nodes }, () => this.#random.float()).sort();
     const order = this.#randomOrder();
-    for (let round = 0; round < ROUNDS_MAX; round++) {
+    for (let round = 0; round < roundsMax; round++) {
       if (isInStep) this.#sent.copyFrom(this.#known);
       const isStuck = order.every((node) => !this.#canLearn(node));
       const [messages, entries] = [this.#messages, this.#entries];
       for (let turn = 0; turn < nodes; turn++) {
         if (this.#isConverged) return this.#result(round, turn, phases);
+        if (round + phases[turn]! > roundsMax) return this.#result(round, turn, phases);
         this.#gossip(order[turn]!);
       }
-      if (isStuck) {
+      if (isStuck && round + 1 < roundsMax) {
         // No list can change any more, so extrapolate this round's traffic to the remaining ones.
-        this.#messages = messages + (this.#messages - messages) * (ROUNDS_MAX - round);
-        this.#entries = entries + (this.#entries - entries) * (ROUNDS_MAX - round);
+        this.#messages = messages + (this.#messages - messages) * (roundsMax - round);
+        this.#entries = entries + (this.#entries - entries) * (roundsMax - round);
         break;
       }
     }
-    return this.#result(ROUNDS_MAX, 0, phases);
+    return this.#result(Math.ceil(roundsMax), 0, phases);
   }
 
   get #isConverged(): boolean {

@@ -1,5 +1,7 @@
 /** Time until every node knows every other, if all start at once and know only seeds. */
 import { UsageError } from '../../core/index.ts';
+import type { LatencyModel } from '../../core/network/latency.ts';
+import type { Counters } from '../../sim/counters.ts';
 import {
   HEARTBEAT_DEFAULTS,
   type HeartbeatConfig,
@@ -21,6 +23,10 @@ export interface ConvergeOptions {
   readonly seed: number;
   /** Number of random others that each node knows at first. Default: all know the first node. */
   readonly peers?: number | undefined;
+  /** One-way latency. Default: 1 to 20 ms. */
+  readonly latency?: LatencyModel | undefined;
+  /** Time limit. Default: 240 rounds of the heartbeat design, which is two minutes. */
+  readonly untilMs?: number | undefined;
   /** Intervals and timeouts of the heartbeat design. */
   readonly heartbeat?: Partial<HeartbeatConfig>;
   /** Options of any design. */
@@ -37,7 +43,7 @@ export interface ConvergeResult {
   readonly fanout: number;
   readonly loss: number;
   readonly seed: number;
-  /** True if every member list was complete within 240 rounds, by default two minutes. */
+  /** True if every member list was complete within the time limit. */
   readonly converged: boolean;
   /** Rounds until the last list was complete. A round counts as soon as one node has begun it. */
   readonly rounds: number | null;
@@ -48,11 +54,16 @@ export interface ConvergeResult {
   readonly traceHash: string;
 }
 
+export interface ObservedConvergeResult extends ConvergeResult {
+  /** Simulated time that the run covered: `timeMs`, or the time limit. */
+  readonly observedMs: number;
+}
+
 /** Envelope and header of a heartbeat message, and one of its entries with a short name. */
 const MESSAGE_BYTES = 28;
 const ENTRY_BYTES = 38;
 
-export function converge(options: ConvergeOptions): ConvergeResult {
+export function converge(options: ConvergeOptions): ObservedConvergeResult {
   const { design, nodes, fanout, loss, seed, peers, heartbeat = {}, open = openTrial } = options;
   if (design !== 'heartbeat' && options.mode !== undefined) {
     throw new UsageError('BAD_OPTION', 'mode: only the heartbeat design has modes');
@@ -62,10 +73,9 @@ export function converge(options: ConvergeOptions): ConvergeResult {
   // The first handshake with an address could take longer than the gossip, because it waits twice
   // as long after each loss. The flagship joins by TCP instead.
   const start = design === 'heartbeat' ? 'introduced' : 'seeded';
-  const trial = open({ design, nodes, loss, seed, start, tuning, peers });
+  const trial = open({ design, nodes, loss, seed, start, tuning, peers, latency: options.latency });
   const intervalMs = heartbeat.gossipIntervalMs ?? HEARTBEAT_DEFAULTS.gossipIntervalMs;
-  const converged = untilComplete(trial, ROUNDS_MAX * intervalMs);
-  const { counters } = trial;
+  const converged = untilComplete(trial, options.untilMs ?? ROUNDS_MAX * intervalMs);
   return {
     design,
     mode,
@@ -76,23 +86,35 @@ export function converge(options: ConvergeOptions): ConvergeResult {
     converged,
     rounds: converged ? begunRounds(trial) : null,
     timeMs: converged ? milliseconds(trial.elapsedMs) : null,
+    ...trafficOf(trial, nodes),
+    observedMs: milliseconds(trial.elapsedMs),
+  };
+}
+
+export function trafficOf(
+  { counters, traceHash }: { readonly counters: Readonly<Counters>; readonly traceHash: string },
+  nodes: number,
+): Pick<ConvergeResult, 'messagesPerNode' | 'bytesPerNode' | 'events' | 'traceHash'> {
+  return {
     messagesPerNode: (counters.packets + counters.streamMessages) / nodes,
     bytesPerNode: counters.bytes / nodes,
     events: counters.events,
-    traceHash: trial.traceHash,
+    traceHash,
   };
 }
 
 /** Estimates the same for the heartbeat design with a model of its rounds, much faster. */
 export function estimateConverge(
-  options: ConvergeRoundsOptions & {
+  options: Omit<ConvergeRoundsOptions, 'roundsMax'> & {
     readonly peers?: number | undefined;
     readonly intervalMs?: number;
+    readonly untilMs?: number | undefined;
   },
-): ConvergeResult {
+): ObservedConvergeResult {
   const { mode, nodes, fanout, loss, seed } = options;
   const { intervalMs = HEARTBEAT_DEFAULTS.gossipIntervalMs } = options;
-  const run = convergeRounds(options);
+  const { untilMs = ROUNDS_MAX * intervalMs } = options;
+  const run = convergeRounds({ ...options, roundsMax: untilMs / intervalMs });
   const timeMs = milliseconds(run.time * intervalMs);
   return {
     design: 'heartbeat',
@@ -108,6 +130,7 @@ export function estimateConverge(
     bytesPerNode: (run.messages * MESSAGE_BYTES + run.entries * ENTRY_BYTES) / nodes,
     events: run.messages,
     traceHash: run.traceHash,
+    observedMs: run.converged ? timeMs : untilMs,
   };
 }
 

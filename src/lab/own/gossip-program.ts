@@ -8,11 +8,19 @@ export interface GossipModule<State = any, Measures extends object = object> {
   readonly measure?: ((world: GossipWorld<State>) => Measures) | undefined;
   /** Throws to report a violation. It replaces the built-in checks. */
   readonly check?: ((world: GossipWorld<State>) => void) | undefined;
+  /** Ends a run of `converge`, which reports the first round in which it returns true. */
+  readonly done?: GossipDone<State> | UnrelatedExport;
   /** What the search may inject, such as `['loss', 'pause']`. */
   readonly faults?: readonly string[] | undefined;
 }
 
-/** What `measure` and `check` see once per round. It is read-only. */
+/** The `done` export of a file. It is called once per round, and needs `state()`. */
+export type GossipDone<State = any> = (world: GossipWorld<State>) => boolean;
+
+/** Any value, because older files may use the name for something else. */
+type UnrelatedExport = NonNullable<unknown> | null | undefined;
+
+/** What `measure`, `check` and `done` see once per round. It is read-only. */
 export interface GossipWorld<State = any> {
   /** The `state()` of each running node, by name. */
   readonly states: Readonly<Record<string, State>>;

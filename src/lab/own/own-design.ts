@@ -1,20 +1,35 @@
+import { definedOnly } from '../../core/defined-only.ts';
 import { RunError } from '../../sim/run-error.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Outcome, RunObserver } from '../../sim/scenario/scenario-design.ts';
 import type { ScenarioDesign } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { converge, type ConvergeOptions, type ConvergeResult } from '../membership/converge.ts';
+import { converge, trafficOf } from '../membership/converge.ts';
+import type { ConvergeOptions, ObservedConvergeResult } from '../membership/converge.ts';
 import { detect, type DetectOptions, type DetectResult } from '../membership/detect.ts';
 import { ProtocolTrial, type Trial, type TrialOptions } from '../membership/trial.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
-import type { Topology } from '../../sim/scenario/topology.ts';
+import { TOPOLOGIES, type Topology } from '../../sim/scenario/topology.ts';
+import { milliseconds } from '../statistics.ts';
 import { readFaults, type FaultName } from './fault-episodes.ts';
+import type { GossipDone, GossipWorld } from './gossip-program.ts';
+import { kindOf } from './json-text.ts';
 import { configsOf, type OwnOptions } from './own-config.ts';
 import { FileError, ResultError, type OwnFile } from './own-file.ts';
 import { KEEP_STATE_INSIDE, ROUND_MS_DEFAULT } from './own-node.ts';
 import { Directory, ownProtocolDesign } from './own-protocol.ts';
 import { FINAL_CHECKS, isJudged, OwnRun, RUNNING_CHECKS, WRITE_COMMANDS } from './own-run.ts';
 import type { OwnOutcome, RoundTasks } from './own-run.ts';
+import { plainTimeline } from './own-scenarios.ts';
+
+/** What `converge` waits for: complete member lists, or the file's `done`. */
+export const GOALS = ['members', 'done'] as const;
+export type Goal = (typeof GOALS)[number];
+
+type OwnConvergeOptions = ConvergeOptions & {
+  /** A built-in topology, or one from `addTopology`. */
+  readonly topology?: string | undefined;
+};
 
 /** The file's own check, or a built-in check of one of its tables. */
 export type CheckName = 'check' | 'members' | 'values';
@@ -36,10 +51,11 @@ export class OwnDesign implements ScenarioDesign {
   /** From the command line. It replaces that of a scenario. */
   readonly topology: Topology | undefined;
   /** Differs for programs that behave differently in a short run. */
-  readonly fingerprint: string;
+  fingerprint: string;
   /** Checks of scenarios that the lab could not make. */
   readonly skippedChecks = new Set<string>();
   readonly #file: OwnFile;
+  readonly #topologies = new Map<string, Topology>(TOPOLOGIES.map((name) => [name, name]));
   readonly #givenOptions = new Set<string>();
   readonly #readOptions = new Set<string | symbol>(['peers']);
   readonly #optionReader: ProxyHandler<OwnOptions> = {
@@ -90,6 +106,42 @@ export class OwnDesign implements ScenarioDesign {
 
   get hasCheck(): boolean {
     return this.hasState && this.#file.check !== undefined;
+  }
+
+  /** True if the file exports a function with that name. It may be an unrelated helper. */
+  get exportsDone(): boolean {
+    return typeof this.#file.done === 'function';
+  }
+
+  /**
+   * Decides what `converge` waits for. If the file has a member list, a `done` that doesn't read
+   * the world is assumed to be an unrelated helper.
+   *
+   * @returns the goals that were asked for, or else the default
+   * @throws FileError if the file lacks what a goal needs
+   */
+  chooseGoals(wanted?: readonly Goal[]): readonly Goal[] {
+    const { exportsDone, hasMembers, hasState, name } = this;
+    const prefersDone = (): boolean => exportsDone && hasState && readsWorld(this.#file);
+    const goals = wanted ?? [!hasMembers || prefersDone() ? 'done' : 'members'];
+    if (goals.includes('members')) this.requireMembers();
+    if (!goals.includes('done')) return goals;
+    if (!exportsDone) {
+      const example = 'export function done({ states }) { return … }';
+      throw new FileError(
+        name,
+        `to say when it has converged, return state() and add \`${example}\``,
+      );
+    }
+    if (!hasState) throw new FileError(name, 'done(world) needs an agent that returns state()');
+    this.fingerprint += String(this.#file.done);
+    return goals;
+  }
+
+  /** Lets runs of `converge` refer to a list of edges by name. */
+  addTopology(name: string, topology: Topology): void {
+    this.#topologies.set(name, topology);
+    this.fingerprint += JSON.stringify(topology);
   }
 
   /** Without `state()` they have nothing to read, and may be helpers with the same names. */
@@ -160,6 +212,7 @@ export class OwnDesign implements ScenarioDesign {
         roundMs: this.roundMsIn(scenario),
         measure: tasks.measure === true && this.hasMeasure,
         check: tasks.check === true && this.hasCheck,
+        done: tasks.done === true,
         states: tasks.states === true && this.hasState,
       },
     );
@@ -181,6 +234,23 @@ export class OwnDesign implements ScenarioDesign {
     throw new FileError(this.name, `${what}: ${KEEP_STATE_INSIDE}`);
   }
 
+  /** False if `state()` shows a variable that outlives a run. The trace may not depend on it. */
+  get hasRepeatableState(): boolean {
+    const statesOf = (): string => {
+      const entries: unknown[] = [];
+      const run = new OwnRun(this.#file, parseScenario({ nodes: 5, untilMs: 1000, checks: [] }), {
+        observe: undefined,
+        complete: (given) => this.#complete(given),
+        roundMs: this.roundMs,
+        states: true,
+      });
+      run.entryListeners.push((entry) => entries.push(entry));
+      run.runUntil();
+      return JSON.stringify(entries);
+    };
+    return !this.hasState || statesOf() === statesOf();
+  }
+
   /** @throws FileError unless the program has a member list */
   requireMembers(): void {
     if (this.hasMembers) return;
@@ -198,29 +268,71 @@ export class OwnDesign implements ScenarioDesign {
   }
 
   /** @param given options of this run. Without a fanout among them, the result has null for it. */
-  converge(options: ConvergeOptions, given: OwnOptions): ConvergeResult {
+  converge(options: OwnConvergeOptions, given: OwnOptions): ObservedConvergeResult {
     const { design, mode, nodes } = options;
+    const topology = this.#topologyOf(options);
     const { fanout, intervalMs = this.roundMs } = given;
     const heartbeat = { gossipIntervalMs: Number(intervalMs) };
-    const result = this.#measure(given, (open) =>
+    const result = this.#measure(given, topology, (open) =>
       converge({ ...options, design: 'heartbeat', heartbeat, open }),
     );
-    if (result.timeMs === 0 && (options.peers ?? this.topology) === undefined && nodes > 3) {
+    if (result.timeMs === 0 && (options.peers ?? topology) === undefined && nodes > 3) {
       const what = 'each node lists all its peers from the start, so nothing is left to converge';
       throw new FileError(this.name, `${what}: add --peers 2`);
     }
     return { ...result, design, mode: mode ?? null, fanout: (fanout ?? null) as number };
   }
 
-  detect(options: DetectOptions, given: OwnOptions): DetectResult {
-    const design = this.name as DetectOptions['design'];
-    return this.#measure(given, (open) => detect({ ...options, design, open }));
+  /** Runs like `sim run --rounds`, until the file's `done` returns true. */
+  convergeUntilDone(
+    options: OwnConvergeOptions & { readonly untilMs: number },
+    given: OwnOptions,
+  ): ObservedConvergeResult {
+    const { design, latency, loss, mode = null, nodes, peers, seed, untilMs } = options;
+    const scenario: Scenario = {
+      ...parseScenario({ nodes, seed, network: definedOnly({ latency, loss }) }),
+      topology: this.#topologyOf(options) ?? 'full',
+      config: definedOnly({ peers, ...given }) as Scenario['config'],
+      faults: plainTimeline(this, {}),
+      checks: [],
+      untilMs,
+    };
+    const run = this.open(scenario, undefined, { done: true }).runUntilDone();
+    if (run.error !== undefined) throw run.error;
+    const { doneRound: rounds = null } = run;
+    const observedMs = milliseconds(run.elapsedMs);
+    return {
+      design,
+      mode,
+      nodes,
+      fanout: (given['fanout'] ?? null) as number,
+      loss,
+      seed,
+      converged: rounds !== null,
+      rounds,
+      timeMs: rounds === null ? null : observedMs,
+      ...trafficOf(run.outcome, nodes),
+      observedMs,
+    };
   }
 
-  #measure<R>(given: OwnOptions, experiment: (open: (options: TrialOptions) => Trial) => R): R {
+  detect(options: DetectOptions, given: OwnOptions): DetectResult {
+    const design = this.name as DetectOptions['design'];
+    return this.#measure(given, this.topology, (open) => detect({ ...options, design, open }));
+  }
+
+  #topologyOf({ topology }: OwnConvergeOptions): Topology | undefined {
+    return topology === undefined ? this.topology : this.#topologies.get(topology);
+  }
+
+  #measure<R>(
+    given: OwnOptions,
+    topology: Topology | undefined,
+    experiment: (open: (options: TrialOptions) => Trial) => R,
+  ): R {
     this.requireMembers();
     try {
-      return experiment((options) => this.#openTrial(options, given));
+      return experiment((options) => this.#openTrial(options, given, topology));
     } catch (error) {
       throw error instanceof RunError && error.cause instanceof FileError ? error.cause : error;
     }
@@ -238,9 +350,9 @@ export class OwnDesign implements ScenarioDesign {
     return scenario.checks.filter(({ type }) => possible.includes(type));
   }
 
-  #openTrial(options: TrialOptions, given: OwnOptions): Trial {
+  #openTrial(options: TrialOptions, given: OwnOptions, topology: Topology = 'full'): Trial {
     const { nodes, peers, seed } = options;
-    const configOf = configsOf({ nodes, seed, topology: this.topology ?? 'full' }, () =>
+    const configOf = configsOf({ nodes, seed, topology }, () =>
       this.#complete({ peers, ...given }),
     );
     const directory = new Directory();
@@ -264,4 +376,33 @@ export class OwnDesign implements ScenarioDesign {
     for (const name of Object.keys(options)) this.#givenOptions.add(name);
     return new Proxy(options, this.#optionReader);
   }
+}
+
+const WORLD_FIELDS: readonly (keyof GossipWorld)[] = [
+  'states',
+  'round',
+  'now',
+  'writes',
+  'isFinal',
+];
+
+/** Interrupts `done` when it first reads the world, so that it can't remember anything. */
+function readsWorld(file: OwnFile): boolean {
+  const done = file.done as GossipDone;
+  if (kindOf(done) === 'AsyncFunction') return false;
+  let hasRead = false;
+  const get = (): never => {
+    hasRead = true;
+    throw new Error('this call only finds out whether done() reads the world');
+  };
+  const world = Object.defineProperties(
+    {},
+    Object.fromEntries(WORLD_FIELDS.map((name) => [name, { get }])),
+  );
+  try {
+    file.guard({ name: 'done()', now: 0, round: 0 }, () => done(world as GossipWorld));
+  } catch {
+    // A helper may throw too, because it expects other arguments.
+  }
+  return hasRead;
 }

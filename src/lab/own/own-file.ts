@@ -12,6 +12,8 @@ export interface OwnFile extends Omit<GossipModule, 'default'> {
    * @throws FileError for anything that the code throws
    */
   guard(moment: Moment, run: () => void): void;
+  /** Set if the platform may reuse `measure` and `done` for several runs without reloading them. */
+  readonly onMemory?: ((problem: string, name: string) => void) | undefined;
   /** Returns `file:line` for something that the file threw, or just the file. */
   placeOf(thrown: unknown): string;
   /** Formats the arguments of `node.log`. */
@@ -20,7 +22,7 @@ export interface OwnFile extends Omit<GossipModule, 'default'> {
 
 /** Where and when code of the file runs. */
 export interface Moment {
-  /** A node, `measure()` or `check()`. */
+  /** A node, `measure()`, `check()` or `done()`. */
   readonly name: string;
   readonly now: number;
   /** Set for the functions that are called once per round. */

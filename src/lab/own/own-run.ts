@@ -36,6 +36,7 @@ export function keyAndValue(argument = ''): [key: string, value: string] {
 export interface RoundTasks {
   readonly measure?: boolean;
   readonly check?: boolean;
+  readonly done?: boolean;
   /** Reports each changed `state()` as an entry. */
   readonly states?: boolean;
 }
@@ -59,6 +60,8 @@ export class OwnRun {
   readonly entryListeners: ((entry: Entry) => unknown)[] = [];
   /** The error that has ended the run. */
   error: FileError | undefined;
+  /** The first round in which the file's `done` returned true. */
+  doneRound: number | undefined;
   readonly #scenario: Scenario;
   readonly #options: OwnRunOptions;
   readonly #run: SteeredRun;
@@ -102,7 +105,7 @@ export class OwnRun {
       observe?.(run, onCommand);
     });
     for (const fault of scenario.faults) this.#watch(fault);
-    if (options.measure || options.check || options.states)
+    if (options.measure || options.check || options.done || options.states)
       this.#run.observed.at(0, () => this.#observeRound());
   }
 
@@ -131,6 +134,16 @@ export class OwnRun {
   /** @throws FileError for a bug in `measure` or `check`. A bug in the protocol sets `error`. */
   runUntil(atMs = this.#scenario.untilMs): this {
     this.#run.runUntil(atMs);
+    return this;
+  }
+
+  /** Runs round by round, until the file's `done` returns true or the scenario ends. */
+  runUntilDone(): this {
+    const [{ roundMs }, { untilMs }] = [this.#options, this.#scenario];
+    for (let round = 0; this.doneRound === undefined && this.error === undefined; round++) {
+      this.runUntil(Math.min(round * roundMs, untilMs));
+      if (round * roundMs >= untilMs) break;
+    }
     return this;
   }
 
@@ -165,7 +178,7 @@ export class OwnRun {
   }
 
   #observeRound(): void {
-    const [{ check, measure, roundMs }, { untilMs }] = [this.#options, this.#scenario];
+    const [{ check, done, measure, roundMs }, { untilMs }] = [this.#options, this.#scenario];
     const round = this.#round++;
     const now = Math.min(round * roundMs, untilMs);
     const isFinal = now === untilMs;
@@ -176,6 +189,7 @@ export class OwnRun {
     const world = Object.freeze({ states, round, now, writes, isFinal });
     if (measure) this.#rounds.measure(world);
     if (check) this.#rounds.check(world);
+    if (done && this.#rounds.isDone(world)) this.doneRound ??= round;
   }
 
   /** Undefined if no node is running. */
@@ -200,8 +214,8 @@ export class OwnRun {
       this.#file.guard({ name, now, round }, () => (state = protocol.node.readState(now)));
       return state;
     } catch (error) {
-      const { check, measure, states } = this.#options;
-      if (check || measure) this.#fail(error, name);
+      const { check, done, measure, states } = this.#options;
+      if (check || done || measure) this.#fail(error, name);
       if (!states) throw error;
       // Merely showing a run must not change its result.
       return (error as FileError).message;

@@ -1,7 +1,8 @@
-/** Calls a file's `measure` and `check` once per round, and validates what they do. */
-import type { GossipWorld } from './gossip-program.ts';
+/** Calls a file's `measure`, `check` and `done` once per round, and validates what they do. */
+import type { GossipDone, GossipWorld } from './gossip-program.ts';
 import { kindOf } from './json-text.ts';
 import { ResultError, thrownText, type OwnFile } from './own-file.ts';
+import { callWatched } from './run-memory.ts';
 
 /** The result of `measure`, with its round. */
 export type RoundMeasures = Readonly<Record<string, number>> & { readonly round: number };
@@ -37,17 +38,20 @@ export class RoundObserver {
 
   /** @throws FileError */
   measure(world: GossipWorld): void {
-    const { now, round } = world;
-    const measure = this.#file.measure!;
-    this.#file.guard({ name: 'measure()', now, round }, () => {
-      try {
-        const result = measure(world);
-        const problem = problemIn(result, round, this.measures[0]);
-        if (problem !== undefined) throw new ResultError(problem, measure);
-        this.measures.push({ round, ...result });
-      } catch (thrown) {
-        throw asMutation(thrown) ?? thrown;
-      }
+    const { round } = world;
+    const result = this.#call('measure()', this.#file.measure!, world, (returned) =>
+      problemIn(returned, round, this.measures[0]),
+    );
+    this.measures.push({ round, ...result });
+  }
+
+  /** @throws FileError */
+  isDone(world: GossipWorld): boolean {
+    return this.#call('done()', this.#file.done as GossipDone, world, (returned) => {
+      if (typeof returned === 'boolean') return undefined;
+      const kind = kindOf(returned).toLowerCase();
+      if (kind === 'promise') return 'it returned a promise: do not use async';
+      return `its result is of type ${kind}: return true or false`;
     });
   }
 
@@ -75,6 +79,26 @@ export class RoundObserver {
         throw new ResultError(`it returned ${String(result)}: ${advice}`, check);
       }
     });
+  }
+
+  #call<R>(
+    name: string,
+    call: (world: GossipWorld) => R,
+    world: GossipWorld,
+    problemOf: (result: R) => string | undefined,
+  ): R {
+    const [{ now, round }, { onMemory }] = [world, this.#file];
+    let result!: R;
+    this.#file.guard({ name, now, round }, () => {
+      try {
+        result = onMemory ? callWatched(call, world, (what) => onMemory(what, name)) : call(world);
+      } catch (thrown) {
+        throw asMutation(thrown) ?? thrown;
+      }
+      const problem = problemOf(result);
+      if (problem !== undefined) throw new ResultError(problem, call);
+    });
+    return result;
   }
 }
 

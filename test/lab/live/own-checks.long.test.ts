@@ -16,6 +16,7 @@ beforeAll(() => save('mean.mjs', MEAN));
 
 describePage(PAGE, {
   '// mean.mjs': import.meta.filename,
+  '// push-sum.mjs': import.meta.filename,
   async '// mean.test.mjs'(sample) {
     writeFileSync(join(sample.folder, 'mean.mjs'), MEAN);
     const app = sample.start();
@@ -31,6 +32,14 @@ test('topologies share one chart, and the CSV has a row for each round', () => {
   expect([code, out.includes('violation')]).toEqual([0, false]);
   expect(read('a.csv')).toMatch(/^topology,seed,round,spread,.*\nline,1,0,19,(.*\n){8}$/);
   expect(read('a.svg')).toMatch(/>line<.*>full</s);
+});
+
+test('push-sum converges fastest on a full mesh, and slowest on a ring', () => {
+  save('push-sum.mjs', sampleWith(PAGE, '// push-sum.mjs'));
+  const line =
+    'converge --design push-sum.mjs --nodes 25 --topology full,grid,ring --runs 1 --json';
+  const [full, grid, ring] = JSON.parse(run(line).out);
+  expect([full.rounds < grid.rounds, grid.rounds < ring.rounds]).toEqual([true, true]);
 });
 
 test('a saved sweep keeps its measures, and their names stay text', () => {

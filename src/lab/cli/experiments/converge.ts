@@ -1,8 +1,18 @@
+import type { Command } from 'commander';
 import type { ViewOf } from '../runner/view.ts';
-import { counted } from '../../../cli/text/quantities.ts';
-import { AUTO_PACKETS_MAX, classicRows, converge } from '../../experiments/converge.ts';
+import { writeError } from '../../../cli/output.ts';
+import type { Language } from '../../../cli/text/language.ts';
+import {
+  AUTO_PACKETS_MAX,
+  classicRows,
+  converge,
+  SPARSE_ROUNDS_MAX,
+} from '../../experiments/converge.ts';
+import type { Goal } from '../../own/own-design.ts';
+import { sizeOf } from '../../own/topology.ts';
 import { pick, type Run } from '../../runner/experiment.ts';
 import { isOwn } from '../../systems/common-settings.ts';
+import { ownPathOf, type OwnFlags } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
 import { flagsText, sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
@@ -14,6 +24,13 @@ const en = {
     timeMs: 'time, ms',
     messagesPerNode: 'msgs/node',
     bytesPerNode: 'bytes/node',
+    messagesPerNodePerSecond: 'msgs/node/s',
+    bytesPerNodePerSecond: 'bytes/node/s',
+    latency: 'latency (ms)',
+    until: 'limit (ms)',
+    maxRounds: 'limit (rounds)',
+    done: 'done()',
+    members: 'members()',
   } as Record<string, string>,
   seed: 'All nodes start with the same seed node. For random peers: --peers 2.',
   model: 'The model has no latency or timeouts, and counts a whole table as one message.',
@@ -24,13 +41,17 @@ const en = {
     'Use --peers 2 or --engine packets.',
   timeouts: (where: string) =>
     `Timeouts could have fired (${where}): the model ran longer than --suspect-after.`,
-  failed: (count: number, all: number, where: string) =>
-    `${count} of ${counted(all, 'run')} did not converge within the time limit (${where}), ` +
-    'and count only towards traffic.',
   remedy:
     'Isolated groups never meet, and unresponsive members are dropped: ' +
     'try more --peers, less --loss or a longer --suspect-after.',
   ownRemedy: '`hearsay sim search` with this file can tell why.',
+  done: {
+    about: "A run ends in the first round in which the file's done(world) returns true.",
+    instant: (where: string) =>
+      `done() is true in round 0, before any message has arrived (${where}).`,
+    remedy: '`hearsay sim run --rounds N` shows measure() by round, and so how close a run gets.',
+    mixed: 'Only your file is measured with done(). The others wait for complete member lists.',
+  },
 };
 
 const zh: typeof en = {
@@ -40,6 +61,15 @@ const zh: typeof en = {
     timeMs: '用时 (ms)',
     messagesPerNode: '消息/节点',
     bytesPerNode: '字节/节点',
+    messagesPerNodePerSecond: '消息/节点/秒',
+    bytesPerNodePerSecond: '字节/节点/秒',
+    latency: '延迟 (ms)',
+    maxRounds: '轮数上限',
+    until: '时限 (ms)',
+    topology: '拓扑',
+    goal: '目标',
+    done: 'done()',
+    members: 'members()',
     classic: '经典实验',
     engine: '引擎',
     peers: '初始邻居数',
@@ -52,22 +82,31 @@ const zh: typeof en = {
     '使用种子节点时，模型对 pull 和 push-pull 的估计偏快，扇出为 1 时最明显。' +
     '请用 --peers 2 或 --engine packets。',
   timeouts: (where) => `超时有可能触发（${where}）：模型的运行时间超过了 --suspect-after。`,
-  failed: (count, all, where) =>
-    `${all} 次运行中有 ${count} 次在时限内未收敛（${where}），只计入流量。`,
   remedy:
     '孤立的几组节点永远不会相遇，久无消息的成员会被移除：' +
     '可增大 --peers 或 --suspect-after，或减小 --loss。',
   ownRemedy: '`hearsay sim search` 可以找出原因。',
+  done: {
+    about: '文件的 done(world) 第一次返回 true 时，运行即结束。',
+    instant: (where) => `done() 在第 0 轮、任何消息到达之前就已为 true（${where}）。`,
+    remedy: '`hearsay sim run --rounds N` 会按轮显示 measure()，可以看出离收敛还有多远。',
+    mixed: '只有你的文件按 done() 计算，其他协议仍以成员列表完整为准。',
+  },
 };
 
 export const view: ViewOf<typeof converge> = {
   experiment: converge,
-  description: 'rounds until all nodes in a new cluster know each other',
+  description: 'rounds until all nodes know each other, or your protocol is done',
   help: `
 Without options, this prints an overview of 5 to 1,000 nodes from the model.
 Otherwise --engine auto simulates every packet up to ${AUTO_PACKETS_MAX} nodes, and uses the
-model above that. Only the heartbeat protocol has a model. A run stops after
-two simulated minutes, or after 240 rounds of --interval.
+model above that. Only the heartbeat protocol has a model, and it has no
+latency. Without --max-rounds or --until, a run stops after two simulated
+minutes, or after 240 rounds of --interval.
+
+If the --design file exports done(world), the result is the first round in
+which it returns true. With --peers or a --topology other than full, such a
+run stops after ${SPARSE_ROUNDS_MAX} rounds.
 
 Without --mode, the table shows push and push-pull. --json and --csv then have
 push-pull for one size and fanout (1 run), and push for several (5 runs).
@@ -79,15 +118,23 @@ Examples:
   hearsay sim converge --classic --nodes 10,100,1000,10000 --chart rounds.svg
   hearsay sim converge --nodes 100 --fanout 1..10 --loss 0,30%
   hearsay sim converge --design hearsay,serf --nodes 200 --json
-  hearsay sim converge --classic --design ./agent.mjs`,
+  hearsay sim converge --classic --design ./agent.mjs
+  hearsay sim converge --design push-sum --nodes 16,64 --topology grid,full`,
   en,
   zh,
   columns: ['mode', 'nodes', 'fanout', 'engine'],
-  // Rounds of different lengths cannot be compared.
-  compared: ({ runs }) =>
-    new Set(runs.map(({ result }) => result.intervalMs)).size > 1
-      ? ['timeMs', ...Object.keys(converge.measures)]
-      : undefined,
+  compared({ runs }) {
+    // Rounds of different lengths cannot be compared.
+    const isByTime = new Set(runs.map(({ result }) => result.intervalMs)).size > 1;
+    // The totals of an unfinished run only reflect its time limit.
+    const per = runs.every(({ result }) => result.converged) ? 'PerNode' : 'PerNodePerSecond';
+    return [
+      ...(isByTime ? ['timeMs', 'rounds'] : ['rounds', 'timeMs']),
+      `messages${per}`,
+      `bytes${per}`,
+    ];
+  },
+  extend: (command) => void command.hook('preAction', prepareFile),
   unwrap: 'without-runs',
   isModel: ({ engine }) => engine === 'model',
   table(results) {
@@ -107,18 +154,23 @@ Examples:
     return text.replaceAll(/^(.{61}) ( (?:max_rounds_reached|-{18}|true|false))$/gm, '$1$2');
   },
   notes(results, lang) {
-    const { given, runs, varied } = results;
+    const { given, runs } = results;
     const texts = { en, zh }[lang];
-    const failed = runs.filter(({ result }) => !result.converged);
+    const failed = runs.find(({ result }) => !result.converged);
+    const hasLimit = given.maxRounds ?? given.until;
+    const remedy = failed && isOwn(failed.result.design) ? texts.ownRemedy : texts.remedy;
     const { design, intervalMs, peers } = runs[0]!.result;
     return [
+      runs.some(usesDone) && texts.done.about,
       !given.design && !given.classic && SIM_TEXTS[lang].textbookProtocol,
-      peers === null && (isOwn(design) ? OWN_TEXTS[lang].allPeers : texts.seed),
+      peers === null &&
+        !given.topology &&
+        !runs.some(usesDone) &&
+        (isOwn(design) ? OWN_TEXTS[lang].allPeers : texts.seed),
       isOwn(design) && !given.interval && OWN_TEXTS[lang].rounds(intervalMs),
       runs.some(({ result }) => result.engine === 'model') && texts.model,
       converge.json!(results).length < runs.length && texts.oneMode,
-      failed.length > 0 && texts.failed(failed.length, runs.length, where(failed, varied)),
-      failed.length > 0 && (isOwn(failed[0]!.result.design) ? texts.ownRemedy : texts.remedy),
+      !!failed && (usesDone(failed) ? texts.done.remedy : !hasLimit && remedy),
     ];
   },
   caveats({ runs, varied }, lang) {
@@ -126,7 +178,12 @@ Examples:
     const modelled = runs.filter(({ result }) => result.engine === 'model');
     const late = modelled.filter(({ result }) => result.couldTimeOut);
     const isSeeded = modelled.some(({ result }) => result.peers === null && result.mode !== 'push');
+    const instant = runs.filter(
+      (run) => usesDone(run) && run.result.rounds === 0 && run.result.nodes > 1,
+    );
     return [
+      instant.length > 0 && texts.done.instant(where(instant, varied)),
+      runs.some(usesDone) && !runs.every(({ result }) => isOwn(result.design)) && texts.done.mixed,
       modelled.length > 0 &&
         modelled.length < runs.length &&
         !varied.includes('engine') &&
@@ -136,6 +193,33 @@ Examples:
     ];
   },
 };
+
+function usesDone({ settings }: Run<{ readonly goal?: Goal | undefined }>): boolean {
+  return settings.goal === 'done';
+}
+
+/** Adds the settings that follow from the user's file, as if they had been passed as flags. */
+async function prepareFile(command: Command): Promise<void> {
+  if (ownPathOf(command) === undefined) return;
+  const own = (await import('../own/loaded-design.ts')).ownDesign()!;
+  const { readTopology } = await import('../own/own-settings.ts');
+  const {
+    goal,
+    lang,
+    topology = [],
+  } = command.opts<OwnFlags & { goal?: Goal[]; lang: Language }>();
+  const goals = own.chooseGoals(goal);
+  const hasDone = goals.includes('done');
+  if (hasDone) command.setOptionValueWithSource('goal', goals, 'cli');
+  else if (own.exportsDone && !goal) writeError(OWN_TEXTS[lang].unusedDone);
+  // The design already has a single topology. Release 0.5 left it out of the plan.
+  if (topology.length === 1 && !hasDone)
+    command.setOptionValueWithSource('topology', topology, 'implied');
+  else for (const name of topology) own.addTopology(name, own.topology ?? readTopology(name));
+  const nodes = sizeOf(own.topology);
+  if (nodes && command.getOptionValueSource('nodes') !== 'cli')
+    command.setOptionValueWithSource('nodes', [nodes], 'cli');
+}
 
 /** Names the first setting of these runs, and counts the others. */
 function where(runs: readonly Run[], varied: readonly string[]): string {

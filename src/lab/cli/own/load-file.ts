@@ -1,7 +1,6 @@
 /** Loads a user's file into this thread, and turns its faults into errors with a line. */
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format } from 'node:util';
@@ -16,21 +15,24 @@ import {
   type OwnFile,
 } from '../../own/own-file.ts';
 import { Activity } from './activity.ts';
+import { fileOf } from './design-path.ts';
+import { freshUrls } from './fresh-modules.ts';
 import { watchPromises, watchRealWorld } from './real-world.ts';
 
 const FILE_BYTES_MAX = 2 ** 20;
 /** A search calls the file millions of times. */
 const CONSOLE_LINES_MAX = 1000;
 
-type Exports = Pick<OwnFile, 'check' | 'faults' | 'measure' | 'program'>;
+type Exports = Pick<OwnFile, 'check' | 'done' | 'faults' | 'measure' | 'program'>;
 
 export interface LoadedFile extends OwnFile {
-  /** Evaluates the file again. Undefined unless `measure` or `check` could see earlier runs. */
+  /** Evaluates the file again. Undefined unless its exports could see earlier runs. */
   readonly reload: (() => Promise<Exports>) | undefined;
 }
 
 /** @throws UsageError if the file cannot be read or is no program */
-export async function loadFile(path: string, activity = new Activity()): Promise<LoadedFile> {
+export async function loadFile(design: string, activity = new Activity()): Promise<LoadedFile> {
+  const path = fileOf(design);
   const url = checkedUrl(path);
   const placeOf = (thrown: unknown, line = lineIn(thrown, url)): string =>
     line ? `${path}:${line}` : path;
@@ -54,12 +56,11 @@ export async function loadFile(path: string, activity = new Activity()): Promise
   redirectConsole(activity);
 
   const source = sourceOf(path);
+  const freshUrl = freshUrls(url);
   const exported = await importFile(path, url, activity, errorOf);
-  let copies = 0;
   const reload = async (): Promise<Exports> => {
     if (sourceOf(path) !== source) throw new FileError(path, 'it was edited between two runs');
-    delete createRequire(url).cache[fileURLToPath(url)];
-    return importFile(path, `${url}?copy=${++copies}`, activity, errorOf);
+    return importFile(path, freshUrl(), activity, errorOf);
   };
 
   watchPromises((advice) => {
@@ -81,7 +82,8 @@ export async function loadFile(path: string, activity = new Activity()): Promise
     }
   };
   const file = { name: basename(path), ...exported, guard, placeOf, format };
-  return { ...file, reload: mayRemember(source, exported) ? reload : undefined };
+  if (!mayRemember(source, exported)) return { ...file, reload: undefined };
+  return { ...file, reload, onMemory: refuseMemory };
 }
 
 async function importFile(
@@ -101,6 +103,7 @@ async function importFile(
   // The default export of a CommonJS file is all of `module.exports`.
   const {
     check,
+    done,
     default: program,
     faults,
     measure,
@@ -109,17 +112,23 @@ async function importFile(
     const example = 'export default function agent(node, options) { … }';
     throw new FileError(path, `it has no function as its default export: write \`${example}\``);
   }
-  return { check, faults, measure, program };
+  return { check, done, faults, measure, program };
 }
 
-/** Looks for variables outside the exports. Needless reloads would leak modules. */
-function mayRemember(source: string, { check, measure, program }: Exports): boolean {
-  if (!check && !measure) return false;
-  const rest = [program, measure, check].reduce(
+/** Looks for variables and imports outside the exports. Needless reloads would leak modules. */
+function mayRemember(source: string, { check, done, measure, program }: Exports): boolean {
+  const observers = [measure, check, done].filter((one) => typeof one === 'function');
+  const rest = [program, ...observers].reduce<string>(
     (text, one) => text.replace(String(one), ''),
     source,
   );
-  return /\b(let|var|static|const(?! (check|faults|measure) =))\b/.test(rest);
+  const variable = /\b(let|var|static|const(?! (check|done|faults|measure) =))\b/;
+  return observers.length > 0 && (variable.test(rest) || /\bfrom\s*['"]|\brequire\(/.test(source));
+}
+
+/** Reloading doesn't reach the functions of installed packages. */
+function refuseMemory(problem: string): never {
+  throw new Error(problem);
 }
 
 function sourceOf(path: string): string {
@@ -129,7 +138,8 @@ function sourceOf(path: string): string {
 function ignore(): void {}
 
 /** @throws UsageError if Node.js could not load the file */
-export function checkedUrl(path: string): string {
+export function checkedUrl(design: string): string {
+  const path = fileOf(design);
   if (readBytes(path, FILE_BYTES_MAX).includes(0))
     throw new FileError(path, 'save it as UTF-8 text');
   if (!/\.[cm]?[jt]s$/.test(path))

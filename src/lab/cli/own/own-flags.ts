@@ -1,5 +1,4 @@
 /** `--design FILE`, and the flags that become options of the file. */
-import { existsSync } from 'node:fs';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { exitWithUsageError, integerBetween, parseMilliseconds } from '../../../cli/flags.ts';
 import { writeError } from '../../../cli/output.ts';
@@ -8,7 +7,9 @@ import { definedOnly } from '../../../core/defined-only.ts';
 import type { OwnDesign } from '../../own/own-design.ts';
 import type { OwnOptions } from '../../own/own-config.ts';
 import { parseSweepValue } from '../../sweep/sweep-value.ts';
-import { isDesignPath } from './design-path.ts';
+import { EXAMPLES_ADVICE, isExample } from '../../own/examples.ts';
+import { splitTopologies } from '../flags.ts';
+import { fileOf, isDesignPath } from './design-path.ts';
 import { OWN_TEXTS } from './own-texts.ts';
 import { systemKey } from '../../systems/system-names.ts';
 import type { Topology } from '../../../sim/scenario/topology.ts';
@@ -26,7 +27,10 @@ export interface OwnFlags {
 /** Adds those of the flags that the command lacks, and refuses them without a file. */
 export function addOwnFlags(command: Command, ...more: readonly Option[]): Command {
   const added = [
-    new Option('--design <file>', 'your own protocol, such as ./agent.mjs').argParser(parsePath),
+    new Option(
+      '--design <file>',
+      'your own protocol, such as ./agent.mjs, or an example such as swim',
+    ).argParser(parsePath),
     new Option('--set <name=value>', 'set an option for your protocol; repeatable').argParser(
       addOption,
     ),
@@ -41,7 +45,7 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
     new Option(
       '--topology <name>',
       'sets node.peers: full, line, ring, grid, tree, or a file of edges',
-    ).argParser((text) => (existsSync(text) ? [text] : text.split(/[,，]/))),
+    ).argParser(splitTopologies),
     ...more,
   ].filter(({ long }) => !command.options.some((option) => option.long === long));
   for (const option of added)
@@ -50,13 +54,18 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
   return command.allowExcessArguments().hook('preAction', () => {
     const extra = command.args[argumentCount];
     if (extra !== undefined) {
-      const designs = command.args.filter((word) => /\.[cm]?[jt]s$/.test(word) || systemKey(word));
+      const designs = command.args.filter(
+        (word) => /\.[cm]?[jt]s$/.test(word) || systemKey(word) || isExample(word),
+      );
       const advice = designs.length > 0 ? `write --design ${designs.join()}` : `leave out ${extra}`;
       exitWithUsageError(command, 'too many arguments', advice);
     }
     const given = added.find((one) => command.getOptionValueSource(one.attributeName()) === 'cli');
-    if (given !== undefined && ownPathOf(command) === undefined)
+    const path = ownPathOf(command);
+    if (given !== undefined && path === undefined)
       exitWithUsageError(command, given.long!, 'it needs a file: add --design ./agent.mjs');
+    if (path !== undefined && !isExample(path) && fileOf(path) !== path)
+      writeError(OWN_TEXTS[command.opts<{ lang?: Language }>().lang ?? 'en'].shipped(path));
   });
 }
 
@@ -102,15 +111,19 @@ export function ownOptionsOf(command: Command): OwnOptions {
 /** Undefined for a list, because each run gets one of its values. */
 export async function ownTopologyOf(command: Command): Promise<Topology | undefined> {
   const { topology = [] } = command.opts<OwnFlags>();
-  if (topology.length > 1 && !['run', 'sweep'].includes(command.name()))
-    exitWithUsageError(command, '--topology', 'use `hearsay sim run` or `sweep` for a list');
+  if (topology.length > 1 && !['converge', 'run', 'sweep'].includes(command.name()))
+    exitWithUsageError(
+      command,
+      '--topology',
+      'use `hearsay sim converge`, `run` or `sweep` for a list',
+    );
   if (topology.length !== 1) return undefined;
   return (await import('./own-settings.ts')).readTopology(topology[0]!);
 }
 
 function parsePath(text: string): string {
   if (isDesignPath(text)) return text;
-  throw new InvalidArgumentError('Expected a file such as ./agent.mjs.');
+  throw new InvalidArgumentError(`Expected a file such as ./agent.mjs. ${EXAMPLES_ADVICE}`);
 }
 
 function addOption(text: string, earlier: OwnOptions | undefined): OwnOptions {

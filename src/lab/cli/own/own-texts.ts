@@ -17,6 +17,8 @@ const en = {
   same: 'This is the run that was recorded.',
   other: 'The file or its options have changed since the recording. Run the search again.',
   ignored: (name: string): string => `${name}(world) is not called: the agent must return state()`,
+  shipped: (file: string): string => `there is no ${file} here, so the shipped example is used`,
+  unusedDone: 'done() is not used: it needs state(), must read its world, and cannot be async',
   listed: (name: string): string =>
     `--set passes ${name} as one string. To compare values, use \`sim sweep --vary\``,
   combined: 'values() does not show the written values, so their spread is not measured.',
@@ -70,6 +72,8 @@ const zh: typeof en = {
   same: '这次运行与记录一致。',
   other: '记录之后，文件或选项有过改动。建议再搜索一次。',
   ignored: (name) => `没有调用 ${name}(world)：agent 必须返回 state()`,
+  shipped: (file) => `当前目录没有 ${file}，改用随包附带的同名示例`,
+  unusedDone: '没有使用 done()：它需要 state()，必须读取 world，且不能是 async 函数',
   listed: (name) =>
     `--set 把 ${name} 作为一个字符串传入。要比较多个取值，请用 \`sim sweep --vary\``,
   combined: 'values() 显示的不是写入的值，所以不测量它们的传播。',

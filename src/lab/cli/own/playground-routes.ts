@@ -3,13 +3,14 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { foreignHost, foreignOrigin } from '../../../agent/http/http-app.ts';
 import type { PageChoice } from '../../own/shown-scenario.ts';
+import { fileOf } from './design-path.ts';
 import { checkedUrl } from './load-file.ts';
 import { supervise } from './supervise.ts';
 import type { PageTask } from './worker.ts';
 
 /** Returns the handler of the paths below `own/`. */
 export function ownRoutes(task: Omit<PageTask, 'choice'>): (request: Request) => Promise<Response> {
-  const { path, scenario } = task;
+  const [path, { scenario }] = [fileOf(task.path), task];
   checkedUrl(path);
   /** One run at a time, so the limit of memory holds. */
   let queue: Promise<string | undefined> = Promise.resolve('');

@@ -5,6 +5,8 @@
 
 /** `{0}` stands for a value, which stays as it is, and `<0>` for another entry. */
 const ENTRIES: Readonly<Record<string, string>> = {
+  '<0> Examples: {1}.': '<0>示例：{1}。',
+
   // Commander:
   '<0> (Did you mean one of {1}?)': '<0>（是想用 {1} 之一吗？）',
   '<0> (Did you mean {1}?)': '<0>（是想用 {1} 吗？）',
@@ -30,6 +32,17 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '"{0}" is {1}: return finite numbers': '“{0}”是 {1}：请返回有限的数值',
   'check() remembers other runs: reset its variables in round 0':
     'check() 受到了其他运行的影响：请在第 0 轮重置它的变量',
+  'it remembers an earlier run: reset its variables in round 0':
+    '它受到了之前运行的影响：请在第 0 轮重置它的变量',
+  'its result is of type {0}: return true or false': '返回值的类型是 {0}：请返回 true 或 false',
+  'it returned a promise: do not use async': '它返回了 Promise：请不要使用 async',
+  'to say when it has converged, return state() and add {0}':
+    '要说明何时算收敛，请返回 state() 并添加 {0}',
+  'done(world) needs an agent that returns state()': 'done(world) 需要 agent 返回 state()',
+  'the model has none: use --engine packets, with up to {0} nodes':
+    '模型不考虑延迟：请用 --engine packets，最多 {0} 个节点',
+  'Pass one file or example at a time.': '一次只能指定一个文件或示例。',
+  'Expected a file such as ./agent.mjs.': '请给出文件，例如 ./agent.mjs。',
   'it was edited between two runs': '文件在两次运行之间被修改了',
   'return the same keys every round': '每轮必须返回相同的键',
   'it modifies its input, which is read-only: copy it first, as in {0}':
