@@ -16,7 +16,7 @@ import type { RumorMode } from '../../systems/rumor/config.ts';
 export interface Prediction {
   readonly value: number;
   readonly formula: string;
-  /** True if the formula lacks an unknown additive constant, so it predicts only a slope. */
+  /** True if the formula lacks an unknown additive constant, so it predicts only the slope in n. */
   readonly isUpToConstant?: boolean;
 }
 
@@ -38,12 +38,14 @@ export function roundsInTheory(
   if (mode === 'push') {
     const value = ln(nodes) / ln(fanout + 1) + ln(nodes) / fanout;
     const share = fanout === 1 ? '' : ` / ${fanout}`;
-    return { value, formula: `log${fanout + 1} n + ln n${share}` };
+    return slope(value, `log${fanout + 1} n + ln n${share}`);
   }
-  if (mode === 'pull') {
-    return { value: log2(nodes) + log2(ln(nodes)), formula: 'log2 n + log2 ln n' };
-  }
-  return { value: ln(nodes) / ln(3) + log2(ln(nodes)), formula: 'log3 n + log2 ln n' };
+  if (mode === 'pull') return slope(log2(nodes) + log2(ln(nodes)), 'log2 n + log2 ln n');
+  return slope(ln(nodes) / ln(3) + log2(ln(nodes)), 'log3 n + log2 ln n');
+}
+
+function slope(value: number, formula: string): Prediction {
+  return { value, formula, isUpToConstant: true };
 }
 
 /**
@@ -55,10 +57,8 @@ function roundsWithLoss(mode: RumorMode, fanout: number, nodes: number, q: numbe
   const pulls = mode === 'push' ? 0 : q * q;
   const growth = 1 + pushes + pulls;
   const decay = pushes - ln(1 - pulls);
-  return {
-    value: ln(nodes) / ln(growth) + ln(nodes) / decay,
-    formula: `log${short(growth)} n + ln n / ${short(decay)}`,
-  };
+  const value = ln(nodes) / ln(growth) + ln(nodes) / decay;
+  return slope(value, `log${short(growth)} n + ln n / ${short(decay)}`);
 }
 
 /**

@@ -7,7 +7,8 @@ type Spec = Chart['spec'];
 /** Ends the title of each logarithmic axis with the note, and that of no other axis. */
 export function withScaleNotes(spec: Spec, note: string): Spec {
   return mapParts(spec, (part, key) => {
-    const isLog = (part['scale'] as Spec | null | undefined)?.['type'] === 'log';
+    const scale = (part['scale'] as Spec | null | undefined)?.['type'];
+    const isLog = scale === 'log' || scale === 'symlog';
     const { title = isLog ? part['field'] : undefined } = part;
     if ((key !== 'x' && key !== 'y') || typeof title !== 'string') return part;
     return { ...part, title: title.replace(note, '') + (isLog ? note : '') };

@@ -12,6 +12,9 @@ export interface Chart {
   readonly spec: Readonly<Record<string, unknown>>;
 }
 
+/** The inside of a hollow marker. On a dark page, it is dark. */
+export const PAPER = '#ffffff';
+
 /** A panel for each value of the field, in the order of the data. */
 export function panelsBy<T extends object>(field: keyof T & string, data: readonly T[]): object {
   const sort = [...new Set(data.map((one) => one[field]))];

@@ -6,7 +6,7 @@ import type * as ResvgPackage from '@resvg/resvg-js';
 import type { ResvgRenderOptions } from '@resvg/resvg-js';
 import type { Language } from '../../../cli/text/language.ts';
 import { printable } from '../../../core/printable.ts';
-import type { Chart } from './chart.ts';
+import { PAPER, type Chart } from './chart.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import type { SimTexts } from '../text/english.ts';
 import { inOneColumn, withNamesAbove, withScaleNotes, withWholeTicks } from './adapt-spec.ts';
@@ -84,7 +84,8 @@ const BLUE = '#0072b2';
 
 /** On a dark page, texts are light, and so are the blue and the colours of statuses. */
 function coloursOf(svg: string): string {
-  const used = Object.values(STATUS_COLOURS).filter(({ light }) => svg.includes(light));
+  const paper = { light: PAPER, dark: '#161b22' };
+  const used = [...Object.values(STATUS_COLOURS), paper].filter(({ light }) => svg.includes(light));
   const rules = [{ light: BLUE, dark: '#2a8bd0' }, ...used].map(
     ({ light, dark }) => `[stroke="${light}"]{stroke:${dark}}[fill="${light}"]{fill:${dark}}`,
   );

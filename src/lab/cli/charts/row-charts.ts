@@ -76,7 +76,10 @@ export function barRows(rows: readonly RowValue[], title: string): View {
     value: value ?? 0,
     text: text ?? rounded(value)?.toLocaleString('en') ?? '–',
   }));
-  const x = { field: 'value', type: 'quantitative', title, axis: { tickMinStep: 1 } };
+  // With whole ticks, an axis that ends below 1 would show nothing but 0.
+  const most = Math.max(...values.map(({ value }) => value));
+  const axis = most > 0 && most < 1 ? { tickCount: 5 } : { tickMinStep: 1 };
+  const x = { field: 'value', type: 'quantitative', title, axis };
   const color = { field: 'kind', type: 'nominal', sort: null, legend: null };
   return {
     ...SIZE,

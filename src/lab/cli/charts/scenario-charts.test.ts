@@ -77,5 +77,5 @@ test('an event has a chart of its way to the nodes', async () => {
 test('the axis of a sweep shows loss in percent, and says if it is logarithmic', async () => {
   const results = sweep({ name: 'loss', values: [0.01, 0.1] });
   const [labels] = await drawn(chartsOf(results));
-  expect(labels).toEqual(expect.arrayContaining(['1%', '10%', 'loss (logarithmic)']));
+  expect(labels).toEqual(expect.arrayContaining(['1 %', '10 %', 'loss (logarithmic)']));
 });

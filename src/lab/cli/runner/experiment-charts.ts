@@ -3,6 +3,7 @@ import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 import { barRows } from '../charts/row-charts.ts';
 import { lineChart, settingCharts } from '../charts/setting-charts.ts';
+import { timesOf } from '../charts/setting-units.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import { curveSamples, formulas, label, measuresOf, type Shown } from './shown.ts';
 
@@ -39,7 +40,11 @@ function chartsOf(
 ): Chart[] {
   const { given, lang, texts, view } = shown;
   const isSingle = Object.keys(samples[0]!.settings).length === 0;
-  const charts = isSingle ? [] : settingCharts(samples, measures, texts);
+  const times = timesOf({ ...view.experiment.parameters }).map((name) => label(shown, name));
+  const together = measuresOf(shown, isChosen ? [] : (view.tradeOff ?? [])).filter(({ key }) =>
+    samples.some((sample) => typeof sample.measures[key] === 'number'),
+  );
+  const charts = isSingle ? [] : settingCharts(samples, measures, texts, { times, together });
   const lists = Object.values<readonly unknown[]>({ ...given });
   const hasAxis = lists.some((list) => typeof list[1] === 'number');
   if (!isSingle && (hasAxis || isChosen)) return charts;
@@ -47,7 +52,7 @@ function chartsOf(
   const [x] = Object.keys(steps[0]?.settings ?? {});
   const spec =
     view.chart?.(shown, lang) ??
-    (x && lineChart(steps, x, measuresOf(shown, ['curve'])[0]!, texts).spec) ??
+    (x && lineChart(steps, x, measuresOf(shown, ['curve'])[0]!, texts, times).spec) ??
     (isSingle && barsOf(shown, samples, measures[0]!));
   return spec
     ? [{ title: '', caption: x ? texts.sweep.medians : view[lang].about, spec }, ...charts]

@@ -1,10 +1,11 @@
 /** The results of an experiment with the names that people see, for its table and its charts. */
 import type { Language } from '../../../cli/text/language.ts';
 import type { Row } from '../../../core/table.ts';
+import type { Prediction } from '../../rumor/theory.ts';
 import { bySetting, pick, type Results } from '../../runner/experiment.ts';
 import { median, sorted } from '../../statistics.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
-import { theoryKey } from '../charts/setting-charts.ts';
+import { MODEL_KEY, slopeKey, theoryKey } from '../charts/setting-points.ts';
 import type { SimTexts } from '../text/english.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import type { View } from './view.ts';
@@ -50,23 +51,41 @@ export function samplesOf(shown: Shown, names: readonly string[]): SettingResult
   const { experiment } = shown.view;
   return shown.runs.flatMap(({ result, settings }) => {
     const theory = Object.entries(experiment.theory?.(settings, result) ?? {});
-    const predicted = Object.fromEntries(theory.map(([key, one]) => [theoryKey(key), one?.value]));
+    const predicted = Object.fromEntries(
+      theory.flatMap(([key, one]) => [
+        [theoryKey(key), one?.value],
+        [slopeKey(key), Number(one?.isUpToConstant ?? false)],
+      ]),
+    );
+    const origin = { [MODEL_KEY]: Number(shown.view.isModel?.(result) ?? false) };
     return (experiment.samples?.(result) ?? [result as Row].flat()).map((sample) => ({
       settings: labelled(shown, { ...settings, ...pick(sample, experiment.by ?? []) }, names),
-      measures: { ...sample, ...predicted } as SettingResult['measures'],
+      measures: { ...sample, ...predicted, ...origin } as SettingResult['measures'],
     }));
   });
 }
 
-export function formulas(shown: Shown, measures: readonly ShownMeasure[]): string[] {
-  const { texts, view } = shown;
-  const theories = firstRuns(shown).map(({ result, settings }) =>
-    view.experiment.theory?.(settings, result),
+/** The heading for the predicted values of these measures. It says if they give only a slope. */
+export function theoryLabel(shown: Shown, measures: readonly ShownMeasure[]): string {
+  const isSlope = measures.some(({ key }) => isUpToConstant(shown, key));
+  return isSlope ? shown.texts.sweep.slopeOnly : shown.texts.columns.theory;
+}
+
+function isUpToConstant(shown: Shown, key: string): boolean {
+  return predictionsOf(shown, key).some((one) => one.isUpToConstant);
+}
+
+function predictionsOf(shown: Shown, key: string): Prediction[] {
+  return firstRuns(shown).flatMap(
+    ({ result, settings }) => shown.view.experiment.theory?.(settings, result)[key] ?? [],
   );
+}
+
+export function formulas(shown: Shown, measures: readonly ShownMeasure[]): string[] {
   return measures.flatMap(({ key, label: name }) => {
-    const all = [...new Set(theories.flatMap((theory) => theory?.[key]?.formula ?? []))];
+    const all = [...new Set(predictionsOf(shown, key).map(({ formula }) => formula))];
     const some = all.slice(0, 3).join('; ') + (all.length > 3 ? '; …' : '');
-    return all.length > 0 ? texts.sweep.theory(name, some, key === 'rounds') : [];
+    return all.length > 0 ? shown.texts.sweep.theory(name, some, isUpToConstant(shown, key)) : [];
   });
 }
 

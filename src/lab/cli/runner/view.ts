@@ -11,6 +11,8 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
 
   /** The measures that compare several settings. Default: all. */
   compared?(results: Results<S, R>): readonly string[] | undefined;
+  /** Measures that the chart shows side by side, unless the user picks one. */
+  readonly tradeOff?: readonly string[];
   /** Parameters that have a column even if they do not vary. */
   readonly columns?: readonly string[];
   /** Parameters that the heading leaves to the notes if their value depends on the row. */

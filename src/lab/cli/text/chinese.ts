@@ -271,7 +271,9 @@ export const chinese: SimTexts = {
     oneRun: '每组设置只运行了一次。加上 --runs 10 可得到平均值和置信区间。',
     medians: '线：各次运行的中位数。',
     theory: (measure, formula, hasOffset) =>
-      `“${measure}”的理论值：${formula}${hasOffset ? '，再加一个常数' : ''}。`,
+      `“${measure}”的理论值：${formula}${hasOffset ? '，再加一个常数，因此只能预测斜率' : ''}。`,
+    slopeOnly: '理论值（仅斜率）',
+    starred: '* 来自模型，而非逐包模拟。',
     unmeasured: (measure) => `没有一次运行得到“${measure}”的值。`,
     uncounted: (measure, count, all) =>
       `${all} 次运行中有 ${count} 次没有得到“${measure}”的值，未计入平均值。`,
@@ -280,9 +282,15 @@ export const chinese: SimTexts = {
       `违反检查项：${count} 次。第一次是 ${first}（${settings}）。`,
     lineChart: {
       title: (measure, parameter) => `${measure}，随 ${parameter} 变化`,
-      caption: (hasBand, hasTheory, isPartial) =>
-        `线：平均值。${hasBand ? '色带：95% 置信区间。' : ''}${hasTheory ? '点线：理论值。' : ''}` +
-        (isPartial ? '2/5 表示 5 次运行中只有 2 次得到结果；全无结果的点标在图的上方。' : ''),
+      caption: (marks) =>
+        '线：平均值。' +
+        (marks.has('band') ? '色带：95% 置信区间。' : '') +
+        (marks.has('model') ? '空心点：来自模型，而非逐包模拟。' : '') +
+        (marks.has('theory') ? '点线：理论值。' : '') +
+        (marks.has('slope') ? '点线：理论斜率，已平移到各自的实测线上。' : '') +
+        (marks.has('partial')
+          ? '2/5 表示 5 次运行中只有 2 次得到结果；全无结果的点标在图的上方。'
+          : ''),
     },
     heatMap: {
       title: (measure) => `${measure}，颜色深浅表示大小`,

@@ -136,7 +136,7 @@ export const english = {
   parameters: {
     interval: 'interval (ms)',
     heartbeatInterval: 'heartbeat (ms)',
-    suspectAfter: 'suspicion (ms)',
+    suspectAfter: 'suspect after (ms)',
     deadAfter: 'dead after (ms)',
   } as Readonly<Record<string, string>>,
   partOf: (part: number, all: number) => `${part} of ${all}`,
@@ -285,7 +285,10 @@ export const english = {
     oneRun: 'Each setting ran once. Add --runs 10 for means and confidence intervals.',
     medians: 'Lines: median of the runs.',
     theory: (measure: string, formula: string, hasOffset: boolean) =>
-      `Theory for "${measure}": ${formula}${hasOffset ? ', plus a constant' : ''}.`,
+      `Theory for "${measure}": ${formula}` +
+      `${hasOffset ? ', plus a constant, so it predicts only the slope' : ''}.`,
+    slopeOnly: 'theory (slope only)',
+    starred: '* From a model, not simulated packets.',
     unmeasured: (measure: string) => `No run has a value for "${measure}".`,
     uncounted: (measure: string, count: number, all: number) =>
       `The means leave out ${count} of ${all} runs, which had no value for "${measure}".`,
@@ -294,16 +297,19 @@ export const english = {
       `Violated checks: ${count}. The first is ${first}, with ${settings}.`,
     lineChart: {
       title: (measure: string, parameter: string) => `${measure}, by ${parameter}`,
-      caption: (hasBand: boolean, hasTheory: boolean, isPartial: boolean) =>
-        `Lines: mean.${hasBand ? ' Bands: 95 % confidence interval.' : ''}` +
-        (hasTheory ? ' Dotted: theory.' : '') +
-        (isPartial
+      caption: (marks: ReadonlySet<string>) =>
+        'Lines: mean.' +
+        (marks.has('band') ? ' Bands: 95 % confidence interval.' : '') +
+        (marks.has('model') ? ' Hollow markers: from a model, not simulated packets.' : '') +
+        (marks.has('theory') ? ' Dotted: theory.' : '') +
+        (marks.has('slope') ? ' Dotted: predicted slope, shifted to fit each line.' : '') +
+        (marks.has('partial')
           ? ' 2/5 means that only 2 of 5 runs have a value. Markers above the plot have none.'
           : ''),
     },
     heatMap: {
       title: (measure: string) => `${measure}, shaded`,
-      caption: 'Each field is the mean over the seeds. Darker is more.',
+      caption: 'Each cell is the mean over the seeds. Darker is more.',
     },
     comparisonChart: {
       title: 'The settings compared',
