@@ -165,7 +165,9 @@ function yEncoding(
   { digits, label }: ShownMeasure,
   type: Scales['y'],
 ): object {
-  const format = digits === ANY_SCALE ? (type === 'log' ? '~e' : ',~g') : ',~r';
+  const sizes = points.flatMap(({ mean }) => (mean ? Math.abs(mean) : []));
+  const isExtreme = digits === ANY_SCALE && sizes.some((size) => size < 1e-3 || size >= 1e8);
+  const format = isExtreme ? (type === 'linear' ? ',~g' : '~e') : ',~r';
   const encoding = { type: 'quantitative', title: label };
   if (type === 'symlog') {
     const values = symlogTicks(points.flatMap(({ high, mean }) => [mean ?? 0, high ?? 0]));

@@ -14,23 +14,17 @@ export { theoryKey } from './setting-points.ts';
 
 /** More lines than this are split into panels, if several settings make them. */
 const MIXED_LINES_MAX = 4;
-/** Pixels for each of the measures that stand side by side. */
-const SIDE_WIDTH = 280;
+/** Pixels for a single plot, and for each of several that stand side by side. */
+const SIZES = { alone: { width: 480, height: 260 }, together: { width: 230, height: 300 } };
 
-export interface SettingOptions {
-  /** The settings whose values are milliseconds. */
-  readonly times?: readonly string[];
-  /** Measures that share the first chart. */
-  readonly together?: readonly ShownMeasure[];
-}
-
+/** @param together measures that share the first chart */
 export function settingCharts(
   samples: Samples,
   measures: readonly ShownMeasure[],
   texts: SimTexts,
-  { times = [], together = [] }: SettingOptions = {},
+  together: readonly ShownMeasure[] = [],
 ): Chart[] {
-  const units = unitsOf(samples, times, texts);
+  const units = unitsOf(samples, texts);
   const others = measures.filter(({ key }) => !together.some((one) => one.key === key));
   const x = xAxisOf(samples);
   if (x === undefined) return [barChart(samples, [...together, ...others], units, texts)];
@@ -38,8 +32,8 @@ export function settingCharts(
     ({ name, values }) => name !== x && typeof values[0] === 'number',
   );
   return [
-    ...(together.length > 0 ? [lineChart(samples, x, together, texts, times)] : []),
-    ...others.map((measure) => lineChart(samples, x, measure, texts, times)),
+    ...(together.length > 0 ? [lineChart(samples, x, together, texts)] : []),
+    ...others.map((measure) => lineChart(samples, x, measure, texts)),
     ...(y ? [heatMap(samples, [x, y.name], measures[0]!, units, texts)] : []),
   ];
 }
@@ -50,19 +44,17 @@ export function lineChart(
   x: string,
   measure: ShownMeasure | readonly ShownMeasure[],
   texts: SimTexts,
-  times: readonly string[] = [],
 ): Chart {
   const measures = [measure].flat();
-  const units = unitsOf(samples, times, texts);
+  const units = unitsOf(samples, texts);
   const lines = lineNames(samples, x);
   const legend = lines.map((name) => units(name).title).join(', ');
   const views = measures.map((one) => {
     const points = pointsOf(samples, one.key, { x, lines, units });
     return lineView(withFittedSlopes(points, x === texts.columns.nodes), one, units(x), legend);
   });
-  const specs = views.map(({ layer, values }) =>
-    inPanels(values, { height: 260, layer }, views.length > 1 ? SIDE_WIDTH : undefined),
-  );
+  const { height, width } = views.length > 1 ? SIZES.together : SIZES.alone;
+  const specs = views.map(({ layer, values }) => inPanels(values, { height, layer }, width));
   const marks = new Set(views.flatMap((view) => view.marks));
   const { caption, title } = texts.sweep.lineChart;
   return {

@@ -1,5 +1,4 @@
 /** Shows the values of settings with their units: 1 s and 10 %, instead of 1000 and 0.1. */
-import type { Parameter } from '../../runner/parameter.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from '../text/english.ts';
 
@@ -13,25 +12,18 @@ export interface Unit {
 
 export type Units = (setting: string) => Unit;
 
-/** The names of the parameters whose values are milliseconds. */
-export function timesOf(parameters: Readonly<Record<string, Parameter>>): string[] {
-  return Object.keys(parameters).filter((name) => parameters[name]!.placeholder === 'time');
-}
+/** Ends the label of a setting whose values are milliseconds. */
+const MS = ' (ms)';
 
-/** @param times the settings whose values are milliseconds */
-export function unitsOf(
-  samples: readonly SettingResult[],
-  times: readonly string[],
-  texts: SimTexts,
-): Units {
-  const inSeconds = times.filter((name) =>
+export function unitsOf(samples: readonly SettingResult[], texts: SimTexts): Units {
+  const inSeconds = Object.keys(samples[0]?.settings ?? {}).filter((name) =>
     samples.some(({ settings }) => Number(settings[name]) >= 1000),
   );
   return (name) => {
     if (name === texts.columns.loss || name === 'loss')
       return { title: name, factor: 100, suffix: texts.percent(0).slice(1) };
-    if (!times.includes(name)) return { title: name, factor: 1, suffix: '' };
-    const title = name.replace(/(,| ) ?\(?ms\)?$/, '');
+    if (!name.endsWith(MS)) return { title: name, factor: 1, suffix: '' };
+    const title = name.slice(0, -MS.length);
     return inSeconds.includes(name)
       ? { title, factor: 0.001, suffix: texts.seconds('') }
       : { title, factor: 1, suffix: ' ms' };

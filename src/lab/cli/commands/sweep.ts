@@ -13,10 +13,8 @@ import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { mainMeasure, summarize } from '../../sweep/sweep-summary.ts';
 import { parseSweepValue } from '../../sweep/sweep-value.ts';
 import { isComparison } from '../../sweep/system-results.ts';
-import { SCENARIO_PARAMETERS } from '../../systems/common-settings.ts';
 import { joinedReport } from '../answer-each.ts';
 import { settingCharts } from '../charts/setting-charts.ts';
-import { timesOf } from '../charts/setting-units.ts';
 import { comparisonCharts, overviewChart } from '../charts/system-charts.ts';
 import type { ResultReport } from '../html-report.ts';
 import { isolatedWork, ownDesign } from '../own/loaded-design.ts';
@@ -197,9 +195,10 @@ function sweepReport(
   texts: SimTexts,
 ): ResultReport {
   const names = head.parameters.map(({ name }) => name);
-  const labelOf = (name: string): string => texts.parameters[name] ?? name;
   const rows = raw.map((row) => {
-    const labelled = names.map((name) => [labelOf(name), row.settings[name]!] as const);
+    const labelled = names.map(
+      (name) => [texts.parameters[name] ?? name, row.settings[name]!] as const,
+    );
     return { ...row, settings: Object.fromEntries(labelled) };
   });
   const side = [...(rows[0]!.ownMeasures ?? []), ...SIDE_MEASURES].filter((one) =>
@@ -213,8 +212,7 @@ function sweepReport(
     ? texts.sweep.designQuestion
     : texts.sweep.question(varied.length > 0 ? varied : names);
   const summary = findingText(summaries, main, texts);
-  const times = timesOf(SCENARIO_PARAMETERS).map(labelOf);
-  const [first, ...others] = settingCharts(rows, measures, texts, { times });
+  const [first, ...others] = settingCharts(rows, measures, texts);
   const fixed = Object.entries(rows[0]!.settings).filter(([name, value]) =>
     rows.every(({ settings }) => settings[name] === value),
   );

@@ -31,6 +31,7 @@ Examples:
     'observedMs',
     'bytesPerNodePerSecond',
   ],
+  tradeOff: ['allDeadMs', 'falseSuspicionsPerNodeHour', 'falseDeathsPerNodeHour'],
   unwrap: 'without-runs',
   notes({ given, runs }, lang) {
     const results = runs.map(({ result }) => result);

@@ -41,7 +41,7 @@ test('a formula with an unknown constant keeps its slope, and moves to its own l
       },
     })),
   );
-  const units = unitsOf(samples, [], SIM_TEXTS.en);
+  const units = unitsOf(samples, SIM_TEXTS.en);
   const points = pointsOf(samples, 'rounds', { x: 'nodes', lines: ['fanout'], units });
   expect(withFittedSlopes(points, true).map(({ theory }) => theory)).toEqual([23, 24, 25, 1, 2, 3]);
 });
@@ -84,4 +84,16 @@ test('traffic that grows with the cluster has two logarithmic axes', async () =>
 test('axes and legends show units', async () => {
   const { texts } = await chartOf('detect --nodes 4 --loss 0,10% --suspect-after 1s,1250ms,2s');
   expect(texts).toEqual(expect.arrayContaining(['suspect after', '1 s', '1.25 s', '0 %', '10 %']));
+});
+
+test('detect charts its time beside its false positives, unless a measure is chosen', async () => {
+  const titlesOf = async (flags: string): Promise<string[]> => {
+    const { texts } = await chartOf(`detect --nodes 4 ${flags}`);
+    return texts.flatMap((text) => /^(listed as dead|false \w+)/.exec(text)?.[0] ?? []);
+  };
+  const all = ['listed as dead', 'false suspicions', 'false deaths'];
+  expect(await titlesOf('--loss 0,30% --suspect-after 1s,2s')).toEqual(all);
+  expect(await titlesOf('--loss 0,30%')).toEqual(all);
+  expect(await titlesOf('--loss 0,30% --crash 0')).toEqual(all.slice(1));
+  expect(await titlesOf('--loss 0,30% --measure falseDeathsPerNodeHour')).toEqual(all.slice(2));
 });

@@ -3,7 +3,7 @@ import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 import { barRows } from '../charts/row-charts.ts';
 import { lineChart, settingCharts } from '../charts/setting-charts.ts';
-import { timesOf } from '../charts/setting-units.ts';
+import { findingText } from '../text/finding.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import { curveSamples, formulas, label, measuresOf, type Shown } from './shown.ts';
 
@@ -24,11 +24,23 @@ export function experimentCharts(
   isChosen: boolean,
   { caveats, finding, fixed }: ChartTexts,
 ): Chart[] {
-  const [first, ...others] = chartsOf(shown, samples, measures, isChosen);
+  const together = isChosen ? [] : tradeOffOf(shown, samples);
+  const [first, ...others] = chartsOf(shown, samples, measures, together, isChosen);
+  // The finding covers one side of a trade-off.
+  const price = together.find(({ key }) => key !== measures[0]!.key);
+  const more = price ? findingText(summarize(samples, price.key), price, shown.texts) : '';
   const drawn = first!.hasTheory ? formulas(shown, measures.slice(0, 1)) : [];
   const footnote = [...drawn, ...caveats, fixed].join('\n');
   const title = shown.view[shown.lang].question;
-  return [{ ...first!, title, subtitle: finding, footnote }, ...others];
+  return [{ ...first!, title, subtitle: `${finding} ${more}`.trim(), footnote }, ...others];
+}
+
+/** The measures that belong together, if settings are compared. Each has a value. */
+function tradeOffOf(shown: Shown, samples: readonly SettingResult[]): ShownMeasure[] {
+  const keys = shown.varied.length > 0 ? (shown.view.tradeOff ?? []) : [];
+  return measuresOf(shown, keys).filter(({ key }) =>
+    samples.some(({ measures }) => typeof measures[key] === 'number'),
+  );
 }
 
 /** A number that the user varied goes on the x axis. Without one, time does. */
@@ -36,15 +48,12 @@ function chartsOf(
   shown: Shown,
   samples: readonly SettingResult[],
   measures: readonly ShownMeasure[],
+  together: readonly ShownMeasure[],
   isChosen: boolean,
 ): Chart[] {
   const { given, lang, texts, view } = shown;
   const isSingle = Object.keys(samples[0]!.settings).length === 0;
-  const times = timesOf({ ...view.experiment.parameters }).map((name) => label(shown, name));
-  const together = measuresOf(shown, isChosen ? [] : (view.tradeOff ?? [])).filter(({ key }) =>
-    samples.some((sample) => typeof sample.measures[key] === 'number'),
-  );
-  const charts = isSingle ? [] : settingCharts(samples, measures, texts, { times, together });
+  const charts = isSingle ? [] : settingCharts(samples, measures, texts, together);
   const lists = Object.values<readonly unknown[]>({ ...given });
   const hasAxis = lists.some((list) => typeof list[1] === 'number');
   if (!isSingle && (hasAxis || isChosen)) return charts;
@@ -52,7 +61,7 @@ function chartsOf(
   const [x] = Object.keys(steps[0]?.settings ?? {});
   const spec =
     view.chart?.(shown, lang) ??
-    (x && lineChart(steps, x, measuresOf(shown, ['curve'])[0]!, texts, times).spec) ??
+    (x && lineChart(steps, x, measuresOf(shown, ['curve'])[0]!, texts).spec) ??
     (isSingle && barsOf(shown, samples, measures[0]!));
   return spec
     ? [{ title: '', caption: x ? texts.sweep.medians : view[lang].about, spec }, ...charts]
