@@ -24,9 +24,10 @@ export async function htmlReport(report: ResultReport, texts: SimTexts): Promise
   const figures = await Promise.all(
     charts.map(async (chart) => {
       const { narrow, wide } = await pageSvgs(chart, texts);
+      const unsaid = chart.subtitle?.split('\n').filter((line) => !summary.includes(line)) ?? [];
       return html`<figure>
         ${chart.title === title ? '' : html`<h2>${chart.title}</h2>`}
-        ${chart.subtitle && !summary.includes(chart.subtitle) ? html`<p>${chart.subtitle}</p>` : ''}
+        ${unsaid.map((line) => html`<p>${line}</p>`)}
         <div class="wide">${raw(wide)}</div>
         <div class="narrow">${raw(narrow)}</div>
         <figcaption>${[chart.caption, chart.footnote].join('\n').trim()}</figcaption>

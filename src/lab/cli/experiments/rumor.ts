@@ -12,6 +12,7 @@ const en = {
     lastTold: 'last new node, round',
     messagesPerNode: 'messages/node',
     curve: 'nodes reached, %',
+    latency: 'latency', // In rounds.
   } as Record<string, string>,
   late: 'There is no theory for rounds if messages take longer than a round.',
   rules: {

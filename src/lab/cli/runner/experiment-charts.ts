@@ -32,7 +32,7 @@ export function experimentCharts(
   const drawn = first!.hasTheory ? formulas(shown, measures.slice(0, 1)) : [];
   const footnote = [...drawn, ...caveats, fixed].join('\n');
   const title = shown.view[shown.lang].question;
-  return [{ ...first!, title, subtitle: `${finding} ${more}`.trim(), footnote }, ...others];
+  return [{ ...first!, title, subtitle: `${finding}\n${more}`.trim(), footnote }, ...others];
 }
 
 /** The measures that belong together, if settings are compared. Each has a value. */

@@ -144,6 +144,7 @@ export const chinese: SimTexts = {
     heartbeatInterval: '心跳间隔 (ms)',
     suspectAfter: '怀疑超时 (ms)',
     deadAfter: '失效超时 (ms)',
+    latency: '延迟 (ms)',
   },
   partOf: (part, all) => `${part}/${all}`,
   percent: (fraction) => percentText(fraction).replace(' ', ''),

@@ -138,6 +138,7 @@ export const english = {
     heartbeatInterval: 'heartbeat (ms)',
     suspectAfter: 'suspect after (ms)',
     deadAfter: 'dead after (ms)',
+    latency: 'latency (ms)',
   } as Readonly<Record<string, string>>,
   partOf: (part: number, all: number) => `${part} of ${all}`,
   system: systemTitle,
