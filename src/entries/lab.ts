@@ -58,7 +58,11 @@ export type {
 export type { ConvergeRoundsOptions } from '../lab/membership/converge-rounds.ts';
 export { dataHealing } from '../lab/state/data-healing.ts';
 export type { DataHealingOptions, DataHealingResult } from '../lab/state/data-healing.ts';
-export type { DetectOptions, DetectResult } from '../lab/membership/detect.ts';
+export type {
+  DetectOptions,
+  DetectResult,
+  ObservedDetectResult,
+} from '../lab/membership/detect.ts';
 export { type EventsOptions, type EventsResult, spreadEvents } from '../lab/topics/event-spread.ts';
 export { eventsHealing } from '../lab/topics/event-healing.ts';
 export type { EventsHealingOptions, EventsHealingResult } from '../lab/topics/event-healing.ts';

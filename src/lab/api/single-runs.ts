@@ -49,10 +49,10 @@ export function estimateConverge(given: Partial<ModelOptions> = {}): convergence
 }
 
 /** Crashes nodes, and measures when the others notice. Default: one of 100 nodes. */
-export function detect(options?: Optional<detection.DetectOptions>): detection.DetectResult;
+export function detect(options?: Optional<detection.DetectOptions>): detection.ObservedDetectResult;
 export function detect(options: detection.DetectOptions): detection.DetectResult;
 export function detect(given: Optional<detection.DetectOptions> = {}): detection.DetectResult {
-  const others = 'powerOff latency tuning beforeMs afterMs open';
+  const others = 'powerOff latency tuning beforeMs afterMs untilMs open';
   const options = checked(given, { ...CLUSTER, crash: 1 }, others);
   return typeof given.design === 'function'
     ? designOf(given.design).detect(options, {})

@@ -1,5 +1,10 @@
 /** Time until every member knows of a crash, with false positives and traffic. */
-import { CRASH_MS, detect as simulate, WAIT_MS, type DetectResult } from '../membership/detect.ts';
+import {
+  CRASH_MS,
+  detect as simulate,
+  WAIT_MS,
+  type ObservedDetectResult,
+} from '../membership/detect.ts';
 import { ANY_SCALE, type Experiment } from '../runner/experiment.ts';
 import { LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../runner/parameter.ts';
 import { detectCost } from '../runner/run-cost.ts';
@@ -20,7 +25,7 @@ export interface DetectSetting extends CommonSetting, LimitSetting {
   readonly powerOff?: boolean;
 }
 
-export const detect: Experiment<DetectSetting, DetectResult> = {
+export const detect: Experiment<DetectSetting, ObservedDetectResult> = {
   parameters: {
     design: DESIGN,
     nodes: sizes(1, NODES_MAX, [100]),

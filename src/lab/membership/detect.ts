@@ -51,6 +51,9 @@ export interface DetectResult extends FalseAlarmCounts {
   readonly bytesPerNodePerSecond: number;
   readonly events: number;
   readonly traceHash: string;
+}
+
+export interface ObservedDetectResult extends DetectResult {
   /** Simulated time of the whole run. False suspicions and deaths are counted over all of it. */
   readonly observedMs: number;
   /** False if a survivor still didn't list a crashed node as dead at the time limit. */
@@ -69,7 +72,7 @@ const AFTER_MS = 30_000;
 export const WAIT_MS = 120_000;
 const HOUR_MS = 3_600_000;
 
-export function detect(options: DetectOptions): DetectResult {
+export function detect(options: DetectOptions): ObservedDetectResult {
   const { design, nodes, crash, latency, loss, seed, tuning = {} } = options;
   const { beforeMs = CRASH_MS, afterMs = AFTER_MS, untilMs = WAIT_MS, open = openTrial } = options;
   if (!(crash >= 0 && crash < nodes)) {

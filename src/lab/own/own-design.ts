@@ -6,7 +6,7 @@ import type { ScenarioDesign } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { converge, trafficOf } from '../membership/converge.ts';
 import type { ConvergeOptions, ObservedConvergeResult } from '../membership/converge.ts';
-import { detect, type DetectOptions, type DetectResult } from '../membership/detect.ts';
+import { detect, type DetectOptions, type ObservedDetectResult } from '../membership/detect.ts';
 import { ProtocolTrial, type Trial, type TrialOptions } from '../membership/trial.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 import { TOPOLOGIES, type Topology } from '../../sim/scenario/topology.ts';
@@ -316,7 +316,7 @@ export class OwnDesign implements ScenarioDesign {
     };
   }
 
-  detect(options: DetectOptions, given: OwnOptions): DetectResult {
+  detect(options: DetectOptions, given: OwnOptions): ObservedDetectResult {
     const design = this.name as DetectOptions['design'];
     return this.#measure(given, this.topology, (open) => detect({ ...options, design, open }));
   }

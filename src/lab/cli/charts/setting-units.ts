@@ -15,7 +15,10 @@ export type Units = (setting: string) => Unit;
 /** Ends the label of a setting whose values are milliseconds. */
 const MS = ' (ms)';
 
-export function unitsOf(samples: readonly SettingResult[], texts: SimTexts): Units {
+export function unitsOf(
+  samples: readonly Pick<SettingResult, 'settings'>[],
+  texts: SimTexts,
+): Units {
   const inSeconds = Object.keys(samples[0]?.settings ?? {}).filter((name) =>
     samples.some(({ settings }) => Number(settings[name]) >= 1000),
   );

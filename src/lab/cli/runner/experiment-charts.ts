@@ -3,7 +3,6 @@ import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 import { barRows } from '../charts/row-charts.ts';
 import { lineChart, settingCharts } from '../charts/setting-charts.ts';
-import { findingText } from '../text/finding.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import { curveSamples, formulas, label, measuresOf, type Shown } from './shown.ts';
 
@@ -26,13 +25,10 @@ export function experimentCharts(
 ): Chart[] {
   const together = isChosen ? [] : tradeOffOf(shown, samples);
   const [first, ...others] = chartsOf(shown, samples, measures, together, isChosen);
-  // The finding covers one side of a trade-off.
-  const price = together.find(({ key }) => key !== measures[0]!.key);
-  const more = price ? findingText(summarize(samples, price.key), price, shown.texts) : '';
   const drawn = first!.hasTheory ? formulas(shown, measures.slice(0, 1)) : [];
   const footnote = [...drawn, ...caveats, fixed].join('\n');
   const title = shown.view[shown.lang].question;
-  return [{ ...first!, title, subtitle: `${finding}\n${more}`.trim(), footnote }, ...others];
+  return [{ ...first!, title, subtitle: finding, footnote }, ...others];
 }
 
 /** The measures that belong together, if settings are compared. Each has a value. */

@@ -7,6 +7,7 @@ import { theoryKey } from '../charts/setting-charts.ts';
 import type { ResultReport } from '../html-report.ts';
 import { findingText } from '../text/finding.ts';
 import { measureTable } from '../text/measure-table.ts';
+import type { ShownMeasure } from '../text/measures.ts';
 import { runLabel, wrapped } from '../text/results.ts';
 import { curvesText, settingsTable } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
@@ -42,7 +43,7 @@ export function experimentReport(
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));
   const summary =
     (measure === undefined ? view.summary?.(results, lang) : undefined) ??
-    findingText(summarize(samples, measures[0]!.key), measures[0]!, texts);
+    findingsOf(shown, samples, measures[0]!, measure === undefined ? view.tradeOff : []);
   const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
     (one) => one || [],
   );
@@ -65,6 +66,21 @@ export function experimentReport(
       runLabel(seeds, texts) +
       notes.map((note) => wrapped(note || '')).join(''),
   };
+}
+
+/** States the result for the main measure, and its price unless that is zero in all runs. */
+function findingsOf(
+  shown: Shown,
+  samples: readonly SettingResult[],
+  main: ShownMeasure,
+  tradeOff: readonly string[] = [],
+): string {
+  const prices = tradeOff.filter(
+    (key) => key !== main.key && samples.some(({ measures }) => measures[key]),
+  );
+  return [main, ...measuresOf(shown, prices.slice(0, 1))]
+    .map((measure) => findingText(summarize(samples, measure.key), measure, shown.texts))
+    .join(' ');
 }
 
 /** The settings that all rows share, or that follow from others. */

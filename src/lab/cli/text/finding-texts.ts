@@ -1,7 +1,7 @@
 /** The sentences that state a result. A subject is a singular noun phrase. */
 
 /** A value of the measure, and the settings that gave it. */
-interface Point {
+export interface Point {
   readonly settings: string;
   readonly value: string;
 }

@@ -1,10 +1,10 @@
 /** States the result of an experiment or a sweep in a sentence. */
-import { percentText } from '../../../cli/text/quantities.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import { pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import { differsClearly, directionOf, growthOf, type TrendPoint } from '../../sweep/trend.ts';
+import { unitsOf, valueText as settingText, type Units } from '../charts/setting-units.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
 import { ANY_SCALE, numberText, spanText } from './results.ts';
@@ -15,6 +15,7 @@ interface Data {
   readonly summaries: readonly SettingSummary[];
   readonly measure: ShownMeasure;
   readonly texts: SimTexts;
+  readonly units: Units;
 }
 
 /** The settings that differ only along the x axis of the chart. */
@@ -35,7 +36,7 @@ export function sweepSummary(
   measure: ShownMeasure,
   texts: SimTexts,
 ): string {
-  const data = { summaries, measure, texts };
+  const data = { summaries, measure, texts, units: unitsOf(summaries, texts) };
   const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
   const found = summaries.reduce((sum, one) => sum + one.found, 0);
   if (found === runs) return trendText(data) ?? rangeText(data);
@@ -49,13 +50,13 @@ export function findingText(
   measure: ShownMeasure,
   texts: SimTexts,
 ): string {
-  const data = { summaries, measure, texts };
+  const data = { summaries, measure, texts, units: unitsOf(summaries, texts) };
   const found = summaries.filter((one) => one.found > 0);
   if (found.length === 0) return texts.sweep.unmeasured(measure.label);
   const compared = sweepSummary(summaries, measure, texts);
   if (found.length > 1) return compared;
   const { mean, runs, settings } = found[0]!;
-  const where = summaries.length > 1 ? settingsWithUnits(settings, texts) : '';
+  const where = summaries.length > 1 ? settingsWithUnits(data, settings) : '';
   return `${texts.finding.value(subjectOf(data), valueText(data, mean), runs > 1, where)} ${compared}`.trim();
 }
 
@@ -65,7 +66,7 @@ function trendText(data: Data): string | undefined {
   if (x === undefined) return undefined;
   const others = dimensionsOf(summaries).flatMap(({ name }) => (name === x ? [] : name));
   const groups = groupBy(summaries, ({ settings }) =>
-    settingsWithUnits(pick(settings, others), texts),
+    settingsWithUnits(data, pick(settings, others)),
   );
   const series = Array.from(groups, ([name, same]) => ({
     name,
@@ -97,7 +98,10 @@ function growthText(
   };
   if (growths.every(({ type }) => type === growths[0]!.type)) {
     const isSame = growths.every((growth) => effect([growth]) === effect([growths[0]!]));
-    return finding.tenfold([effect(growths)], isSame ? [] : others.map(withoutUnit));
+    return finding.tenfold(
+      [effect(growths)],
+      isSame ? [] : others.map((name) => data.units(name).title),
+    );
   }
   if (series.length > NAMED_SERIES_MAX) return undefined;
   const effects = growths.map((growth, i) => finding.given(effect([growth]), series[i]!.name));
@@ -113,7 +117,7 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   const [from, to] = [firsts!, lasts!].map((points) => ({
     settings: spanText(
       points.map((point) => point.x),
-      (one) => withUnit(x, one, texts),
+      (one) => settingText(one, data.units(x)),
     ),
     value: spanText(
       points.map(({ mean }) => mean),
@@ -127,7 +131,7 @@ function directionText(data: Data, series: readonly Series[], x: string): string
     }));
     to!.value = texts.finding.either(ends);
   }
-  return texts.finding.direction(subjectOf(data), direction === 1, withoutUnit(x), from!, to!);
+  return texts.finding.direction(subjectOf(data), direction === 1, data.units(x).title, from!, to!);
 }
 
 /** Names the settings with the least and the most, unless their difference could be noise. */
@@ -137,7 +141,7 @@ function rangeText(data: Data): string {
   if (found.length < 2) return '';
   const [low, high] = [found[0]!, found.at(-1)!];
   const [least, most] = [low, high].map(({ mean, settings }) => ({
-    settings: settingsWithUnits(settings, texts),
+    settings: settingsWithUnits(data, settings),
     value: valueText(data, mean),
   }));
   const isNoise = low.found > 1 && high.found > 1 && !differsClearly(low, high);
@@ -161,19 +165,10 @@ function valueText({ measure: { digits, key }, texts }: Data, value: number): st
   return numberText(value, digits < 5 ? digits : ANY_SCALE)!;
 }
 
-function settingsWithUnits(settings: Row, texts: SimTexts): string {
+function settingsWithUnits({ units }: Data, settings: Row): string {
   const entries = Object.entries(settings).map(([name, value]) => [
-    withoutUnit(name),
-    typeof value === 'number' ? withUnit(name, value, texts) : value,
+    units(name).title,
+    settingText(value, units(name)),
   ]);
   return settingsText(Object.fromEntries(entries) as Row);
-}
-
-function withUnit(name: string, value: number, texts: SimTexts): string {
-  if (name === texts.columns.loss) return percentText(value);
-  return withoutUnit(name) === name ? `${value}` : texts.duration(value);
-}
-
-function withoutUnit(name: string): string {
-  return name.replace(/ \(ms\)$/, '');
 }
