@@ -37,7 +37,7 @@ export const englishFinding = {
   noDifference: (subject: string, span: string) =>
     `These runs show no clear difference in ${subject} (${span}).`,
   direction: (subject: string, isRising: boolean, name: string, from: Point, to: Point) =>
-    `As ${name} goes from ${from.settings} to ${to.settings}, ` +
+    `As ${name.includes(' ') ? `"${name}"` : name} goes from ${from.settings} to ${to.settings}, ` +
     `${subject} ${isRising ? 'rises' : 'falls'} from ${from.value} to ${to.value}.`,
   tenfold: (effects: readonly string[], dependsOn: readonly string[]) =>
     `Ten times as many agents ${listed(effects)}` +
