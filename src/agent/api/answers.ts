@@ -15,19 +15,19 @@ const memberFields = {
   status: z.enum(['alive', 'suspect', 'dead', 'left', 'evicted']),
   quality: z
     .enum(['sound', 'unsound'])
-    .describe('Unsound: it runs, but is often suspected or cannot work'),
+    .describe('Unsound: running, but often suspected or unable to work'),
   trouble: z.string().optional().describe('Why it cannot work'),
   tags,
   streams: z.string().describe('Whether TCP connections reach it'),
   start: milliseconds,
   counter: count.describe('Incarnation'),
-  rttMs: z.number().nullable().describe('Smoothed round trip of pings'),
+  rttMs: z.number().nullable().describe('Smoothed round-trip time of pings'),
   probe: z.record(z.string(), z.unknown()).optional().describe('Last probe by this node'),
 };
 export const listedMember = z
   .object({
     ...memberFields,
-    since: milliseconds.nullable().describe('Time of the last change of the status'),
+    since: milliseconds.nullable().describe('Time of the last status change'),
     unsoundSince: milliseconds.optional().describe('Time at which it became unsound'),
   })
   .meta({ id: 'Member' });
@@ -37,7 +37,9 @@ export const historyEntry = z.looseObject({ at: milliseconds, life: z.string(), 
 export const missingProcess = z.object({
   address: z.string(),
   name: z.string().nullable().describe('Null if it has never been a member'),
-  sign: z.enum(['accepts', 'renews']).describe('Its socket accepts, or it renews its entry'),
+  sign: z
+    .enum(['accepts', 'renews'])
+    .describe('Its socket accepts connections, or it renews its referee entry'),
 });
 
 export const memberView = z.object({
@@ -48,7 +50,7 @@ export const memberView = z.object({
 export const memberDetails = z.object({
   member: listedMember,
   history: z.array(historyEntry),
-  recordedBy: z.string().optional().describe('Set if a guest has the history from this member'),
+  recordedBy: z.string().optional().describe('The member that a guest fetched the history from'),
   pauses: z
     .array(z.object({ from: milliseconds, to: milliseconds }))
     .optional()
@@ -59,10 +61,10 @@ export const memberDetails = z.object({
 export const aggregate = z.object({
   count,
   sum: z.number(),
-  min: z.number().optional().describe('Absent without any number, like max and mean'),
+  min: z.number().optional().describe('Absent if there are no numbers, as are max and mean'),
   max: z.number().optional(),
   mean: z.number().optional(),
-  skipped: count.describe('Members whose value is no number'),
+  skipped: count.describe('Members whose value is not a number'),
 });
 
 export const serviceInstances = z.array(
@@ -83,14 +85,14 @@ export const serviceInstances = z.array(
 const lockStatus = z.object({
   state: z.enum(['unavailable', 'idle', 'blocked', 'ready']),
   why: z.string().optional().describe('Why no lock can be granted'),
-  leader: z.string().optional().describe('With a referee, it is known only during use'),
-  referee: z.literal(true).optional().describe('Set if a referee decides who leads'),
+  leader: z.string().optional().describe('With a referee, known only while locks are in use'),
+  referee: z.literal(true).optional().describe('Set if a referee chooses the lock leader'),
   voters: z.array(z.string()),
   blockers: z.array(z.object({ address: z.string(), reason: z.string() })),
-  held: count.describe('Locks of this node'),
-  waiting: count.describe('Calls at this node'),
+  held: count.describe('Locks held by this node'),
+  waiting: count.describe('Calls waiting on this node'),
 });
-const token = count.describe('Fencing token: it rises with each grant');
+const token = count.describe('Fencing token, which increases with each grant');
 export const lockReport = lockStatus.extend({
   locks: z
     .array(
@@ -99,7 +101,7 @@ export const lockReport = lockStatus.extend({
         holder: z.string(),
         token,
         waiters: z.array(z.string()),
-        since: milliseconds.optional().describe('Time of the grant, if the holder has told it'),
+        since: milliseconds.optional().describe('When it was granted, if the holder reported that'),
       }),
     )
     .nullable()
@@ -115,17 +117,17 @@ export const agentInfo = z
   .object({
     name: z.string(),
     cluster: z.string(),
-    isGuest: z.literal(true).optional().describe('Set if a command only visits the cluster'),
+    isGuest: z.literal(true).optional().describe('Set if the node is a guest'),
     phase: z.string(),
     address: z.string().nullable(),
     nodeId: z.string().nullable(),
     start: milliseconds.nullable(),
-    members: count.describe('Live members, this node included'),
+    members: count.describe('Live members, including this node'),
     health: count.describe('Local health score, from 0 (healthy) to 8'),
     quality: memberFields.quality.nullable(),
-    isReady: z.boolean().describe('True if it is in its cluster and can work'),
+    isReady: z.boolean().describe('True if it has joined and can accept work'),
     troubles: z.array(z.object({ cause: z.string(), why: z.string() })),
-    zone: z.string().nullable().describe('Tag zone of this node'),
+    zone: z.string().nullable().describe('The zone tag of this node'),
     zones: z
       .array(z.object({ name: z.string(), members: count, relays: z.array(z.string()) }))
       .nullable()
@@ -153,7 +155,7 @@ export const agentInfo = z
 
 const encodedContent = {
   value: json.optional(),
-  base64: z.string().optional().describe('Instead of value, if it is bytes'),
+  base64: z.string().optional().describe('Replaces value for binary data'),
 };
 export const listedEntries = z.array(z.object({ key: z.string(), ...encodedContent }));
 
@@ -205,7 +207,7 @@ export const rotationNotice = z.discriminatedUnion('type', [
     fingerprint: z.string(),
     members: count,
     unsaved: z.array(z.string()).describe('Members that have the key only in memory'),
-    excluded: z.array(z.string()).describe('Members that need the key to return'),
+    excluded: z.array(z.string()).describe('Members that need the key to rejoin'),
   }),
   z.object({ type: z.literal('stopped'), code: z.string(), message: z.string() }),
 ]);

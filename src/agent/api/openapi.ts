@@ -110,5 +110,7 @@ const PROBLEM = z.object({
   status: z.int(),
   detail: z.string().describe('One sentence'),
   code: z.string().describe('Stable code'),
-  error: z.object({ code: z.string(), message: z.string() }).describe('The same for older clients'),
+  error: z
+    .object({ code: z.string(), message: z.string() })
+    .describe('Code and message, for older clients'),
 });

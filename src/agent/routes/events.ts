@@ -7,7 +7,7 @@ import { route } from '../api/route.ts';
 export const eventRoutes = [
   route('GET', '/v1/events', {
     role: 'read',
-    summary: 'Follow everything: a snapshot, then each event. Resumes after the Last-Event-ID',
+    summary: 'Stream a snapshot, then every event. Resumes from Last-Event-ID',
     query: { data: flag },
     headers: { 'Last-Event-ID': 'Id of the last event that the client has' },
     events: answers.event,

@@ -17,8 +17,8 @@ export const lockRoutes = [
     summary: 'Wait for a lock, and hold it while the stream is open',
     body: fields({
       ifAvailable: z.boolean().optional().describe('True to get `busy` instead of waiting'),
-      timeoutMs: z.number().optional().describe('Longest wait'),
-      renews: z.boolean().optional().describe('True to lose the lock without renewals'),
+      timeoutMs: z.number().optional().describe('Maximum time to wait'),
+      renews: z.boolean().optional().describe('True to lose the lock unless it is renewed'),
     }),
     events: answers.lockNotice,
     handle: async ({ agent, body, context, path }) => {
@@ -28,14 +28,14 @@ export const lockRoutes = [
   }),
   route('PUT', '/v1/leases/{lease}', {
     role: 'write',
-    summary: 'Renew the lease of a lock, and learn how long the work may go on',
+    summary: 'Renew a lease, and get how long it remains valid',
     answer: z.object({ validForMs: z.int().describe('Counted from sending this request') }),
     handle: ({ agent, path }) => ({ validForMs: agent.locks.renew(path.lease) }),
   }),
   route('DELETE', '/v1/leases/{lease}', {
     role: 'write',
-    summary: 'Release a lock at once',
-    answer: z.object({ released: z.boolean().describe('False if the lease had ended already') }),
+    summary: 'Release a lock immediately',
+    answer: z.object({ released: z.boolean().describe('False if the lease had already ended') }),
     handle: async ({ agent, path }) => ({ released: await agent.locks.release(path.lease) }),
   }),
 ];

@@ -71,7 +71,7 @@ export const memberRoutes = [
   }),
   route('GET', '/v1/missing', {
     role: 'read',
-    summary: 'List the processes that run, but are no live members',
+    summary: 'List the processes that are running but are not live members',
     answer: z.array(answers.missingProcess),
     handle: async ({ agent }) => missingProcesses(agent.cluster),
   }),

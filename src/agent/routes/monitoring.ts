@@ -9,13 +9,13 @@ const health = z.object({ phase: z.string(), troubles: z.array(z.string()).optio
 export const monitoringRoutes = [
   route('GET', '/v1/health/live', {
     role: 'none',
-    summary: 'Answers as long as the process works',
+    summary: 'Respond as long as the process is working',
     answer: health,
     handle: ({ agent }) => healthOf(agent.cluster),
   }),
   route('GET', '/v1/health/ready', {
     role: 'none',
-    summary: 'Status 200 while the node is in its cluster and can work, otherwise 503',
+    summary: 'Status 200 while the node has joined and can accept work, otherwise 503',
     answer: health,
     statuses: [200, 503],
     handle: ({ agent: { cluster }, context }) =>
@@ -23,7 +23,7 @@ export const monitoringRoutes = [
   }),
   route('GET', '/metrics', {
     role: 'read',
-    summary: 'Metrics of the node and its process as text for Prometheus',
+    summary: 'Node and process metrics in the Prometheus text format',
     textType: 'text/plain',
     handle: ({ agent, context }) => {
       const { handlers, https } = agent.info();

@@ -11,7 +11,7 @@ import { route } from '../api/route.ts';
 export const nodeRoutes = [
   route('GET', '/v1/access', {
     role: 'none',
-    summary: 'Show what the sender of this request may do',
+    summary: 'Show the permissions of the caller',
     answer: answers.access,
     handle: ({ context }): Access => {
       const { mayImpair, role } = context.env.caller;
@@ -26,13 +26,13 @@ export const nodeRoutes = [
   }),
   route('GET', '/v1/counters', {
     role: 'read',
-    summary: 'Show the counters of the protocol and the network',
+    summary: 'Show the protocol and network counters',
     answer: answers.clusterCounters,
     handle: ({ agent }) => agent.cluster.counters(),
   }),
   route('POST', '/v1/join', {
     role: 'admin',
-    summary: 'Join the cluster of these seeds. If that fails by HTTP, they are forgotten',
+    summary: 'Join through these seeds. Over HTTP, they are forgotten if the join fails',
     body: fields({ seeds: z.array(seedSchema).min(1, 'give a seed') }),
     answer: z.object({ members: z.int() }),
     handle: async ({ agent: { cluster }, body: { seeds }, context }) => {
@@ -44,7 +44,7 @@ export const nodeRoutes = [
   }),
   route('POST', '/v1/leave', {
     role: 'admin',
-    summary: 'Leave the cluster and end the agent',
+    summary: 'Leave the cluster and stop the agent',
     answer: z.object({ undelivered: z.record(z.string(), z.unknown()).optional() }),
     handle: async ({ agent }) => ({ undelivered: (await agent.cluster.leave()).undelivered }),
   }),

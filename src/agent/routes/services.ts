@@ -11,7 +11,7 @@ import { sendEvents } from '../api/send-events.ts';
 export const serviceRoutes = [
   route('GET', '/v1/services', {
     role: 'read',
-    summary: 'List the instances of all services, also those that are not healthy',
+    summary: 'List the instances of all services, including unhealthy ones',
     answer: answers.serviceInstances,
     handle: ({ agent }) => agent.cluster.services.all(),
   }),
@@ -30,7 +30,7 @@ export const serviceRoutes = [
   }),
   route('GET', '/v1/prometheus/targets', {
     role: 'read',
-    summary: 'List healthy instances for the HTTP service discovery of Prometheus',
+    summary: 'List healthy instances for Prometheus HTTP service discovery',
     query: { service: z.string().default(''), all: flag },
     answer: z.array(
       z.object({ targets: z.array(z.string()), labels: z.record(z.string(), z.string()) }),

@@ -29,13 +29,13 @@ export const stateRoutes = [
   ...readRoutes('/v1/map', 'the shared map', ({ cluster }) => cluster.map),
   route('GET', '/v1/aggregates/{key}', {
     role: 'read',
-    summary: 'Aggregate the numbers that live members have for a key of their state',
+    summary: 'Aggregate the numeric values of a state key across live members',
     answer: answers.aggregate,
     handle: ({ agent, path }) => agent.cluster.everywhere.aggregate(path.key),
   }),
   route('PUT', '/v1/state/{key}', {
     role: 'write',
-    summary: 'Write a key of the state of this node',
+    summary: 'Write a key in the state of this node',
     body: content,
     answer: answers.nothing,
     handle: ({ agent, body, path }) => {
@@ -45,13 +45,13 @@ export const stateRoutes = [
   }),
   route('DELETE', '/v1/state/{key}', {
     role: 'write',
-    summary: 'Delete a key of the state of this node',
+    summary: 'Delete a key in the state of this node',
     answer: deleted,
     handle: ({ agent, path }) => ({ deleted: agent.cluster.state.delete(path.key) }),
   }),
   route('PUT', '/v1/map/{key}', {
     role: 'write',
-    summary: 'Write a key of the shared map',
+    summary: 'Write a key in the shared map',
     body: content,
     answer: answers.nothing,
     handle: async ({ agent, body, path }) => {
@@ -61,7 +61,7 @@ export const stateRoutes = [
   }),
   route('DELETE', '/v1/map/{key}', {
     role: 'write',
-    summary: 'Delete a key of the shared map',
+    summary: 'Delete a key in the shared map',
     answer: deleted,
     handle: async ({ agent: { cluster }, path }) => {
       const deleted = cluster.map.has(path.key);

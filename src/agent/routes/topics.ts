@@ -32,7 +32,7 @@ export const topicRoutes = [
   }),
   route('GET', '/v1/topics/{topic}', {
     role: 'read',
-    summary: 'Follow the events of a topic, with replay: also the stored ones',
+    summary: 'Stream the events of a topic, including stored ones with replay',
     query: { replay: flag },
     events: answers.event,
     handle: ({ agent, context, path, query }) => {
@@ -48,7 +48,7 @@ export const topicRoutes = [
   }),
   route('POST', '/v1/traces', {
     role: 'read',
-    summary: 'Ask all members how a traced event reached them; without fields, the newest',
+    summary: 'Ask all members how a traced event reached them (by default, the newest)',
     body: fields({ origin: z.string().optional(), seq: z.int().optional() }),
     answer: answers.trace,
     handle: async ({ agent: { cluster }, body: { origin, seq } }) => {

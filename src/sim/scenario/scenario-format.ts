@@ -76,7 +76,7 @@ const address = shape(
 
 const names = defined(
   'names',
-  described('Names of nodes: n3, n0..n9, all, or a list of them.', oneOrMore(text)),
+  described('Node names: n3, n0..n9, all, or a list of them.', oneOrMore(text)),
 );
 
 const cut = { 'mode?': defined('mode', oneOf('drop', 'reject')), 'name?': text };
@@ -149,13 +149,13 @@ const config = defined('config', {
 const nodeList = list(
   fields({
     name: described('Name of a node, or of several, such as a1..a9.', text),
-    'member?': described('Name of the member, if several nodes claim one. Default: name.', text),
-    'atMs?': described('Time of the start. Default: 0.', time),
-    'stepMs?': described('Time from the start of one node to the next. Default: 0.', time),
+    'member?': described('Member name, if several nodes claim the same one. Default: name.', text),
+    'atMs?': described('When the node starts. Default: 0.', time),
+    'stepMs?': described('Delay between consecutive node starts. Default: 0.', time),
     'address?': described('Default: 10.0.0.1:7946 and so on.', address),
     'cluster?': described('Name of the cluster, if there are several.', text),
-    'zone?': described('Zone for latencies. With the option `zones`, also the tag `zone`.', text),
-    'config?': described('Options of this node, in addition to those of all nodes.', config),
+    'zone?': described('Latency zone. With the `zones` option, also sets the `zone` tag.', text),
+    'config?': described('Protocol options for this node, on top of the shared ones.', config),
   }),
 );
 
@@ -177,7 +177,7 @@ const network = fields({
     fields({ fraction, byMs: time }),
   ),
   'bandwidth?': described(
-    'Limit of the link of each node, as bitsPerSecond.',
+    'Bandwidth limit per node, as bitsPerSecond.',
     fields({ bitsPerSecond: number(1), 'queueBytesMax?': number(0) }),
   ),
 });
@@ -185,29 +185,29 @@ const network = fields({
 export const scenarioFormat = fields({
   'title?': described('A few words, shown above the results.', text),
   'description?': described('What happens, and what the run shows.', text),
-  nodes: described('Number of nodes, named n0, n1, … Or a list of nodes with names.', nodes),
+  nodes: described('Number of nodes (named n0, n1, …), or a list of named nodes.', nodes),
   'design?': described(
     'Protocol: hearsay (default), or another that `hearsay sim designs` lists.',
     text,
   ),
-  'config?': described('Options of the protocol for all nodes.', config),
+  'config?': described('Protocol options for all nodes.', config),
   'start?': described(
-    'seeded (default): the nodes join by their seeds. converged: they know each other.',
+    'seeded (default): nodes join through their seeds. converged: they already know each other.',
     oneOf('seeded', 'converged'),
   ),
   'topology?': described(
-    'For your own protocol: full (default), line, ring, grid, tree, or a list of edges.',
+    'For a custom protocol: full (default), line, ring, grid, tree, or a list of edges.',
     topologyFormat,
   ),
   'network?': described('Latency, loss and bandwidth of all links.', network),
   'timeline?': described('Faults and commands, each with its time.', timeline),
-  'untilMs?': described('End of the run. Default: 60 s after the last entry.', time),
-  'checks?': described('Guarantees that the run must keep.', list(check)),
-  'seed?': described('Equal seeds give equal runs. Default: 1.', integer(0)),
-  'wire?': described('Encodes every message. The results stay the same.', flag),
-  'security?': described('Adds the replay protection of encryption.', flag),
-  'snapshotEveryMs?': described('Mean time between two snapshots of each log.', duration(1)),
-  'faults?': described('Older name of `timeline`.', timeline),
+  'untilMs?': described('When the run ends. Default: 60 s after the last entry.', time),
+  'checks?': described('Guarantees to check during the run.', list(check)),
+  'seed?': described('Random seed. The same seed gives the same run. Default: 1.', integer(0)),
+  'wire?': described('Encodes every message, without changing the results.', flag),
+  'security?': described('Adds the replay protection used with encryption.', flag),
+  'snapshotEveryMs?': described('Mean time between snapshots of each log.', duration(1)),
+  'faults?': described('Former name of `timeline`.', timeline),
   'version?': described('Version of this format.', oneOf(1)),
   'build?': described('Program that wrote the file.', text),
 });
@@ -223,9 +223,9 @@ export const scenarioSchema: JsonSchema = {
 /** Adds the time of an entry, and how it is repeated. */
 function timed(types: Readonly<Record<string, Shapes>>): Record<string, Shapes> {
   const when = {
-    atMs: defined('atMs', described('Time after the start.', duration())),
-    'stepMs?': defined('stepMs', described('Time from one node to the next.', duration())),
-    'everyMs?': defined('everyMs', described('Time between two repetitions.', duration(1))),
+    atMs: defined('atMs', described('Time since the start of the run.', duration())),
+    'stepMs?': defined('stepMs', described('Delay between consecutive nodes.', duration())),
+    'everyMs?': defined('everyMs', described('Time between repetitions.', duration(1))),
     'times?': defined('times', described('Number of repetitions.', integer(1))),
   };
   return Object.fromEntries(
