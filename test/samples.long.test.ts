@@ -1,4 +1,4 @@
-/** Compiles the samples of the manual in strict mode. */
+/** Compiles the manual's samples and the doc comments' examples in strict mode. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -61,6 +61,27 @@ declare global {
 }
 `;
 
+/** Unlike a sample, an `@example` leaves out its imports. */
+const EXAMPLE_NAMES = `
+import { test } from 'node:test';
+import { joinCluster, shareCluster, type Cluster, type Referee } from 'hearsay';
+import { HearsayClient } from 'hearsay/client';
+import { createKeyvStore } from 'hearsay/keyv';
+import { kubernetesReferee } from 'hearsay/kubernetes';
+import { createMetrics } from 'hearsay/metrics';
+import { postgresReferee, postgresSeeds } from 'hearsay/postgres';
+import { explore, memoryReferee, refereeTests, World } from 'hearsay/testing';
+import Keyv from 'keyv';
+declare const pool: import('pg').Pool, id: string;
+declare const deliver: (mail: unknown) => void, myReferee: (url: string) => Referee;
+`;
+
+/** In the NestJS adapter's examples, `app` isn't an Express application. */
+const NEST_NAMES = `
+import { ClusterIoAdapter } from 'hearsay/nestjs/socket.io';
+declare const app: import('@nestjs/common').INestApplication;
+`;
+
 const TSCONFIG = {
   compilerOptions: {
     strict: true,
@@ -83,7 +104,7 @@ const TSCONFIG = {
   },
 };
 
-test('all samples compile', { timeout: BUILD_MS_MAX }, async () => {
+test('all samples and examples compile', { timeout: BUILD_MS_MAX }, async () => {
   ensureBuilt();
   await installProject('test/adapters/other-caches', project);
   rmSync(folder, { recursive: true, force: true });
@@ -94,7 +115,12 @@ test('all samples compile', { timeout: BUILD_MS_MAX }, async () => {
     .map((name) => join('docs', name));
   const samples = ['README.md', 'README.zh-CN.md', ...docs].flatMap(filesOf);
   expect(samples.length).toBeGreaterThan(80);
-  for (const { path, code } of samples) write(path, code);
+  // The lab is a building block, so it has no page in api/.
+  const examples = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => /(?<!\.test)\.ts$/.test(name) && !/^lab\b/.test(name))
+    .flatMap((name) => examplesOf(join('src', name)));
+  expect(examples.length).toBeGreaterThan(40);
+  for (const { path, code } of [...samples, ...examples]) write(path, code);
   write('docs/guide/scripts/cluster.mts', "export let cluster: import('hearsay').Cluster;");
   write('names.d.ts', NAMES);
   write('tsconfig.json', JSON.stringify(TSCONFIG));
@@ -112,6 +138,16 @@ function filesOf(page: string): { readonly path: string; readonly code: string }
       const name = /^\/\/ (\S+\.m?[jt]s)\n/.exec(code)?.[1] ?? `${index + 1}.${language}`;
       return { path: join(page.replace(/\.md$/, ''), name), code };
     });
+}
+
+/** Returns a file for each `@example` in a source file. An example ends at the next tag. */
+function examplesOf(source: string): { readonly path: string; readonly code: string }[] {
+  const text = readFileSync(join(root, source), 'utf8');
+  const names = source.includes('nestjs') ? NEST_NAMES : EXAMPLE_NAMES;
+  return [...text.matchAll(/\* @example\s(.*?)(?=\* @|\*\/)/gs)].map(([, lines = ''], index) => ({
+    path: join(source.replace(/\.ts$/, ''), `${index + 1}.ts`),
+    code: names + lines.replaceAll(/^ *\* ?/gm, ''),
+  }));
 }
 
 function write(path: string, text: string): void {

@@ -2,7 +2,14 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Application, Converter, ReflectionKind, ReflectionType } from 'typedoc';
+import {
+  Application,
+  Converter,
+  LiteralType,
+  ReflectionKind,
+  ReflectionType,
+  UnionType,
+} from 'typedoc';
 import { load as markdown } from 'typedoc-plugin-markdown';
 import { load as missingExports } from 'typedoc-plugin-missing-exports';
 import { root } from '../../scripts/checkout.mjs';
@@ -67,7 +74,9 @@ async function createApp(modules, options) {
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, before, Infinity);
   app.converter.on(Converter.EVENT_END, ({ project }) => {
     dropInternalConstructors(project);
-    dropInternalTypes(project, exported);
+    expandKeys(project, exported);
+    dropUntunableFields(project);
+    hideInternalTypes(project, exported);
   });
   return app;
 }
@@ -97,19 +106,44 @@ function dropInternalConstructors(project) {
   }
 }
 
-/** Keeps a type that is not exported only if an exported one names it, also through aliases. */
-function dropInternalTypes(project, exported) {
-  const kept = new Set(exported);
-  for (const model of kept) {
-    if (!exported.has(model) && !model.type) continue;
-    for (const used of namesIn([new ReflectionType(model)]))
-      if (!used.kindOf(ReflectionKind.Class) && !isComputation(used)) kept.add(used);
-  }
+/** Shows `keyof typeof TABLE` as a list of keys, if users can't import the table. */
+function expandKeys(project, exported) {
   for (const model of declarationsOf(project)) {
-    model.isUnexported = !exported.has(model);
-    if (!kept.has(model)) project.removeReflection(model);
+    const table = model.type?.operator === 'keyof' && model.type.target.queryType?.reflection;
+    if (!table || exported.has(table)) continue;
+    const keys = table.type.declaration.children.map(({ name }) => new LiteralType(name));
+    model.type = new UnionType(keys);
   }
 }
 
-const isComputation = ({ type, typeParameters }) => typeParameters && type?.type === 'conditional';
+/** Users only see `HearsayConfig` through `Tuning`, which omits these fields. */
+function dropUntunableFields(project) {
+  const find = (name) => declarationsOf(project).find((model) => model.name === name);
+  for (const { value } of find('NOT_TUNABLE')?.type.target.elements ?? [])
+    project.removeReflection(find('HearsayConfig').getChildByName([value]));
+}
+
+/**
+ * Lists an unexported type only if an exported one names it, directly or through aliases.
+ * Helpers are never listed: links lead to the types they name instead.
+ */
+function hideInternalTypes(project, exported) {
+  const all = declarationsOf(project);
+  for (const model of all) {
+    model.isUnexported = !exported.has(model);
+    model.isHidden = model.isUnexported;
+  }
+  const listed = new Set(all.filter((model) => exported.has(model)));
+  for (const model of listed) {
+    model.isHidden = false;
+    if (model.isUnexported && !model.type) continue;
+    for (const used of namesIn([new ReflectionType(model)])) if (!isHelper(used)) listed.add(used);
+  }
+}
+
+/** Values, generics and mapped types, which only exist to compute other types. */
+const isHelper = (model) =>
+  !model.kindOf(ReflectionKind.Interface | ReflectionKind.TypeAlias) ||
+  model.typeParameters !== undefined ||
+  model.type?.type === 'mapped';
 const declarationsOf = (project) => project.children.flatMap(({ children = [] }) => children);

@@ -32,7 +32,7 @@ class ModulePage extends MarkdownThemeContext {
     return paragraphs(
       '<!-- `npm run docs` makes this page from the comments in src/. -->',
       `# ${importPath(name)}`,
-      `All that you can import from \`${importPath(name)}\`. [API](${index}) lists all paths.`,
+      `Everything you can import from \`${importPath(name)}\`. [API](${index}) lists all paths.`,
       again.length > 0 && `Also exported here: ${this.#links(again)}.`,
       Object.entries(GROUPS).map(([title, kind]) =>
         this.#group(
@@ -42,7 +42,7 @@ class ModulePage extends MarkdownThemeContext {
       ),
       this.#group(
         'Types that are not exported',
-        children.filter((child) => child.isUnexported),
+        children.filter((child) => child.isUnexported && !child.isHidden),
       ),
     );
   }
@@ -185,7 +185,7 @@ class ModulePage extends MarkdownThemeContext {
 
   #type(type) {
     const text = `\`\` ${this.#plain(type)} \`\``.replace(/^`` ([^`]*) ``$/, '`$1`');
-    const used = namesIn([type]);
+    const used = listedNamesIn([type]);
     if (used.length === 1 && !type.declaration) return `[${text}](${this.urlTo(used[0])})`;
     return used.length === 0 ? text : `${text} (${this.#links(used)})`;
   }
@@ -204,7 +204,7 @@ class ModulePage extends MarkdownThemeContext {
   }
 
   #seeAlso(types) {
-    const used = namesIn(types);
+    const used = listedNamesIn(types);
     return used.length > 0 && `See ${this.#links(used)}.`;
   }
 
@@ -219,7 +219,7 @@ function titleOf(model) {
   // With a dot, the method `Cluster.counters` would have the anchor of the type `ClusterCounters`.
   if (!parent.kindOf(Kind.Module))
     return `${parent.name}: ${name.replace(/\[(.*)\]/, 'Symbol.$1')}()`;
-  const twins = parent.children.filter((one) => slug(one.name) === slug(name));
+  const twins = parent.children.filter((one) => !one.isHidden && slug(one.name) === slug(name));
   const number = twins.filter(({ id }) => id <= model.id).length;
   return `${name}${model.kindOf(Kind.Function) ? '()' : ''}${number > 1 ? ` (${number})` : ''}`;
 }
@@ -257,6 +257,16 @@ export function namesIn(types) {
   }
   for (const type of types) type?.visit(visitor);
   return [...found];
+}
+
+/** Like `namesIn`, but replaces each hidden alias with the listed types that it names. */
+function listedNamesIn(types) {
+  const found = new Set(namesIn(types));
+  for (const model of found) {
+    if (!model.isHidden || !model.kindOf(Kind.TypeAlias)) continue;
+    for (const used of namesIn([model.type])) found.add(used);
+  }
+  return [...found].filter((model) => !model.isHidden);
 }
 
 const code = (text) => `\`\`\`typescript\n${text};\n\`\`\``;

@@ -16,15 +16,15 @@ import { KeyvNamespaces } from './keyv-namespaces.ts';
 export interface KeyvStoreOptions {
   /** Name of the cache. Default: `keyv`. */
   readonly name?: string | undefined;
-  /** Memory for the entries in this process, in bytes. Default: 64 MiB. */
+  /** Memory limit for this process's entries, in bytes. Default: 64 MiB. */
   readonly bytesMax?: number | undefined;
-  /** Change it when the shape of the values changes, as for `cluster.cache`. Default: none. */
+  /** Change this when the shape of your values changes, as with `cluster.cache`. Default: none. */
   readonly version?: string | number | undefined;
 }
 
 /**
- * Returns a store for one `Keyv`. It is a cache: it drops entries to make room, after a day, and
- * after faults. So it is no place for logins.
+ * Creates a store for one `Keyv` instance. It's a cache, so it drops entries to make room, after a
+ * day, and after failures. Don't use it for login sessions.
  *
  * @example
  * const keyv = new Keyv({ store: createKeyvStore(cluster) });
@@ -37,7 +37,7 @@ export function createKeyvStore(cluster: Cluster, options: KeyvStoreOptions = {}
   return new KeyvStore(cluster, cluster.cache(name, { bytesMax, version }));
 }
 
-/** Store for Keyv and cache-manager, from {@link createKeyvStore}. Keyv calls its methods. */
+/** Store for Keyv and cache-manager, created by {@link createKeyvStore}. Keyv calls its methods. */
 export class KeyvStore {
   /** Keyv 5 requires this field. */
   readonly opts: Record<string, unknown> = {};
@@ -59,7 +59,7 @@ export class KeyvStore {
     this.#namespaces.count('', 1);
   }
 
-  /** Set by Keyv. Each entry has it as a tag, so that `clear` spares other namespaces. */
+  /** Set by Keyv. Each entry is tagged with it, so `clear` leaves other namespaces alone. */
   get namespace(): string | undefined {
     return this.#namespace;
   }
@@ -88,10 +88,10 @@ export class KeyvStore {
   }
 
   /**
-   * Replaces the value of a key for all processes. It expires after `ttlMs`, and after a day at the
-   * latest. If the key was deleted since a recent `get` of this store has missed it, the value
-   * may be older than that delete, so it is dropped, or kept for a second if the delete came from
-   * this store. Each miss affects one `set`. Rejects with VALUE_UNUSABLE or VALUE_TOO_LARGE.
+   * Replaces a key's value in all processes. It expires after `ttlMs`, or after a day at most. If a
+   * recent `get` on this store missed and the key has been deleted since, the value may predate the
+   * delete. It's then discarded, or kept for just one second if the delete came from this store.
+   * Each miss affects only one `set`. Rejects with VALUE_UNUSABLE or VALUE_TOO_LARGE.
    */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
     const keptMs = ttlMs ? Math.min(Math.max(1, ttlMs), TTL_MS_MAX) : TTL_MS_MAX;
@@ -129,7 +129,7 @@ export class KeyvStore {
     return (await Promise.all(keys.map((key) => this.delete(key)))).includes(true);
   }
 
-  /** Keyv listens for `error`. This store emits none, because its calls reject. */
+  /** Keyv listens for `error`, but this store never emits it: its methods reject instead. */
   on(event?: string): this {
     if (event === 'error') this.#users++;
     return this;

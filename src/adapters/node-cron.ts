@@ -9,7 +9,7 @@ import { checkCluster } from './check-cluster.ts';
 import { prepareJobs } from './prepare-jobs.ts';
 
 /**
- * Returns a coordinator for `setRunCoordinator` of node-cron, so that at most one process runs each
+ * Creates a coordinator for node-cron's `setRunCoordinator`, so that at most one process runs each
  * scheduled task. **Each task needs a `name` and `distributed: true`**, or it runs in every
  * process.
  *

@@ -48,23 +48,54 @@ import type { LockOptions } from '../features/locks/api/lock-options.ts';
 import { FeatureApis } from './feature-apis.ts';
 
 /**
- * The connection of this process to the others, as `joinCluster` returns it. "This node" means the
- * local end of it, and a member is any process that the cluster lists.
+ * This process's handle to the cluster, returned by `joinCluster`. "This node" means the local
+ * process, and a member is any process in the cluster's member list.
  *
- * After `leave()` or an eviction the last known data stays readable, and `join()` starts again.
+ * After `leave()` or an eviction, the last known data stays readable and `join()` rejoins.
  */
 export class Cluster implements AsyncDisposable {
   /** Name of this node, unique in the cluster. */
   readonly name: string;
-  /** Members that this node knows, itself included. */
+  /**
+   * The members known to this node, including itself.
+   *
+   * @example
+   * for (const { name, address } of cluster.members) console.log(name, address);
+   * const workers = cluster.members.where({ role: 'worker' });
+   */
   readonly members: Members;
-  /** Keys and values of this node that all members can read. */
+  /**
+   * This node's own key-value state, which all members can read.
+   *
+   * @example
+   * cluster.state.set('version', '2.4.0');
+   * for (const member of cluster.members) console.log(cluster.stateOf(member).get('version'));
+   */
   readonly state: OwnState;
-  /** Map that all members can read and write. */
+  /**
+   * A key-value map that all members can read and write.
+   *
+   * @example
+   * await cluster.map.set('flags/dark-mode', true);
+   * const isEnabled = cluster.map.get('flags/dark-mode') === true;
+   */
   readonly map: SharedMap;
-  /** Looks up a key in the `state` of all live members, for example to see who is online. */
+  /**
+   * Looks up a key in the `state` of all live members, for example to see who is online.
+   *
+   * @example
+   * cluster.state.set('connections', 12);
+   * const total = cluster.everywhere.sum('connections');
+   */
   readonly everywhere: Everywhere;
-  /** Services that members offer, with their health. */
+  /**
+   * Service discovery: the services that members offer, and their health.
+   *
+   * @example
+   * cluster.services.offer('search', { port: 8080 });
+   * const instance = cluster.services.pick('search');
+   * if (instance) await fetch(`http://${instance.address}/find`);
+   */
   readonly services: Services;
   readonly #node: Instances;
   readonly #apis: FeatureApis;
@@ -92,7 +123,7 @@ export class Cluster implements AsyncDisposable {
     return this.#node.lastInstance('self').self;
   }
 
-  /** Public key, role and period of validity of this node. Undefined without identities. */
+  /** This node's public key, role and validity period. Undefined unless identities are enabled. */
   get identity(): Grant | undefined {
     return this.#node.last?.protocol.grant;
   }
@@ -102,12 +133,12 @@ export class Cluster implements AsyncDisposable {
     return this.#node.last?.zones;
   }
 
-  /** Returns the state of a member, read-only. It is empty if the member is unknown. */
+  /** Returns a read-only view of a member's state, which is empty if the member is unknown. */
   stateOf(member: string | Pick<Member, 'name'>): MemberState {
     return new MemberState(this.#apis.state, typeof member === 'string' ? member : member.name);
   }
 
-  /** Phase of this node. Most methods need `running`; `setTags` also works while `joining`. */
+  /** Lifecycle phase. Most methods require `running`; `setTags` also works while `joining`. */
   get phase(): 'joining' | 'running' | 'leaving' | 'stopped' {
     return this.#node.phase;
   }
@@ -126,22 +157,22 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * True if this node can take work, for a readiness probe. False unless it is `running`, and while
-   * its certificate or identity is not valid or its process has too many open files. Also false
-   * while it waits for the data of an earlier process, for up to 60 s after it starts.
+   * True if this node can accept work. Use it for readiness probes. It's false if the node isn't
+   * `running`, its certificate or identity is invalid, or the process has too many open files. For
+   * up to 60 s after startup, it's also false while the node waits for an earlier process's data.
    */
   get isReady(): boolean {
     const { last, troubles } = this.#node;
     return this.phase === 'running' && !troubles.isDisabled && last?.awaitsData !== true;
   }
 
-  /** Reasons why this node cannot do all of its work, each with its `cause` and `why`. */
+  /** Problems that keep this node from working fully, each with a `cause` and a `why`. */
   get troubles(): Trouble[] {
     return this.#node.troubles.list();
   }
 
   /**
-   * Health score of this node, from 0 (healthy) to 8. It rises if the node is slow or cut off.
+   * This node's local health score, from 0 (healthy) to 8. It rises if the node is slow or cut off.
    *
    * @throws HearsayError NOT_RUNNING before the first join
    */
@@ -150,7 +181,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Number of items that this node has in memory, and of those it refused for lack of room.
+   * How many items this node holds in memory, and how many it rejected because of a limit.
    *
    * @throws HearsayError NOT_RUNNING before the first join
    */
@@ -159,7 +190,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Counters of the protocol and the network since the last join. For a rate, subtract two results.
+   * Returns protocol and network counters since the last join. Subtract two samples to get a rate.
    *
    * @throws HearsayError NOT_RUNNING before the first join
    */
@@ -178,7 +209,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Wall clock of this node: `Date.now()`, or the simulated time in a test.
+   * This node's wall-clock time: `Date.now()`, or the simulated time in a test.
    *
    * @throws HearsayError NOT_RUNNING
    */
@@ -193,14 +224,20 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves when this node has copied the cluster's state and map, has found that no running
-   * process has them, or has left. `joinCluster` waits for it up to `joinTimeoutMs`. Never rejects.
+   * Resolves once this node has copied the cluster's state and map, has found that no running
+   * process has them, or has left. `joinCluster` waits for this for up to `joinTimeoutMs`. Never
+   * rejects.
    */
   get synced(): Promise<void> {
     return this.#node.wrapPromise(this.#node.synced);
   }
 
-  /** Adds a listener for one type of event. It may call any method, also `leave()`. */
+  /**
+   * Adds a listener for one event type. The listener may call any method, including `leave()`.
+   *
+   * @example
+   * cluster.on('member-failed', ({ member }) => console.log(`${member.name} is down`));
+   */
   on<T extends ClusterEventType>(type: T, listener: Listener<T>, options?: SubscribeOptions): this {
     this.#node.listeners.add(type, listener, false, options);
     return this;
@@ -223,8 +260,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns all events for a `for await` loop, until the node leaves. If more than `bufferMax`
-   * events (default: 1,024) or 64 MiB are unread, `overflow` replaces the oldest.
+   * Returns an async iterator over all events, which ends when the node leaves. If more than
+   * `bufferMax` events (default: 1,024) or 64 MiB are unread, an `overflow` event replaces the
+   * oldest.
+   *
+   * @example
+   * for await (const event of cluster.events()) console.log(event.type);
    *
    * @throws HearsayError NOT_RUNNING
    */
@@ -235,9 +276,10 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Joins the cluster again after `leave()`, with the same listeners, handlers, tags and own state.
-   * Resolves when this node has the member list and, unless the timeout ends first, the state and
-   * the map. A running node contacts the given seeds, and resolves when it knows a member there.
+   * Rejoins the cluster after `leave()`, keeping this node's listeners, handlers, tags and state.
+   * Resolves once it has the member list and, unless it times out first, the state and the map. If
+   * the node is already running, it contacts the given seeds and resolves once it knows a member at
+   * one of them.
    *
    * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
    * IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
@@ -247,27 +289,36 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Leaves the cluster, for a graceful shutdown, or cancels a join. It does not end the process.
+   * Leaves the cluster gracefully, or cancels a join in progress. It doesn't exit the process.
    *
-   * First it aborts the signals of locks, and waits for their functions and for jobs without
-   * `voters`. Then it hands over events and writes that only this node has, and its cache entries.
-   * Each step takes at most `leaveTimeoutMs`. Then it informs the others, for at most 2 s, and
-   * closes its sockets.
+   * First it aborts the signals of held locks, and waits for their functions and for jobs without
+   * `voters`. Next it hands off its cache entries, and any events and writes that only this node
+   * has. Each step takes at most `leaveTimeoutMs`. Finally it spends up to 2 s notifying the other
+   * members, and closes its sockets.
    *
-   * Never rejects. In the result, `undelivered` names what no other member has received.
+   * Never rejects. The result's `undelivered` field lists anything no other member received.
+   *
+   * @example
+   * process.once('SIGTERM', async () => {
+   *   await cluster.leave();
+   *   process.exit();
+   * });
    */
   leave(): Promise<void & Closed> {
     // `void` keeps programs valid that return this promise as `Promise<void>`.
     return this.#apis.departure.leave() as Promise<void & Closed>;
   }
 
-  /** Calls `leave()` at the end of a block with `await using`. */
+  /** Calls `leave()` at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.leave();
   }
 
   /**
-   * Replaces all tags of this node. They are kept when this object joins again.
+   * Replaces all of this node's tags. They're kept across `leave()` and `join()`.
+   *
+   * @example
+   * cluster.setTags({ ...cluster.self.tags, role: 'worker' });
    *
    * @throws HearsayError TAGS_TOO_LARGE, BAD_OPTION, NOT_RUNNING
    */
@@ -287,10 +338,15 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Sends a query to all members, this node included, and returns their answers as they arrive.
-   * `options` can select members.
+   * Sends a query to all members, including this node, and returns their answers as they arrive.
+   * Use `options` to query only some members.
    *
-   * @param name text of 1 to 128 bytes
+   * @example
+   * for await (const answer of cluster.query<number>('uptime')) {
+   *   if (!('error' in answer)) console.log(answer.from, answer.value);
+   * }
+   *
+   * @param name a string of 1 to 128 bytes
    * @param payload JSON or a Uint8Array, at most 64 kB
    * @throws HearsayError NOT_RUNNING, QUERY_TOO_LARGE, TOO_MANY_QUERIES, VALUE_UNUSABLE,
    * BAD_OPTION, TAGS_TOO_LARGE or NOT_PERMITTED
@@ -300,7 +356,10 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Adds the handler that answers queries with this name. Returns a function that removes it.
+   * Registers the handler for queries with this name. Returns a function that removes it.
+   *
+   * @example
+   * cluster.answer('uptime', () => process.uptime());
    *
    * @throws UsageError HANDLER_TAKEN, or BAD_OPTION if the name starts with `hearsay:`
    */
@@ -313,14 +372,18 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Sends a message to one member, which may be this node, and resolves to the result of its
-   * handler. Handlers start at most once for each message, in the order of its sender.
+   * Sends a message to one member, which may be this node, and resolves to its handler's result.
+   * Each message is handled at most once, and handlers start in the order the sender sent the
+   * messages.
    *
    * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, MEMBER_LEAVING, SEND_TIMEOUT, NO_HANDLER,
    * HANDLER_FAILED, MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION, NOT_PERMITTED or
    * NOT_RUNNING.
    *
-   * @param name text of 1 to 128 bytes
+   * @example
+   * const length = await cluster.send<number>('worker-1', 'length', 'hello');
+   *
+   * @param name a string of 1 to 128 bytes
    * @param payload JSON or a Uint8Array, at most 1 MiB
    */
   send<R = Content | undefined>(
@@ -337,11 +400,14 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Sends a message that wants no reply to one member or several. It is encoded once, and keeps its
-   * order with `send`. It is lost if a receiver fails, or is out of reach for `timeoutMs`.
+   * Sends a fire-and-forget message to one or more members. It's encoded only once, and stays in
+   * order with `send` calls. It's lost if a receiver fails or is unreachable for `timeoutMs`.
    *
-   * Returns the names of the members that do not get it: they are not live, or too many messages
-   * wait for them.
+   * Returns the names of the members it skipped, because they aren't live or have too many messages
+   * queued.
+   *
+   * @example
+   * cluster.notify(cluster.members.where({ role: 'worker' }), 'reload');
    *
    * @throws HearsayError MESSAGE_TOO_LARGE, VALUE_UNUSABLE, BAD_OPTION, NOT_PERMITTED or
    * NOT_RUNNING
@@ -356,7 +422,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Adds the handler for `send` and `notify` with this name. Returns a function that removes it.
+   * Registers the handler for `send` and `notify` messages with this name. Returns a function that
+   * removes it.
+   *
+   * @example
+   * cluster.receive<string>('length', ({ payload }) => payload.length);
    *
    * @throws UsageError HANDLER_TAKEN, BAD_OPTION or NOT_PERMITTED
    */
@@ -371,13 +441,18 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Runs a scheduled job in at most one process. All processes call it with the same `key` and
-   * `due`, and the cluster chooses one. A job that is skipped or interrupted is not repeated.
+   * Runs a scheduled job in at most one process. Every process calls it with the same `key` and
+   * `due`, and the cluster picks one. A skipped or interrupted job isn't retried.
    *
-   * Rejects with the error of `run`, which then counts as run, or with VOTERS_DIFFER, JOB_TOO_OLD,
-   * QUEUE_FULL, BAD_OPTION, LOCKS_UNAVAILABLE, NOT_PERMITTED or NOT_RUNNING.
+   * Rejects with whatever `run` throws (the job still counts as run), or with VOTERS_DIFFER,
+   * JOB_TOO_OLD, QUEUE_FULL, BAD_OPTION, LOCKS_UNAVAILABLE, NOT_PERMITTED or NOT_RUNNING.
    *
-   * @param key names one run of a job, such as `report/2026-03-01`; 1 to 256 bytes
+   * @example
+   * const due = new Date();
+   * due.setUTCHours(24, 0, 0, 0); // The next midnight, which is the same in every process.
+   * await cluster.runOnce(`report/${due.toISOString()}`, { due }, sendReport);
+   *
+   * @param key identifies one run of a job, such as `report/2026-03-01`; 1 to 256 bytes
    */
   runOnce<Use = 'call'>(
     key: string,
@@ -388,16 +463,23 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Takes a distributed lock, calls `run`, and releases the lock when `run` has finished. Resolves
-   * to the result of `run`. Callers wait in line, without a time limit. Locks are not reentrant.
+   * Acquires a distributed lock, calls `run`, and releases the lock when `run` finishes. Resolves
+   * to its result. Callers queue for the lock, with no timeout. Locks are not reentrant.
    *
-   * Rejects with the error of `run`, LOCKS_UNAVAILABLE, LOCK_TIMEOUT, LOCK_NESTED, LOCK_LOST,
-   * TOO_MANY_LOCKS, ABORTED, QUEUE_FULL, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING.
+   * Rejects with whatever `run` throws, or with LOCKS_UNAVAILABLE, LOCK_TIMEOUT, LOCK_NESTED,
+   * LOCK_LOST, TOO_MANY_LOCKS, ABORTED, QUEUE_FULL, BAD_OPTION, NOT_PERMITTED or NOT_RUNNING.
    *
-   * @param name text of 1 to 128 bytes, or a list of up to 256 names that are granted together
+   * @example
+   * await cluster.lock('migrations', async () => {
+   *   await migrate();
+   * });
+   *
+   * @param name a string of 1 to 128 bytes, or an array of up to 256 names to acquire together
    */
   lock<T>(name: string | readonly string[], run: (lease: Lease) => T): Promise<Awaited<T>>;
-  /** Calls `run` under a distributed lock, with the options `leaseMs`, `timeoutMs` or `signal`. */
+  /**
+   * Calls `run` under a distributed lock, with options such as `leaseMs`, `timeoutMs` or `signal`.
+   */
   lock<T>(
     name: string | readonly string[],
     options: LockOptions & { readonly ifAvailable?: false | undefined },
@@ -405,14 +487,16 @@ export class Cluster implements AsyncDisposable {
   ): Promise<Awaited<T>>;
   /**
    * Calls `run` under a distributed lock. With `ifAvailable`, resolves to undefined if the lock is
-   * taken.
+   * already held.
    */
   lock<T>(
     name: string | readonly string[],
     options: LockOptions,
     run: (lease: Lease) => T,
   ): Promise<Awaited<T> | undefined>;
-  /** Calls `run` under one distributed lock. `Parameters<Cluster['lock']>` gives this form. */
+  /**
+   * Calls `run` under a single distributed lock. `Parameters<Cluster['lock']>` uses this overload.
+   */
   lock<T>(
     name: string,
     options: LockOptions,
@@ -426,23 +510,37 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Takes a distributed lock, and holds it until `release()` or the end of `await using`. It has
-   * the options and errors of `lock`, but cannot notice a call that waits for its own handle.
+   * Acquires a distributed lock and holds it until `release()` or the end of an `await using`
+   * block. It has the same options and errors as `lock`, but can't detect a caller deadlocking on a
+   * lock it already holds.
+   *
+   * @example
+   * await using lock = await cluster.acquire('migrations');
+   * await migrate();
    */
   acquire(
     name: string | readonly string[],
     options?: LockOptions & { readonly ifAvailable?: false | undefined },
   ): Promise<LockHandle>;
-  /** Takes a distributed lock. With `ifAvailable`, resolves to undefined if the lock is taken. */
+  /**
+   * Acquires a distributed lock. With `ifAvailable`, resolves to undefined if it's already held.
+   */
   acquire(name: string | readonly string[], options: LockOptions): Promise<LockHandle | undefined>;
   acquire(name: string | readonly string[], options: LockOptions = {}): Promise<unknown> {
     return this.#node.wrapPromise(this.#apis.locks.acquire(name, options));
   }
 
   /**
-   * Runs `run` in one process at a time (leader election), under the lock of this name. It should
-   * work until its `signal` is aborted. If it ends or throws, it runs again here or elsewhere,
-   * until `stop()` or `leave()`. For a timer or a consumer, give `{ start, stop }` instead.
+   * Runs `run` in one process at a time (leader election), holding the lock with this name. The
+   * function should keep working until its `signal` is aborted. If it returns or throws, it's
+   * restarted here or elsewhere, until `stop()` or `leave()`. For a timer or a queue consumer, pass
+   * `{ start, stop }` instead.
+   *
+   * @example
+   * cluster.singleton('importer', {
+   *   start: () => setInterval(importNewItems, 60_000),
+   *   stop: (timer) => clearInterval(timer),
+   * });
    *
    * @throws HearsayError LOCKS_UNAVAILABLE, HANDLER_TAKEN, BAD_OPTION, NOT_PERMITTED,
    * TOO_MANY_LOCKS or NOT_RUNNING
@@ -455,7 +553,7 @@ export class Cluster implements AsyncDisposable {
   ): Singleton & NoInfer<Use>;
   // Mocks and `Parameters` take their types from the last form, so that stays as it was released.
   // A fake gets the types of its parameters only if both forms have the same type parameters.
-  /** Runs a function in one process at a time. It should work until its `signal` is aborted. */
+  /** Runs a function in one process at a time. It should run until its `signal` is aborted. */
   // oxlint-disable-next-line typescript/no-explicit-any
   singleton<_T, _Use = AsyncDisposable, _By extends 'fake' = any>(
     name: string,
@@ -466,22 +564,28 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Lists all locks that are held in the cluster, with their holders and waiters. Rejects with
+   * Lists all locks held in the cluster, with their holders and waiters. Rejects with
    * LOCKS_UNAVAILABLE, NOT_RUNNING, or LOCK_TIMEOUT if there is no lock leader for 3 s.
    */
   locks(): Promise<LockInfo[]> {
     return this.#node.wrapPromise(this.#apis.lockNode.report());
   }
 
-  /** Says whether locks can be granted, and if not, why. Needs no network request. */
+  /** Whether locks can be granted, and if not, why. Makes no network request. */
   get lockStatus(): LockStatus {
     return this.#apis.lockNode.status();
   }
 
   /**
-   * Returns the cache of this name, which all members that open it share.
+   * Returns the cache with this name, shared by all members that open it.
    *
-   * @throws UsageError NOT_PERMITTED, or BAD_OPTION, also if it is open with other options
+   * @example
+   * const users = cluster.cache<User>('users', { ttlMs: 60_000 });
+   * const user = await users.getOrLoad(id, () => database.findUser(id));
+   *
+   * @throws UsageError BAD_OPTION if an option is invalid, or the cache is already open with
+   * different options
+   * @throws UsageError NOT_PERMITTED
    */
   cache<T = unknown>(name: string, options?: CacheOptions<T>): Cache<T> {
     return this.#apis.caches.open(name, options) as Cache<T>;
@@ -489,6 +593,10 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Returns a ring, which assigns each key to one live member (sharding by consistent hashing).
+   *
+   * @example
+   * const ring = cluster.ring('tenants');
+   * const myTenants = tenants.filter((tenant) => ring.isMine(tenant));
    *
    * @throws UsageError BAD_OPTION
    */
@@ -501,9 +609,16 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Returns a topic for pub/sub: any member publishes events, and the listeners of all get them.
+   * Returns a pub/sub topic. Any member can publish, and listeners on all members get the events.
    *
-   * @param name text of 1 to 128 bytes
+   * @example
+   * const deploys = cluster.topic<{ sha: string }>('deploys');
+   * deploys.on((notice) => {
+   *   if (notice.type === 'event') console.log(notice.value.sha);
+   * });
+   * await deploys.publish({ sha: 'a1b2c3' });
+   *
+   * @param name a string of 1 to 128 bytes
    * @throws UsageError BAD_TOPIC
    */
   topic<T = Content>(name: string): Topic<T> {

@@ -1,7 +1,7 @@
 import type { Cluster } from './cluster.ts';
 import type { TroubleCause } from './trouble-causes.ts';
 
-/** Body of the health routes. It has no details, because these routes need no token. */
+/** Response body of the health routes. It omits details, because these routes need no token. */
 export function healthOf({ phase, troubles }: Cluster): {
   readonly phase: Cluster['phase'];
   readonly troubles?: readonly TroubleCause[];

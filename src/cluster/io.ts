@@ -7,8 +7,8 @@ import type { ClusterOf } from './contract/typed-cluster.ts';
 export type { Signal };
 
 /**
- * Access to the network, time and random numbers for a {@link Program}. A program that uses only
- * this object runs unchanged in a simulated world, and each run with the same seed is identical.
+ * Gives a {@link Program} access to the network, time and random numbers. A program that uses only
+ * this object runs unchanged in a simulated world, where runs with the same seed are identical.
  */
 export interface Io {
   /** Name of the program. */
@@ -19,11 +19,11 @@ export interface Io {
   readonly now: () => number;
   /** Resolves after `ms` milliseconds. */
   readonly sleep: (ms: number) => Promise<void>;
-  /** Random number from 0 up to 1, like `Math.random()`. */
+  /** Returns a random number in [0, 1), like `Math.random()`. */
   readonly random: () => number;
   /** Aborted when the program ends. Use it to close files, servers and connections. */
   readonly signal: Signal;
-  /** Waits for a real file or server. A simulated world stops its clock meanwhile. */
+  /** Waits for real I/O, such as a file or server. A simulated world pauses its clock meanwhile. */
   readonly external: <T>(promise: Promise<T>) => Promise<T>;
   /** Prints a line. */
   readonly log: (text: string) => void;

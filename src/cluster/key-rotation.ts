@@ -5,17 +5,21 @@ export const ROTATION_STEPS = ['prepare', 'install', 'use', 'remove'] as const;
 
 /** Options of `rotateKeys`. */
 export interface RotateKeysOptions {
-  /** The new secret. Default: a random one, if each member can save it in its `secretFile`. */
+  /**
+   * The new secret. Default: a random one, provided every member can save it to its `secretFile`.
+   */
   readonly secret?: string | undefined;
-  /** Goes on although members have failed. They need the new secret to return. Default: false. */
+  /**
+   * Proceeds even if some members have failed. They need the new secret to rejoin. Default: false.
+   */
   readonly force?: boolean | undefined;
-  /** Time for a member to confirm a step: 1 to 600,000 ms. Default: 5,000. */
+  /** How long each member has to confirm a step: 1 to 600,000 ms. Default: 5,000. */
   readonly timeoutMs?: number | undefined;
   /** Called after each step. */
   readonly onProgress?: ((progress: RotationProgress) => void) | undefined;
 }
 
-/** Argument of `onProgress` during `rotateKeys`. */
+/** Passed to `onProgress` during `rotateKeys`. */
 export interface RotationProgress {
   /** The step that has finished: `prepare`, `install`, `use` or `remove`, in this order. */
   readonly step: (typeof ROTATION_STEPS)[number];
@@ -27,10 +31,10 @@ export interface RotationProgress {
 export interface RotatedKeys {
   /** Fingerprint of the new secret. */
   readonly fingerprint: string;
-  /** Number of members that have only the new secret now. */
+  /** Number of members that now have only the new secret. */
   readonly members: number;
-  /** Members that have the new secret only in memory. Configure it there before they restart. */
+  /** Members that hold the new secret only in memory. Update their config before they restart. */
   readonly unsaved: readonly string[];
-  /** Members that had failed, or have left meanwhile. They need the new secret to return. */
+  /** Members that had failed, or left during the rotation. They need the new secret to rejoin. */
   readonly excluded: readonly string[];
 }

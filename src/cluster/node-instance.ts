@@ -232,16 +232,16 @@ interface InstanceSnapshot {
   readonly resources: readonly ResourceUsage[];
 }
 
-/** Counters of this node since it joined. */
+/** This node's counters since it joined. */
 export interface ClusterCounters {
   /** Health score of this node, from 0 (healthy) to 8. */
   readonly health: number;
-  /** Probes, suspicions, failures and exchanges of member lists. */
+  /** Probes, suspicions, failures and member list exchanges. */
   readonly protocol: ProtocolCounters;
   /** Items and bytes in queues and tables, with their limits. */
   readonly resources: readonly ResourceUsage[];
   /** Packets, streams and rejected input. Undefined in a simulation. */
   readonly host: HostCounters | undefined;
-  /** Errors and rejections of the program's listeners, also before the last join. */
+  /** Number of times your listeners threw or rejected, including before the last join. */
   readonly listenerErrors: number;
 }

@@ -14,22 +14,22 @@ export const TROUBLES = {
 } as const;
 
 /**
- * Kind of a problem in `cluster.troubles`:
+ * Kind of problem in `cluster.troubles`:
  *
- * - `tls`, `identity`: the certificate or the identity is not valid now.
+ * - `tls`, `identity`: the certificate or the identity isn't currently valid.
  * - `descriptors`: the process has too many open files.
  * - `suspected`: other members often get no reply from this node.
  * - `disk`: the data directory cannot be written.
  * - `clock`: the clock is ahead, so members reject writes to the map.
- * - `refused`: another node refuses the identity.
+ * - `refused`: another node rejects this node's identity.
  * - `tcp-in`, `tcp-out`: incoming or outgoing TCP connections fail.
  */
 export type TroubleCause = keyof typeof TROUBLES;
 
-/** A reason why a running node cannot do all of its work. */
+/** A problem that keeps a running node from working fully. */
 export interface Trouble {
-  /** Kind of the problem, for programs. */
+  /** Machine-readable kind of problem. */
   readonly cause: TroubleCause;
-  /** What is wrong, for people. */
+  /** Human-readable description of the problem. */
   readonly why: string;
 }

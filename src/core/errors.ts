@@ -89,11 +89,11 @@ export const ERROR_CODES = {
 /** The `code` of a {@link HearsayError}. Codes are never renamed. */
 export type ErrorCode = keyof typeof ERROR_CODES;
 
-/** Base class of the errors of hearsay. Compare its `code`, because the message may change. */
+/** Base class of all hearsay errors. Check its `code`, because messages may change. */
 export class HearsayError extends Error {
   /** Name of the error's class. */
   override readonly name: string = 'HearsayError';
-  /** Says what has failed, such as `LOCK_TIMEOUT`. {@link ERROR_CODES} describes each code. */
+  /** Identifies the failure, such as `LOCK_TIMEOUT`. {@link ERROR_CODES} describes each code. */
   readonly code: ErrorCode;
 
   constructor(code: ErrorCode, message: string, options?: { readonly cause?: unknown }) {
@@ -102,7 +102,7 @@ export class HearsayError extends Error {
   }
 }
 
-/** Wrong use by the calling code or the configuration. The message says what to do. */
+/** A mistake in the calling code or the configuration. The message says how to fix it. */
 export class UsageError extends HearsayError {
   /** Name of the error's class. */
   override readonly name: string = 'UsageError';

@@ -2,7 +2,7 @@
 export interface TextLogger {
   /** Logs a detail for debugging. */
   debug(text: string): void;
-  /** Logs a normal change. */
+  /** Logs a routine event. */
   info(text: string): void;
   /** Logs a problem that may need attention. */
   warn(text: string): void;

@@ -9,42 +9,44 @@ import { createNode, joinNode } from './create-node.ts';
 import { liveClusterOf } from './live-cluster.ts';
 
 /**
- * Connects this process to the other processes of its application. On one machine, that needs no
- * setup. On several, set `HEARSAY_SECRET`, and give a `referee` or `HEARSAY_JOIN`. Options that you
- * pass override these variables.
+ * Connects this process to the other processes of your application. On a single machine, no setup
+ * is needed. Across machines, set `HEARSAY_SECRET`, plus either `HEARSAY_JOIN` or a `referee` (an
+ * external arbiter such as Postgres). Options override environment variables.
  *
- * Call it once in each process, because each call adds a member. If a framework loads your module
- * again, as for a hot reload, use `shareCluster`.
+ * Call it once per process, because each call adds a member. If your framework loads modules more
+ * than once, as with hot reloading, use `shareCluster`.
  *
  * @example
  * const cluster = await joinCluster();
+ * console.log(`${cluster.name} is one of ${cluster.members.size} members`);
  *
- * @typeParam C the contract: names and values of topics, messages, queries, keys and caches
+ * @typeParam C the contract: the names and types of your topics, messages, queries, keys and caches
  * @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or NO_SECRET if it cannot find its replicas
- * @throws HearsayError FOLDER_UNUSABLE, and the errors of a call with `name`
+ * @throws HearsayError FOLDER_UNUSABLE, or any error of the overload that takes `name`
  */
 export function joinCluster<C extends Contract<C> = never>(
   options?: DiscoveryOptions,
 ): Promise<ClusterOf<C>>;
 /**
- * Joins a cluster under a name of your choice. The option `name` turns discovery off, so pass
- * `seeds` and `secret` yourself: `HEARSAY_JOIN` and `HEARSAY_SECRET` are ignored.
+ * Joins a cluster under a name of your choice. Setting `name` disables discovery, so pass `seeds`
+ * and `secret` yourself: `HEARSAY_JOIN` and `HEARSAY_SECRET` are ignored.
  *
- * Resolves when a seed has accepted the node and sent its member list. Without seeds, starts a new
- * cluster and resolves at once. If it rejects, all sockets are closed.
+ * Resolves once a seed has accepted the node and sent its member list. Without seeds, it starts a
+ * new cluster and resolves immediately. If it rejects, all sockets are closed.
  *
  * @example
  * const cluster = await joinCluster({ name: 'api-1', seeds: ['10.0.0.4:7946'] });
  * cluster.on('member-failed', ({ member }) => console.log(member.name, 'failed'));
  *
- * @throws UsageError BAD_OPTION, BAD_SECRET, TAGS_TOO_LARGE or NOT_LOOPBACK for a wrong option
- * @throws HearsayError PORT_IN_USE or ADDRESS_UNAVAILABLE if `bind` fails
- * @throws HearsayError DATA_DIR_TAKEN, DATA_DIR_FOREIGN or DATA_DIR_UNUSABLE if `dataDir` fails
+ * @throws UsageError BAD_OPTION, BAD_SECRET, TAGS_TOO_LARGE or NOT_LOOPBACK if an option is invalid
+ * @throws HearsayError PORT_IN_USE or ADDRESS_UNAVAILABLE if it can't listen on `bind`
+ * @throws HearsayError DATA_DIR_TAKEN, DATA_DIR_FOREIGN or DATA_DIR_UNUSABLE if it can't use
+ * `dataDir`
  * @throws HearsayError NAME_TAKEN if a live member has this name
- * @throws HearsayError JOIN_TIMEOUT if no seed accepts the node in time, or STREAM_BLOCKED if
- * the seeds answer only by UDP. It fails at once with WRONG_CLUSTER or WRONG_KEY if all seeds have
- * another cluster name or secret. With `retry`, it keeps trying in all of these cases.
- * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed refuses `identity`
+ * @throws HearsayError JOIN_TIMEOUT if no seed accepts the node in time, or STREAM_BLOCKED if the
+ * seeds respond only over UDP. It fails immediately with WRONG_CLUSTER or WRONG_KEY if all seeds
+ * have a different cluster name or secret. With `retry`, it keeps trying in all of these cases.
+ * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed rejects `identity`
  * @throws HearsayError ABORTED if `signal` is aborted
  */
 export function joinCluster<_C extends Contract<_C> = never>(
@@ -57,9 +59,9 @@ export async function joinCluster(options: DiscoveryOptions = {}): Promise<Clust
 }
 
 /**
- * Reads the files of the options `tls` and `identity` again. Returns the options that have changed.
+ * Reloads the files named in the `tls` and `identity` options. Returns the options that changed.
  *
- * @throws UsageError BAD_OPTION or BAD_IDENTITY, and nothing changes
+ * @throws UsageError BAD_OPTION or BAD_IDENTITY, in which case nothing changes
  */
 export function reloadCertificates(cluster: Cluster): ('tls' | 'identity')[] {
   return liveClusterOf('reloadCertificates', cluster).credentials.load();

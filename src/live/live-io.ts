@@ -2,7 +2,9 @@ import { setTimeout } from 'node:timers/promises';
 import type { Io } from '../cluster/io.ts';
 import { joinCluster } from './join-cluster.ts';
 
-/** Returns the {@link Io} of a real network, for a program that also runs in simulated worlds. */
+/**
+ * Returns an {@link Io} backed by the real network, for programs that also run in simulated worlds.
+ */
 export function liveIo(name: string, { signal }: { readonly signal?: AbortSignal } = {}): Io {
   return {
     name,

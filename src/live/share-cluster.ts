@@ -8,26 +8,26 @@ import type { ClusterSetup, ShareOptions } from './share-options.ts';
 import { sharedNode } from './shared-node.ts';
 
 /**
- * Joins the cluster once for the whole process, and calls `setup` with it. Use it in place of
- * `joinCluster` where a framework loads a module several times, as Next.js and Vite do.
+ * Joins the cluster once per process, and calls `setup` with it. Use it instead of `joinCluster` if
+ * your framework loads a module more than once, as Next.js and Vite do.
  *
- * A later call with the same `key` ends the handlers, listeners, singletons and offers that `setup`
- * has added, and calls the new function. With NODE_ENV=production the first function stays. A build
- * joins nothing, and calls no `setup`.
+ * A later call with the same `key` removes the handlers, listeners, singletons and offers added by
+ * the previous `setup`, then calls the new one. With NODE_ENV=production, the first one stays in
+ * place. During a build, it neither joins nor calls `setup`.
  *
  * @example
  * export const cluster = await shareCluster('mail', (cluster) => {
  *   cluster.receive('mail', ({ payload }) => deliver(payload));
  * });
  *
- * @param key a name for this `setup`; give each module its own
- * @throws HearsayError like `joinCluster`, and the error of `setup`
+ * @param key identifies this `setup`; use a different key in each module
+ * @throws HearsayError as for `joinCluster`, or whatever `setup` throws
  */
 export function shareCluster<C extends Contract<C> = never>(
   key: string,
   setup: ClusterSetup<NoInfer<ClusterOf<C>>>,
 ): Promise<ClusterOf<C>>;
-/** Joins the cluster once for the whole process, with options, and calls `setup` with it. */
+/** Joins the cluster once per process with these options, and calls `setup` with it. */
 export function shareCluster<C extends Contract<C> = never>(
   key: string,
   options: ShareOptions,

@@ -5,37 +5,37 @@ import { BUFFERED_UPDATES_MAX } from './dissemination/push-pull.ts';
 import { INDIRECT_PINGS_MAX } from './swim/ping-request-handler.ts';
 import type { Parts } from './parts.ts';
 
-/** Number of items in memory, and of those rejected because of a limit. */
+/** Counts of items in memory, and of items rejected because of a limit. */
 export interface ResourceCounts {
-  /** Known members of any status; at most as many as the address book has routes. */
+  /** Known members in any status, limited by the size of the address table. */
   readonly members: number;
-  /** Members that are suspected now. */
+  /** Members that are currently suspected. */
   readonly suspicions: number;
   /** Tombstones: dead, left and evicted members. */
   readonly certificates: number;
   /** Members in the broadcast queue. */
   readonly hot: number;
-  /** Indirect pings for other nodes; at most 1,024. */
+  /** Indirect pings on behalf of other nodes; at most 1,024. */
   readonly relays: number;
-  /** Open join requests; at most 1,024. */
+  /** Pending join requests; at most 1,024. */
   readonly admissions: number;
   /** Updates in incomplete push-pulls; at most 131,072. */
   readonly told: number;
   /** Members to which this node recently opened a stream; at most 4,096. */
   readonly dialled: number;
-  /** Items of the features in use. */
+  /** Item counts for the features in use. */
   readonly parts: Readonly<Record<string, number>>;
-  /** Rejected since the start of this instance. */
+  /** Items rejected since this instance started. */
   readonly turnedAway: {
     /** Updates with a generation more than a day in the future. */
     readonly starts: number;
-    /** Updates about members for which the address book had no room. */
+    /** Updates about members that didn't fit in the address table. */
     readonly members: number;
     readonly relays: number;
     readonly admissions: number;
     /** Push-pull requests. */
     readonly exchanges: number;
-    /** Push-pulls dropped because too many or too large ones were incomplete. */
+    /** Push-pulls dropped because the incomplete ones were too many or too large. */
     readonly readings: number;
     /** Rejected by the features. */
     readonly [what: string]: number;

@@ -14,28 +14,34 @@ import { GROUP_METRICS, groupOf } from './metrics-group.ts';
 /** Options of {@link createMetrics}. */
 export interface MetricsOptions {
   /**
-   * Name for the processes that share one HTTP port. Whichever of them is scraped reports the
-   * metrics of all, with the label `member`. With false, this process reports only its own.
-   * Default: the workers of one application of pm2 or `node:cluster` are a group.
+   * Group name for processes that share an HTTP port. Whichever one is scraped reports metrics for
+   * the whole group, with a `member` label. Set to false to report only this process's metrics.
+   * Default: the workers of a pm2 or `node:cluster` application form a group.
    */
   readonly group?: string | false | undefined;
 }
 
-/** Prometheus metrics of a process, from {@link createMetrics}. */
+/** A process's Prometheus metrics, created by {@link createMetrics}. */
 export interface Metrics {
-  /** Value for the header `Content-Type`. */
+  /** Value for the `Content-Type` header. */
   readonly contentType: string;
   /**
-   * Resolves to the metrics in the text format of Prometheus.
+   * Resolves to the metrics in the Prometheus text format.
    *
-   * @param others metrics of another library to include; they win if a name occurs in both
+   * @param others metrics from another library to include; they take precedence if names collide
    */
   text(others?: string): Promise<string>;
 }
 
 /**
- * Returns the Prometheus metrics of this process, for a route of your own. Call it when the process
- * starts, so that the other processes of its `group` can include it in their answers.
+ * Returns this process's Prometheus metrics, to serve from your own route. Call it at startup, so
+ * the other processes in its `group` can include it in their responses.
+ *
+ * @example
+ * const metrics = createMetrics(cluster);
+ * app.get('/metrics', async (_, response) => {
+ *   response.type(metrics.contentType).send(await metrics.text());
+ * });
  *
  * @throws UsageError BAD_OPTION, or NOT_PERMITTED in a group
  */

@@ -11,19 +11,19 @@ import { Schedule } from './schedule.ts';
 /** Options of {@link ClusterJob}. */
 export interface ClusterJobOptions {
   /**
-   * Time zone of the cron expression, such as `Europe/Berlin`. Default: the time zone of the
-   * process, which must then be the same in all processes.
+   * Time zone of the cron expression, such as `Europe/Berlin`. Default: the process's time zone,
+   * which must then be the same in all processes.
    */
   readonly timeZone?: string | undefined;
-  /** Time to decide which process runs the job, in ms. Default: as in `cluster.runOnce`. */
+  /** How long to wait for a process to be chosen, in ms. Default: as for `cluster.runOnce`. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Argument of a method that is decorated with {@link ClusterJob}. */
+/** Argument passed to a method decorated with {@link ClusterJob}. */
 export interface ScheduledRun {
-  /** The scheduled time, also if the run starts late. */
+  /** The scheduled time, even if the run starts late. */
   readonly due: Date;
-  /** Is aborted when the application shuts down. */
+  /** Aborted when the application shuts down. */
   readonly signal: AbortSignal;
 }
 
@@ -39,9 +39,9 @@ type DecoratorFor<Argument> = <Method extends (argument: Argument) => unknown>(
 ) => void;
 
 /**
- * Runs a method in at most one process for each time of a cron expression.
+ * Runs a method on a cron schedule, in at most one process each time.
  *
- * @param name identifies the job in all processes and releases; 1 to 128 bytes
+ * @param name identifies the job across processes and releases; 1 to 128 bytes
  * @param cron five fields, or six with the seconds first
  * @throws UsageError BAD_OPTION
  */
@@ -60,7 +60,7 @@ export function ClusterJob(
 }
 
 /**
- * Runs a method in one process at a time. It must run until the signal of its lease is aborted.
+ * Runs a method in one process at a time. It must run until its lease's signal is aborted.
  *
  * @throws UsageError BAD_OPTION
  */

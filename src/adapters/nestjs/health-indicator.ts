@@ -13,7 +13,7 @@ export class ClusterHealthIndicator {
     this.#cluster = cluster;
   }
 
-  /** Reports `up` under this key while `cluster.isReady` is true. Needs no network request. */
+  /** Reports `up` under this key while `cluster.isReady` is true. Makes no network request. */
   isHealthy(key: string = 'cluster'): Record<string, Health> {
     return { [key]: { status: this.#cluster.isReady ? 'up' : 'down', ...healthOf(this.#cluster) } };
   }

@@ -18,7 +18,7 @@ export class ClusterIoAdapter extends IoAdapter {
   readonly #names = new Set<string>();
 
   /**
-   * @param options those of `createAdapter` and of `IoAdapter`
+   * @param options options for `createAdapter` and `IoAdapter`
    * @throws UsageError BAD_OPTION
    */
   constructor(app: INestApplicationContext, options: SocketAdapterOptions & IoAdapterOptions = {}) {
@@ -29,7 +29,7 @@ export class ClusterIoAdapter extends IoAdapter {
     this.#options = options;
   }
 
-  /** NestJS creates one server for each port and path of the gateways. */
+  /** Called by NestJS once for each port and path that the gateways use. */
   override createIOServer(
     port: number | undefined,
     options?: Parameters<Create>[1],

@@ -13,11 +13,11 @@ import { noteModule } from './missing-module.ts';
 
 /** Options of {@link HearsayModule.forRootAsync}. */
 export interface HearsayModuleAsyncOptions {
-  /** Modules that export the providers of `inject`. */
+  /** Modules that export the providers listed in `inject`. */
   readonly imports?: ModuleMetadata['imports'];
   /** Providers to pass to `useFactory`. */
   readonly inject?: FactoryProvider['inject'];
-  /** Gets the providers of `inject`, and returns the options of `joinCluster`. */
+  /** Receives the providers listed in `inject`, and returns the options for `joinCluster`. */
   readonly useFactory: FactoryProvider<DiscoveryOptions>['useFactory'];
 }
 

@@ -9,7 +9,7 @@ import { SharedHits } from '../rate-limit/shared-hits.ts';
 
 /** Storage for `@nestjs/throttler`, which calls its methods. */
 export interface ClusterThrottlerStorage {
-  /** Counts a request. Takes milliseconds and returns seconds, as the throttler demands. */
+  /** Counts a request. Takes milliseconds and returns seconds, as the throttler requires. */
   increment(
     key: string,
     ttl: number,
@@ -27,8 +27,8 @@ export interface ClusterThrottlerStorage {
 }
 
 /**
- * Returns the `storage` of `ThrottlerModule`. One serves all throttlers and routes. The default of
- * `name` is `throttler`.
+ * Creates the `storage` for `ThrottlerModule`. One instance serves all throttlers and routes.
+ * `name` defaults to `throttler`.
  *
  * @throws UsageError BAD_OPTION, HANDLER_TAKEN or NOT_PERMITTED
  */

@@ -18,7 +18,7 @@ import { createUseCacheHandler, type UseCacheHandler } from './use-cache-handler
 
 /** Options of {@link createCacheHandler} for a node with a fixed `name`. */
 export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> {
-  /** Memory for the entries of each of the two caches, in bytes. Default: 50 MiB. */
+  /** Memory limit for each of the two caches, in bytes. Default: 50 MiB. */
   readonly cacheBytesMax?: number | undefined;
 }
 
@@ -26,21 +26,21 @@ type Options = ShareOptions & Pick<CacheHandlerOptions, 'cacheBytesMax'>;
 
 /** Class for `cacheHandler`. Its static methods are the handler for `cacheHandlers`. */
 export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
-  /** Resolves with the node of this process. Undefined in a build and while it is not joined. */
+  /** Resolves to this process's node, or to undefined during a build or while it isn't joined. */
   getCluster(): Promise<Cluster | undefined>;
 }
 
 /**
- * Returns a cache handler for Next.js, with which `revalidateTag` and `revalidatePath` reach all
+ * Creates a Next.js cache handler that makes `revalidateTag` and `revalidatePath` reach all
  * processes.
  *
- * It joins the cluster as `shareCluster` does, and uses the same node. During a build it does not
- * join. Later calls return the first handler, because Next.js loads a module once for each bundle.
+ * It joins the cluster like `shareCluster`, and uses the same node. It doesn't join during a build.
+ * Later calls return the first handler, because Next.js loads a module once per bundle.
  *
- * @throws UsageError for a wrong option, an old Next.js, or a role that may not update tags
+ * @throws UsageError if an option is invalid, Next.js is too old, or the role may not update tags
  */
 export function createCacheHandler(options?: Options): CacheHandler;
-/** Returns a cache handler for Next.js whose node has a fixed `name`, and so needs `seeds`. */
+/** Creates a Next.js cache handler whose node has a fixed `name`, and therefore needs `seeds`. */
 export function createCacheHandler(options: CacheHandlerOptions): CacheHandler;
 export function createCacheHandler(options: Options = {}): CacheHandler {
   if (typeof options !== 'object' || options === null || 'signal' in options) {

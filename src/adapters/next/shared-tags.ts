@@ -11,7 +11,7 @@ import {
   type TagUpdate,
 } from './update-sender.ts';
 
-/** Profile of `revalidateTag`. `expire` is in seconds. */
+/** The profile passed to `revalidateTag`. `expire` is in seconds. */
 export interface Durations {
   readonly expire?: number | undefined;
 }

@@ -6,7 +6,7 @@ import type { Durations, SharedTags } from './shared-tags.ts';
 export interface UseCacheEntry {
   readonly value: ReadableStream<Uint8Array>;
   readonly tags: string[];
-  /** Start of the computation, in ms. The other times are durations in seconds. */
+  /** When the computation started, in ms. The other times are durations in seconds. */
   readonly timestamp: number;
   readonly stale: number;
   readonly revalidate: number;
@@ -15,13 +15,13 @@ export interface UseCacheEntry {
 
 /** Handler for the results of `'use cache'`. Next.js calls its methods. */
 export interface UseCacheHandler {
-  /** Resolves to the entry of this process, unless it is missing or one of its tags has expired. */
+  /** Resolves to this process's entry, unless it's missing or one of its tags has expired. */
   get(key: string, softTags: readonly string[]): Promise<UseCacheEntry | undefined>;
-  /** Stores an entry in this process. If `entry` rejects, the previous one stays. */
+  /** Stores an entry in this process. If `entry` rejects, the previous one is kept. */
   set(key: string, entry: Promise<UseCacheEntry>): Promise<void>;
-  /** Waits for the start of the handler. After that, changes of tags arrive by themselves. */
+  /** Waits for the handler to start. After that, tag changes arrive automatically. */
   refreshTags(): Promise<void>;
-  /** Resolves to `Infinity`, which makes Next.js leave the check of tags to `get`. */
+  /** Resolves to `Infinity`, which tells Next.js to leave tag checks to `get`. */
   getExpiration(): Promise<number>;
   /** Invalidates the entries with these tags in all processes. */
   updateTags(tags: readonly string[], durations?: Durations): Promise<void>;

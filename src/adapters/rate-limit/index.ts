@@ -8,14 +8,14 @@ import { counterOf, totalHits, type ClientHits } from './hit-table.ts';
 import { OwnerCalls, type Call, type Count } from './owner-calls.ts';
 import { HASH_LENGTH, SharedHits, WINDOW_MS_MAX } from './shared-hits.ts';
 
-/** Options of a store for rate limits. */
+/** Options of a rate limit store. */
 export interface RateLimitStoreOptions {
   /** Stores with the same name share counts. Each limiter needs its own. Default: `default`. */
   readonly name?: string | undefined;
-  /** Interval at which new counts go to the other processes: 1 to 60,000 ms. Default: 100. */
+  /** How often new counts are sent to the other processes: 1 to 60,000 ms. Default: 100. */
   readonly syncMs?: number | undefined;
   /**
-   * Maximum number of counters in memory. A client has one for each process that it has used.
+   * Maximum number of counters in memory. A client needs one for each process that has served it.
    * Default: 100,000.
    */
   readonly countersMax?: number | undefined;
@@ -24,8 +24,8 @@ export interface RateLimitStoreOptions {
 /** Options of {@link createStore} for a limit that must be exact, such as for logins. */
 export interface ExactStoreOptions extends RateLimitStoreOptions {
   /**
-   * If true, one process counts all requests of a client, which costs a round trip for each
-   * request. If false, each process decides from its own copy of the counts. Default: false.
+   * If true, one process counts all of a client's requests, at the cost of a round trip per
+   * request. If false, each process decides using its own copy of the counts. Default: false.
    */
   readonly exact: boolean | undefined;
 }
@@ -34,27 +34,27 @@ export interface ExactStoreOptions extends RateLimitStoreOptions {
 type Result<T, Exact extends boolean> = Exact extends true ? Promise<T> : T;
 
 interface Counting<Exact extends boolean> {
-  /** Returns the count of a client and the end of its window, without counting a request. */
+  /** Returns a client's count and the end of its window, without counting a request. */
   get(key: string): Result<ClientRateLimitInfo | undefined, Exact>;
-  /** Counts a request. Returns the new count of the client and the end of its window. */
+  /** Counts a request. Returns the client's new count and the end of its window. */
   increment(key: string): Result<ClientRateLimitInfo, Exact>;
-  /** Takes back one counted request. */
+  /** Undoes one counted request. */
   decrement(key: string): Result<void, Exact>;
-  /** Resets the count of a client in all processes. */
+  /** Resets a client's count in all processes. */
   resetKey(key: string): Result<void, Exact>;
   /** Stops sharing counts with the other processes. */
   shutdown(): void;
 }
 
-/** Store for express-rate-limit, from {@link createStore}. The limiter calls its methods. */
+/** Store for express-rate-limit, created by {@link createStore}. The limiter calls its methods. */
 export interface RateLimitStore<Exact extends boolean = false> extends Counting<Exact> {
   /** Identifies this store for the limiter: `hearsay/NAME/`. */
   readonly prefix: string;
   /** Tells the limiter that other processes share the counts. */
   readonly localKeys: false;
   /**
-   * Sets the length of the window, in ms. If it is invalid, all other methods fail too, because the
-   * limiter only logs an error of this method.
+   * Sets the window length, in ms. If it's invalid, all other methods fail too, because the limiter
+   * only logs errors from this one.
    */
   init(options: { readonly windowMs: number | string }): void;
 }

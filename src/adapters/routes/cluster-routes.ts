@@ -7,11 +7,9 @@ import { createMetrics, type MetricsOptions } from '../metrics/index.ts';
 
 /** Options of `clusterRoutes`. */
 export interface ClusterRoutesOptions {
-  /** False leaves out `/v1/members`, which shows addresses and tags. Default: true. */
+  /** Set to false to omit `/v1/members`, which exposes addresses and tags. Default: true. */
   readonly members?: boolean | undefined;
-  /**
-   * Adds `/metrics` for Prometheus. Give true, or the options of `createMetrics`. Default: false.
-   */
+  /** Adds `/metrics` for Prometheus. Pass true, or options for `createMetrics`. Default: false. */
   readonly metrics?: boolean | MetricsOptions | undefined;
 }
 

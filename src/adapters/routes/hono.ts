@@ -1,7 +1,7 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
 
-/** Not the type of Hono, because it does not match if the program has another version. */
+/** Declared here because Hono's own type wouldn't match if your app uses a different version. */
 type HonoMiddleware = (
   context: {
     readonly req: Readonly<Record<'method' | 'url' | 'path' | 'routePath', string>>;

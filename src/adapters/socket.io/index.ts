@@ -8,7 +8,7 @@ import { NamespaceAdapter } from './namespace-adapter.ts';
 import { Namespaces } from './namespaces.ts';
 import { throttledWarning } from './throttled-warning.ts';
 
-/** Options of the adapter for socket.io. */
+/** Options of the socket.io adapter. */
 export interface SocketAdapterOptions {
   /** Servers with the same name are connected. Default: `default`. */
   readonly name?: string | undefined;
@@ -21,8 +21,8 @@ export interface SocketAdapterOptions {
 }
 
 /**
- * Returns a socket.io adapter, with which broadcasts reach the clients of all processes. Each
- * server needs its own: `new Server({ adapter: createAdapter(cluster) })`.
+ * Creates a socket.io adapter that delivers broadcasts to clients on all processes. Each server
+ * needs its own: `new Server({ adapter: createAdapter(cluster) })`.
  *
  * @throws UsageError BAD_OPTION
  */

@@ -7,15 +7,15 @@ import { readServerSentEvents, type ReadOptions } from './server-sent-events.ts'
 import { withoutSecrets } from '../../core/without-secrets.ts';
 
 export interface HearsayClientOptions {
-  /** Address of the agent, such as `http://127.0.0.1:8080`. Default: that of the web page. */
+  /** The agent's URL, such as `http://127.0.0.1:8080`. Default: the current web page's address. */
   readonly url?: string | undefined;
   /** Bearer token, if the agent requires one. */
   readonly token?: string | undefined;
-  /** Sends the requests. Default: the global `fetch`. */
+  /** The function used to send requests. Default: the global `fetch`. */
   readonly fetch?: FetchLike | undefined;
 }
 
-/** Comes once when a stream has lost its connection. The next event shows that it is back. */
+/** Emitted once when a stream loses its connection. The next event means it has reconnected. */
 export interface Disconnected {
   readonly type: 'disconnected';
   /** Reason, as a sentence. */

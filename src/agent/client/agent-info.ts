@@ -9,61 +9,67 @@ import type { Role } from '../../membership/trust/certificate.ts';
 import type { ZoneSummary } from '../../membership/zones/zones.ts';
 import type { Trouble } from '../../cluster/trouble-causes.ts';
 
-/** State of an agent. */
+/** Information about an agent and its node. */
 export interface AgentInfo {
   readonly name: string;
   readonly cluster: string;
-  /** Set if a command such as `hearsay dashboard` only visits the cluster. */
+  /** Set if the node is a guest, such as the one that `hearsay dashboard` starts. */
   readonly isGuest?: true;
   readonly phase: Cluster['phase'];
-  /** This and other fields are null while the node joins. */
+  /** This and other fields are null while the node is joining. */
   readonly address: string | null;
   readonly nodeId: NodeId | null;
   /** Start time of the instance, in ms since 1970. */
   readonly start: number | null;
-  /** Number of live members, this node included. */
+  /** Number of live members, including this node. */
   readonly members: number;
   /** Lifeguard's local health score, from 0 (healthy) to 8. */
   readonly health: number;
-  /** `unsound` if this node is often suspected, or cannot work. Agents of 0.1.0 omit it. */
+  /** `unsound` if this node is often suspected, or unable to work. Agents running 0.1.0 omit it. */
   readonly quality?: Quality | null;
-  /** See `Cluster.isReady`. Agents of earlier releases omit it, `troubles` and `https`. */
+  /** See `Cluster.isReady`. Older agents omit this field, `troubles` and `https`. */
   readonly isReady?: boolean;
   readonly troubles?: readonly Trouble[];
-  /** Tag `zone` of this node, or null. Agents of 0.1.0 omit it and the next two fields. */
+  /** This node's `zone` tag, or null. Agents running 0.1.0 omit this and the next two fields. */
   readonly zone?: string | null;
-  /** At most 64 zones: its own, lost ones with 0 members, others. Null if zones are off. */
+  /**
+   * Up to 64 zones: its own, then lost ones (with 0 members), then the rest. Null if zones are
+   * disabled.
+   */
   readonly zones?: readonly ZoneSummary[] | null;
   /** Number of zones beyond that limit. */
   readonly zonesOmitted?: number;
-  /** See `Cluster.lockStatus`. Agents of earlier releases omit it. */
+  /** See `Cluster.lockStatus`. Older agents omit it. */
   readonly locks?: LockStatus;
   readonly checksum: number;
-  /** Items in memory, and items refused for lack of room. */
+  /** Items in memory, and items rejected because of a limit. */
   readonly load: ResourceCounts | null;
   readonly uptimeMs: number;
   readonly rssBytes: number;
   readonly pid: number;
   readonly version: string;
-  /** URL of the HTTP API; null without the option `http`. */
+  /** URL of the HTTP API; null unless the `http` option is set. */
   readonly http: string | null;
   /** Null without a signed identity. */
   readonly identity: IdentityInfo | null;
-  /** End of the certificate for streams or of its authority, in ms since 1970; null without TLS. */
+  /**
+   * When the certificate for member connections, or its CA, expires, in ms since 1970; null without
+   * TLS.
+   */
   readonly tls: { readonly expires: number } | null;
-  /** The same for the HTTP API. */
+  /** Like `tls`, but for the HTTP API's certificate. */
   readonly https?: { readonly expires: number } | null;
-  /** The option `compress`. Agents of earlier releases omit it. */
+  /** The `compress` option. Older agents omit it. */
   readonly compress?: boolean;
   /** Simulated network faults; null if there are none. */
   readonly impairments: ImpairmentSettings | null;
   /** Null without a data directory. */
   readonly dataDir: DataDirInfo | null;
-  /** Results of the commands from `--on`. */
+  /** Results of the commands set with `--on`. */
   readonly handlers: CommandCounts;
-  /** Probes, suspicions, deaths and push-pulls since the start of the instance. */
+  /** Probes, suspicions, deaths and push-pulls since the instance started. */
   readonly protocol: ProtocolCounters | null;
-  /** Network traffic since the start of the instance. */
+  /** Network traffic since the instance started. */
   readonly counters: HostCounters;
 }
 
@@ -74,26 +80,26 @@ export interface IdentityInfo {
   readonly expires: number | null;
 }
 
-/** Data directory of an agent. */
+/** An agent's data directory. */
 export interface DataDirInfo {
   readonly path: string;
   readonly logBytes: number;
   /** Number of large values, each in its own file. */
   readonly values: number;
   readonly valueBytes: number;
-  /** True if the last write has failed, so the log is incomplete. */
+  /** True if the last write failed, so the log is incomplete. */
   readonly blocked: boolean;
 }
 
 /** Number of commands by result. */
 export interface CommandCounts {
-  /** Ended with exit code 0. */
+  /** Exited with code 0. */
   readonly done: number;
-  /** Ended with another exit code. */
+  /** Exited with a non-zero code. */
   readonly failed: number;
-  /** Killed because of a timeout. */
+  /** Killed after a timeout. */
   readonly hung: number;
-  /** Killed because of too much output. */
+  /** Killed for producing too much output. */
   readonly flooded: number;
   /** Not started because too many were running or queued. */
   readonly dropped: number;

@@ -1,4 +1,4 @@
-/** The part of `fetch` that the client uses. Its types need neither a browser nor Node.js. */
+/** The subset of `fetch` that the client uses. It needs neither DOM nor Node.js types. */
 export type FetchLike = (url: string, options: FetchOptions) => Promise<FetchResponse>;
 
 export interface FetchOptions {

@@ -29,9 +29,13 @@ import { RECENT_MS } from './status/facts.ts';
 import { ignoreUnknownRoute, olderAgentStatus } from './status/older-agent.ts';
 
 /**
- * Client for the HTTP API of an agent, in Node.js and in browsers.
+ * Client for an agent's HTTP API. Works in Node.js and in browsers.
  *
- * Each method rejects with NO_AGENT if no agent answers, or with the error of the agent.
+ * Every method rejects with NO_AGENT if no agent responds, or with the error the agent returns.
+ *
+ * @example
+ * const client = new HearsayClient({ url: 'http://127.0.0.1:8080' });
+ * for (const { name, status } of await client.members()) console.log(name, status);
  */
 export class HearsayClient {
   readonly #connection: AgentConnection;
@@ -41,20 +45,22 @@ export class HearsayClient {
     this.#connection = new AgentConnection(options);
   }
 
-  /** Address of the agent. */
+  /** The agent's URL. */
   get url(): string {
     return this.#connection.url;
   }
 
-  /** Rights of this client. Rejects with NO_ACCESS if its token is wrong. */
+  /** Returns this client's permissions. Rejects with NO_ACCESS if its token is invalid. */
   async access(): Promise<Access> {
     return this.#connection.request('GET', '/v1/access');
   }
 
+  /** Returns information about the agent and its node. */
   async info(): Promise<AgentInfo> {
     return this.#connection.request('GET', '/v1/info');
   }
 
+  /** Returns the agent's protocol and network counters. */
   async counters(): Promise<ClusterCounters> {
     return this.#connection.request('GET', '/v1/counters');
   }
@@ -72,67 +78,68 @@ export class HearsayClient {
     return (await status.catch(ignoreUnknownRoute)) ?? olderAgentStatus(this, recentMs);
   }
 
+  /** Lists the live members or, with `all`, every member that the agent knows. */
   async members(all = false): Promise<ListedMember[]> {
     return this.#connection.request('GET', all ? '/v1/members?all' : '/v1/members');
   }
 
-  /** Processes that run, but are no live members. */
+  /** Lists processes that are running but aren't live members. */
   async missing(): Promise<MissingProcess[]> {
     return this.#connection.request('GET', '/v1/missing');
   }
 
-  /** Rejects with NO_SUCH_MEMBER. */
+  /** Returns a member's details and history. Rejects with NO_SUCH_MEMBER. */
   async member(name: string): Promise<MemberDetails> {
     return this.#connection.request('GET', memberRoute(name));
   }
 
-  /** Status changes of a member as other agents recorded them. */
+  /** Returns a member's status changes as recorded by other agents. */
   async views(name: string): Promise<RecordedView[]> {
     return this.#connection.request('GET', memberRoute(name, '/views'));
   }
 
-  /** Latest recorded events of all members, oldest first. */
+  /** Returns the latest recorded events for all members, oldest first. */
   async history(): Promise<NamedHistoryEntry[]> {
     return this.#connection.request('GET', '/v1/history');
   }
 
-  /** Resolves when the agent knows a member at one of the seeds. */
+  /** Makes the agent join these seeds. Resolves once it knows a member at one of them. */
   async join(seeds: readonly string[]): Promise<{ readonly members: number }> {
     return this.#connection.request('POST', '/v1/join', { seeds });
   }
 
-  /** Resolves when the agent has left its cluster. */
+  /** Makes the agent leave its cluster, and resolves once it has left. */
   async leave(): Promise<Pick<Closed, 'undelivered'>> {
     return this.#connection.request('POST', '/v1/leave', {});
   }
 
-  /** Tags of the agent. */
+  /** Returns the agent's tags. */
   async tags(): Promise<Tags> {
     return (await this.#connection.request<{ tags: Tags }>('GET', '/v1/tags')).tags;
   }
 
-  /** Replaces all tags of the agent. */
+  /** Replaces all of the agent's tags. */
   async setTags(tags: Tags): Promise<void> {
     await this.#connection.request('POST', '/v1/tags', { tags });
   }
 
-  /** Removes and sets some tags of the agent. All others stay. */
+  /** Removes and sets some of the agent's tags, leaving the rest unchanged. */
   async changeTags(tags: Tags, remove: readonly string[] = []): Promise<TagsChanged> {
     return this.#connection.request('PATCH', '/v1/tags', { tags, remove });
   }
 
-  /** Resolves to false if the member is unknown. */
+  /** Evicts a member. Resolves to false if the member is unknown. */
   async evict(name: string): Promise<boolean> {
     return (await this.#connection.request<{ evicted: boolean }>('POST', '/v1/evict', { name }))
       .evicted;
   }
 
-  /** Keys that start with `prefix`. Rejects with NO_SUCH_MEMBER. */
+  /** Lists the entries whose keys start with `prefix`. Rejects with NO_SUCH_MEMBER. */
   async entries(scope: DataScope, prefix = ''): Promise<ListedEntry[]> {
     return this.#connection.request('GET', listRoute(scope, prefix));
   }
 
-  /** Rejects with NO_SUCH_KEY, NO_SUCH_MEMBER. */
+  /** Reads a key. Rejects with NO_SUCH_KEY or NO_SUCH_MEMBER. */
   async get(scope: DataScope, key: string): Promise<Content> {
     const response = await this.#connection.send('GET', dataRoute(scope, key));
     if (mediaTypeOf(response.headers.get('content-type')) === BYTES_TYPE) {
@@ -150,13 +157,13 @@ export class HearsayClient {
     await this.#connection.request('PUT', dataRoute(scope, key), content);
   }
 
-  /** Resolves to false if the key did not exist. */
+  /** Deletes a key. Resolves to false if it didn't exist. */
   async delete(scope: 'state' | 'map', key: string): Promise<boolean> {
     return (await this.#connection.request<{ deleted: boolean }>('DELETE', dataRoute(scope, key)))
       .deleted;
   }
 
-  /** Existing keys, then changes, until the agent ends or `signal` is aborted. */
+  /** Streams the existing keys, then changes, until the agent stops or `signal` is aborted. */
   watch(
     scope: DataScope,
     prefix = '',
@@ -166,11 +173,12 @@ export class HearsayClient {
     return this.#connection.events('GET', route, { signal });
   }
 
+  /** Lists the fingerprints of the agent's encryption keys. */
   async keys(): Promise<ListedKey[]> {
     return this.#connection.request('GET', '/v1/keys');
   }
 
-  /** Resolves to the fingerprint. Rejects with BAD_SECRET or BAD_KEY. */
+  /** Adds a decryption key, and resolves to its fingerprint. Rejects with BAD_SECRET or BAD_KEY. */
   async addKey(secret: string): Promise<string> {
     const answer = await this.#connection.request<{ fingerprint: string }>('POST', '/v1/keys', {
       secret,
@@ -179,24 +187,26 @@ export class HearsayClient {
   }
 
   /**
-   * Rejects with BAD_KEY, also if another member does not have the key.
+   * Starts encrypting with this key. Rejects with BAD_KEY if the key is unknown, or another member
+   * doesn't have it.
    *
-   * @param force true to skip this check. Default: only by the control socket
+   * @param force skips checking the other members. Default: true only over the control socket
    */
   async useKey(fingerprint: string, force?: boolean): Promise<KeyChanged> {
     return this.#changeKey('/v1/keys/use', fingerprint, force);
   }
 
   /**
-   * Rejects with BAD_KEY, also if another member encrypts with the key.
+   * Removes a key. Rejects with BAD_KEY if the key is unknown, or the agent or another member
+   * still encrypts with it.
    *
-   * @param force true to skip this check. Default: only by the control socket
+   * @param force skips checking the other members. Default: true only over the control socket
    */
   async removeKey(fingerprint: string, force?: boolean): Promise<KeyChanged> {
     return this.#changeKey('/v1/keys/remove', fingerprint, force);
   }
 
-  /** Replaces the key on all members. Rejects with the errors of `rotateKeys`. */
+  /** Rotates the key on all members. Rejects with the errors of `rotateKeys`. */
   async rotateKeys({ onProgress, ...body }: RotateKeysOptions = {}): Promise<RotatedKeys> {
     const notices = this.#connection.events<RotationNotice>('POST', '/v1/keys/rotate', { body });
     for await (const notice of notices) {
@@ -210,7 +220,7 @@ export class HearsayClient {
     throw new HearsayError('NO_AGENT', `the agent at ${this.url} has ended: rotate again`);
   }
 
-  /** Simulated network faults. Empty if there are none. */
+  /** Returns the simulated network faults, or an empty object if there are none. */
   async impairments(): Promise<ImpairmentSettings> {
     return this.#connection.request('GET', '/v1/impairments');
   }
@@ -220,20 +230,26 @@ export class HearsayClient {
     return this.#connection.request('PUT', '/v1/impairments', settings);
   }
 
-  /** A snapshot, then all events until the agent ends. */
+  /**
+   * Streams a snapshot, then every event until the agent stops.
+   *
+   * @example
+   * const client = new HearsayClient({ url: 'http://127.0.0.1:8080' });
+   * for await (const event of client.events()) console.log(event.type);
+   */
   events(options: AgentEventsOptions = {}): AsyncGenerator<AgentEvent, void> {
     return this.#connection.events('GET', eventsRoute(options), options);
   }
 
   /**
-   * The same, but connects again after a lost connection. Then `disconnected` comes first, and a
-   * new snapshot only if events are missing.
+   * Like `events`, but reconnects if the connection drops. It then yields `disconnected`, followed
+   * by a new snapshot only if events were missed.
    */
   liveEvents(options: AgentEventsOptions = {}): AsyncGenerator<AgentEvent | Disconnected, void> {
     return this.#connection.liveEvents(eventsRoute(options), options.signal);
   }
 
-  /** Rejects with the errors of `topic.publish`. */
+  /** Publishes an event to a topic. Rejects with the errors of `topic.publish`. */
   async publish<V extends object>(
     topic: string,
     request: PublishRequest<Json | JsonLike<V>>,
@@ -241,7 +257,7 @@ export class HearsayClient {
     return this.#connection.request('POST', `/v1/topics/${pathSegment('topic', topic)}`, request);
   }
 
-  /** Events of a topic until the agent ends. With `replay`, stored events come first. */
+  /** Streams a topic's events until the agent stops. With `replay`, stored events come first. */
   follow(
     topic: string,
     replay: boolean,
@@ -251,17 +267,20 @@ export class HearsayClient {
     return this.#connection.events('GET', replay ? `${route}?replay` : route, { signal });
   }
 
-  /** Latest traced events, newest first. */
+  /** Returns the latest traced events, newest first. */
   async traced(): Promise<Traced[]> {
     return this.#connection.request('GET', '/v1/traces');
   }
 
-  /** Path of a traced event to each member. Rejects with NO_SUCH_TRACE. */
+  /** Returns a traced event's path to each member. Rejects with NO_SUCH_TRACE. */
   async trace(request: TraceRequest): Promise<Trace> {
     return this.#connection.request('POST', '/v1/traces', request);
   }
 
-  /** Answers as they arrive, then the summary. Rejects with the errors of `cluster.query`. */
+  /**
+   * Sends a query, and streams the answers as they arrive, followed by a summary. Rejects with the
+   * errors of `cluster.query`.
+   */
   query<V extends object>(
     request: QueryRequest<Json | JsonLike<V>>,
     signal?: AbortSignalLike,
@@ -269,24 +288,24 @@ export class HearsayClient {
     return this.#connection.events('POST', '/v1/query', { body: request, signal });
   }
 
-  /** Count, sum, least, greatest and mean of the numbers that live members have for a key. */
+  /** Returns the count, sum, min, max and mean of a key's numeric values across live members. */
   async aggregate(key: string): Promise<Aggregate> {
     return this.#connection.request('GET', `/v1/aggregates/${pathSegment('key', key)}`);
   }
 
-  /** The instances of all services, also those that are not healthy. */
+  /** Lists the instances of all services, including unhealthy ones. */
   async services(): Promise<ServiceInstance[]> {
     return this.#connection.request('GET', '/v1/services');
   }
 
-  /** Holders and waiters of the locks of the cluster, or what blocks all locks. */
+  /** Lists the cluster's lock holders and waiters, or reports what's blocking all locks. */
   async locks(): Promise<LockReport> {
     return this.#connection.request('GET', '/v1/locks');
   }
 
   /**
-   * Runs `fn` under a lock that the agent takes, like `cluster.lock`. The signal of the lease is
-   * also aborted in time if the agent dies, freezes or is cut off.
+   * Runs `fn` under a lock that the agent acquires, like `cluster.lock`. If the agent dies, freezes
+   * or is cut off, the lease's signal is still aborted in time.
    */
   lock<T>(name: string, fn: (lease: Lease) => T): Promise<Awaited<T>>;
   lock<T>(
@@ -322,7 +341,7 @@ export class HearsayClient {
 }
 
 export interface AgentEventsOptions {
-  /** True to include changes of the state and the map. */
+  /** Set to true to include changes to the state and the map. */
   readonly data?: boolean | undefined;
   /** Ends the stream. */
   readonly signal?: AbortSignalLike | undefined;
@@ -332,7 +351,7 @@ function eventsRoute({ data = false }: AgentEventsOptions): string {
   return data ? '/v1/events?data' : '/v1/events';
 }
 
-/** State of the agent, the shared map, or the state of another member. */
+/** The agent's own state, the shared map, or another member's state. */
 export type DataScope = 'state' | 'map' | { readonly member: string };
 
 function listRoute(scope: DataScope, prefix: string): string {

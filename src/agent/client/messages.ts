@@ -15,21 +15,21 @@ import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 
 export type { ShownProcess as MissingProcess } from '../../features/missing/api.ts';
 
-/** Member as an agent lists it. */
+/** A member as listed by an agent. */
 export interface ListedMember extends Omit<Member, 'rttMs'> {
-  /** Smoothed round trip of the agent's direct pings; null before the first reply. */
+  /** Smoothed round-trip time of the agent's direct pings; null before the first reply. */
   readonly rttMs: number | null;
   /** Time of the last status change, in ms since 1970; null if no longer recorded. */
   readonly since: number | null;
-  /** Time at which it became unsound. Absent for other members, and if it is not recorded. */
+  /** When it became unsound. Absent if the member is sound, or the time wasn't recorded. */
   readonly unsoundSince?: number;
 }
 
-/** Member with its recorded events, oldest first. */
+/** A member and its recorded events, oldest first. */
 export interface MemberDetails {
   readonly member: ListedMember;
   readonly history: readonly HistoryEntry[];
-  /** The member that has recorded `history`, if that is not the answering node. */
+  /** The member that recorded `history`, if it isn't the responding node. */
   readonly recordedBy?: string;
   /**
    * When the member's process was paused for over a second, by its own account, in ms since 1970.
@@ -40,27 +40,27 @@ export interface MemberDetails {
   readonly why: readonly string[];
 }
 
-/** Value as JSON or as base64. Both are missing if there is no value. */
+/** A value as JSON or base64. Both fields are absent if there's no value. */
 export interface JsonContent<V = Json> {
   readonly value?: V | undefined;
   /** The bytes, if the value is a Uint8Array. */
   readonly base64?: string | undefined;
 }
 
-/** Key of the state or the map. Without a value if a large value has not arrived yet. */
+/** An entry in the state or the map. The value is absent if it's large and hasn't arrived yet. */
 export interface ListedEntry extends JsonContent {
   readonly key: string;
 }
 
-/** Change of a key. Without a value if the key was deleted. */
+/** A change to a key. The value is absent if the key was deleted. */
 export type WatchNotice =
   | (Omit<StateChange, 'value' | 'before'> & ListedEntry)
   | (Omit<MapChange, 'value' | 'before'> & ListedEntry)
   | Overflow;
 
 /**
- * Event of an agent: first a snapshot, then all events of the cluster. Changes of the state and the
- * map only if requested.
+ * An event from an agent: first a snapshot, then every cluster event. Changes to the state and the
+ * map are included only on request.
  */
 export type AgentEvent =
   | {
@@ -73,17 +73,17 @@ export type AgentEvent =
   | Exclude<ClusterEvent, StateChange | MapChange>
   | WatchNotice;
 
-/** Answer to a query, or the summary at its end. */
+/** An answer to a query, or the final summary. */
 export type QueryNotice =
   | ({
       readonly type: 'answer';
       readonly from: string;
-      /** Set if this member cannot answer. */
+      /** Set if the member couldn't answer. */
       readonly error?: AnswerError;
     } & JsonContent)
   | ({ readonly type: 'summary' } & QuerySummary);
 
-/** Query to the members with these names or tags, by default to all. */
+/** A query for the members with these names or tags, or for all members by default. */
 export interface QueryRequest<V = Json> {
   readonly name: string;
   readonly payload?: V | undefined;
@@ -93,26 +93,26 @@ export interface QueryRequest<V = Json> {
   readonly limit?: number | undefined;
 }
 
-/** Event to publish. Give `value` or `base64`. */
+/** An event to publish. Set either `value` or `base64`. */
 export interface PublishRequest<V = Json> extends JsonContent<V> {
   readonly key?: string | undefined;
-  /** Records the path of the event to each member. */
+  /** Records the event's path to each member. */
   readonly trace?: boolean | undefined;
 }
 
-/** Selects a traced event. Without fields: the newest. */
+/** Selects a traced event. If no field is set, selects the newest. */
 export interface TraceRequest {
   readonly origin?: string | undefined;
   readonly seq?: number | undefined;
 }
 
-/** Event of a topic, or a gap. */
+/** An event on a topic, or a gap. */
 export type FollowNotice =
   | (Omit<Extract<TopicNotice<Json>, { readonly type: 'event' }>, 'value'> & JsonContent)
   | Extract<TopicNotice<Json>, { readonly type: 'gap' }>
   | Overflow;
 
-/** Tags of the node after a change. */
+/** The node's tags after a change. */
 export interface TagsChanged {
   readonly tags: Tags;
   /** Keys that could not be removed because they did not exist. */
@@ -121,11 +121,11 @@ export interface TagsChanged {
 
 /** Result of using or removing a key. */
 export interface KeyChanged {
-  /** Members that did not report their keys, such as those of an earlier release. */
+  /** Members that did not report their keys, such as those running an older release. */
   readonly unconfirmed: readonly string[];
 }
 
-/** Rights of a client. Each role includes the ones before it. */
+/** A client's permissions. Each role includes the ones before it. */
 export interface Access {
   /** `none` if the agent requires a token. */
   readonly role: 'none' | 'read' | 'write' | 'admin';
@@ -139,14 +139,14 @@ export type RotationNotice =
   | ({ readonly type: 'rotated' } & RotatedKeys)
   | { readonly type: 'stopped'; readonly code: ErrorCode; readonly message: string };
 
-/** State of locks at an agent, with the holders and waiters of the whole cluster. */
+/** An agent's lock status, with the holders and waiters across the cluster. */
 export interface LockReport extends LockStatus {
   /** Null if no leader is known, because only the leader has the list. */
   readonly locks: readonly ListedLock[] | null;
 }
 
 export interface ListedLock extends LockInfo {
-  /** Time of the grant, in ms since 1970. Absent if the holder has not told it. */
+  /** When the lock was granted, in ms since 1970. Absent if the holder hasn't reported it. */
   readonly since?: number;
 }
 

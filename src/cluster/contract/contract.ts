@@ -3,8 +3,8 @@ import type { AsJson, DateLike, Refused, Sendable } from '../../features/kit/sen
 
 /**
  * A contract is an interface that declares the names and types of your `topics`, `messages`,
- * `queries`, `state`, `map` and `caches`. Pass it as `joinCluster<App>()`. Only the compiler checks
- * it. In generic code, write `C extends Contract<C>`.
+ * `queries`, `state`, `map` and `caches`. Pass it as `joinCluster<App>()`. It's only checked at
+ * compile time. In generic code, write `C extends Contract<C>`.
  *
  * @example
  * interface App {
@@ -20,7 +20,7 @@ export type Contract<C> = {
       : Refused<'a contract has topics, messages, queries, state, map and caches'>;
 };
 
-/** What a cache keeps besides JSON. A Buffer has `toJSON`, and comes back as that. */
+/** Non-JSON types that a cache preserves. A Buffer has `toJSON`, so it comes back in that form. */
 type Cacheable =
   | DateLike
   | bigint

@@ -16,7 +16,7 @@ import type { Cluster } from '../cluster.ts';
 import type { Contract, NameIn, PayloadOf, ResultOf, Section } from './contract.ts';
 import type { TypedEverywhere, TypedMap, TypedMemberState, TypedOwnState } from './typed-keys.ts';
 
-/** A {@link Cluster} that takes only the names and values of the contract `C`. */
+/** A {@link Cluster} that accepts only the names and types declared in the contract `C`. */
 export interface TypedCluster<C extends Contract<C>> extends Cluster {
   /**
    * Never set. It keeps clusters with different contracts apart.

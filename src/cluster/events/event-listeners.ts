@@ -9,12 +9,13 @@ import {
 } from '../../membership/api/subscription.ts';
 
 /**
- * Listener for `cluster.on`. It runs after the change that it reports, and may call any method.
+ * Listener for `cluster.on`. It runs after the change it reports, and may call any method.
  *
- * If it throws or rejects, the node continues. The error goes to the `logger`, at most every 10 s
- * for each listener. Without a `logger`, the first error of each listener is a process warning.
+ * If it throws or rejects, the node keeps running. The error goes to the `logger`, at most once
+ * every 10 s per listener. Without a `logger`, each listener's first error is emitted as a process
+ * warning.
  *
- * It sees no store of an `AsyncLocalStorage`, unless you wrap it in `AsyncLocalStorage.bind`.
+ * It doesn't inherit any `AsyncLocalStorage` store unless you wrap it in `AsyncLocalStorage.bind`.
  */
 export type Listener<T extends ClusterEventType> = (event: ClusterEventOf<T>) => unknown;
 

@@ -4,7 +4,7 @@ import type { CommonEvent, ProbePath, Undelivered } from '../../membership/contr
 import type { Member } from '../../membership/api/member.ts';
 import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
 
-/** Any event of `cluster.on` and `cluster.events`. The field `type` tells them apart. */
+/** Any event from `cluster.on` or `cluster.events`, discriminated by `type`. */
 export type ClusterEvent =
   | CommonEvent<Member>
   /** A known member is back: it has `restarted`, or has `returned` without a restart. */
@@ -14,31 +14,33 @@ export type ClusterEvent =
       readonly member: Member;
       /** The member as it was before this event. */
       readonly before: Member;
-      /** Whether the member has restarted meanwhile. */
+      /** Whether the member restarted while it was away. */
       readonly why: 'restarted' | 'returned';
     }
-  /** A member does not answer. Repeated with `again` when another member suspects it, too. */
+  /**
+   * A member is unresponsive. Fires again, with `again` set, when another member also suspects it.
+   */
   | {
       readonly type: 'member-suspected';
       /** The member as it is now. */
       readonly member: Member;
-      /** Name of the member that suspects it now. `accusers` lists all, with their reasons. */
+      /** Name of the latest member to suspect it. `accusers` lists them all, with their reasons. */
       readonly accuser: string;
-      /** The members whose probes have failed, and how. Empty if a reported death is checked. */
+      /** The members whose probes failed, and how. Empty while verifying a reported death. */
       readonly accusers: readonly Accusation[];
-      /** Failed probe of this node; undefined if another member reported the suspicion. */
+      /** This node's failed probe; undefined if another member reported the suspicion. */
       readonly path: ProbePath | undefined;
       /** True if the member was already suspected. */
       readonly again: boolean;
     }
-  /** A suspected member has answered, so it is alive. */
+  /** A suspected member has refuted the suspicion, so it's alive. */
   | {
       readonly type: 'member-refuted';
       /** The member as it is now. */
       readonly member: Member;
       /** The member as it was before this event. */
       readonly before: Member;
-      /** Duration of the suspicion on this node, in ms. */
+      /** How long this node suspected the member, in ms. */
       readonly afterMs: number;
     }
   /** The address, TCP reachability or tags of a member have changed. */
@@ -59,36 +61,39 @@ export type ClusterEvent =
       /** Whether incoming or outgoing connections are affected. */
       readonly direction: 'in' | 'out';
     }
-  /** The data directory cannot be written, or works again. Missed records are written then. */
+  /**
+   * Writes to the data directory are failing, or have recovered. On recovery, missed records are
+   * written.
+   */
   | { readonly type: 'saving-blocked'; readonly blocked: boolean; readonly why: string }
   | StateChange
   | MapChange
   /**
-   * Writes to the map were rejected because the clock of the writer is too far ahead. If `own`,
-   * other members rejected writes of this node.
+   * Map writes were rejected because the writer's clock is too far ahead. If `own` is true, other
+   * members rejected this node's writes.
    */
   | {
       readonly type: 'stamp-refused';
-      /** Key of the refused write. */
+      /** Key of the rejected write. */
       readonly key: string;
-      /** Time by which the clock of the writer is ahead, in ms. */
+      /** How far ahead the writer's clock is, in ms. */
       readonly aheadMs: number;
       /** Member that sent the write or, if `own`, rejected it. */
       readonly source: Address;
       /** True if this node was the writer. */
       readonly own: boolean;
-      /** Number of cases that this event stands for. */
+      /** Number of occurrences that this event covers. */
       readonly count: number;
     }
   /**
-   * A value was not stored because `valuesBytesMax`, `dataBytesMax` or a number of keys is reached.
-   * The node tries again later. `name` is the owner of the state; undefined for the map.
+   * A value wasn't stored because `valuesBytesMax`, `dataBytesMax` or a limit on the number of keys
+   * was reached. The node retries later. `name` is the state's owner, or undefined for the map.
    */
   | {
       readonly type: 'value-refused';
       /** Member whose state has the key; undefined for the map. */
       readonly name: string | undefined;
-      /** Key of the refused write. */
+      /** Key of the rejected write. */
       readonly key: string;
       /** Size of the value in bytes. */
       readonly length: number;
@@ -100,9 +105,9 @@ export type ClusterEvent =
       readonly reason: string;
       /** Where the input came from. */
       readonly source: string;
-      /** Number of cases that this event stands for. */
+      /** Number of occurrences that this event covers. */
       readonly count: number;
-      /** For TLS, the reason that OpenSSL gives. */
+      /** For TLS, the reason reported by OpenSSL. */
       readonly detail?: string;
     }
   /** This node has left or stopped. */
@@ -111,20 +116,20 @@ export type ClusterEvent =
 /** Why the node has stopped. */
 export interface Closed {
   /**
-   * `left` after `leave()`, `evicted` after an `evict()`, `name-taken` if another node has kept the
-   * name, or `failed` after an error.
+   * `left` after `leave()`, `evicted` after an `evict()`, `name-taken` if another node won a name
+   * conflict, or `failed` after an error.
    */
   readonly reason: 'left' | 'evicted' | 'name-taken' | 'failed';
   /** The error, if the reason is `failed`. */
   readonly error?: unknown;
   /**
-   * Published or written by this node, but not received by any other member in time. If the last
-   * member leaves, what its data directory keeps does not count.
+   * What this node published or wrote that no other member received in time. When the last member
+   * leaves, anything saved in its data directory is excluded.
    */
   readonly undelivered?: Undelivered;
 }
 
-/** Name of an event of `cluster.on`, such as `member-joined`. */
+/** Name of a `cluster.on` event, such as `member-joined`. */
 export type ClusterEventType = ClusterEvent['type'];
 /** The event with this name, such as `ClusterEventOf<'member-failed'>`. */
 export type ClusterEventOf<T extends ClusterEventType> = Extract<ClusterEvent, { type: T }>;

@@ -2,7 +2,7 @@ import type { ClusterEventOf, ClusterEventType } from './events.ts';
 import type { NodeId, Status } from '../../core/index.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 
-/** Recorded event of a member. */
+/** A recorded event in a member's history. */
 export type HistoryEntry = {
   /** Time on the node that recorded it, in ms since 1970. */
   readonly at: number;
@@ -10,7 +10,7 @@ export type HistoryEntry = {
   readonly life: NodeId;
 } & HistoryEvent;
 
-/** The same with the name of the member. */
+/** A history entry that includes the member's name. */
 export type NamedHistoryEntry = HistoryEntry & { readonly name: string };
 
 export type HistoryEvent =
@@ -23,22 +23,23 @@ export type HistoryEvent =
     }
   | (EventFields<'member-suspected', 'accuser' | 'accusers' | 'path' | 'again'> & {
       readonly type: 'suspected';
-      /** Number of suspected members at that time, this one included, and of live members. */
+      /** Number of suspected members at the time, including this one. */
       readonly suspects: number;
+      /** Number of live members at the time. */
       readonly members: number;
-      /** Number of other suspects with a closed port or another instance. Missing if 0. */
+      /** Number of other suspects with a closed port or a different instance. Omitted if 0. */
       readonly refusing?: number;
       /** Health score of the recording node, from 0 (healthy) to 8. */
       readonly health: number;
-      /** True if that node has just rejected packets from the member, because of their key. */
+      /** True if that node had just rejected the member's packets because of their key. */
       readonly otherKey?: boolean;
-      /** Set if the identity of the member had ended by then. */
+      /** Set if the member's identity had expired by then. */
       readonly expired?: Expiry;
     })
   | (EventFields<'member-refuted', 'afterMs'> & { readonly type: 'refuted' })
   | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs'> & {
       readonly type: 'failed';
-      /** The same marks. */
+      /** `otherKey` and `expired` mean the same as for a suspicion. */
       readonly otherKey?: boolean;
       readonly expired?: Expiry;
     })
@@ -57,7 +58,7 @@ type EventFields<T extends ClusterEventType, K extends keyof ClusterEventOf<T>> 
   K
 >;
 
-/** Status changes of a member as another member recorded them, oldest first. */
+/** A member's status changes as recorded by another member, oldest first. */
 export interface RecordedView {
   /** Name of the member that recorded them. */
   readonly from: string;
@@ -84,7 +85,7 @@ export function isTimeout({
   return accusers.every(({ met }) => met === 'silence');
 }
 
-/** End of an identity, by its certificate or by `until` in the trust file. */
+/** When an identity expires, according to its certificate or `until` in the trust file. */
 export interface Expiry {
   /** Milliseconds since 1970. */
   readonly at: number;

@@ -2,9 +2,9 @@ import type { LogMethod, TextLogger } from '../../core/logger.ts';
 import { printableLines } from '../../core/printable.ts';
 import type { ClusterEvent } from './events.ts';
 
-/** Receives log lines. `console` and pino loggers have this interface. */
+/** Receives log lines. `console` and pino loggers implement this interface. */
 export interface Logger extends TextLogger {
-  /** If defined, receives the lines about events together with the event, for structured logs. */
+  /** If defined, receives each event's log line along with the event, for structured logging. */
   logEvent?(level: LogMethod, text: string, event: ClusterEvent): void;
 }
 

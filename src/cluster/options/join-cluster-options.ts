@@ -13,7 +13,7 @@ import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 /** The port that Serf and Consul use for gossip, too. */
 export const PORT_DEFAULT = 7946;
 
-/** Fields of the protocol's configuration that are no tuning options. */
+/** Protocol config fields that can't be set through `tuning`. */
 export const NOT_TUNABLE = [
   'name',
   'tags',
@@ -25,8 +25,8 @@ export const NOT_TUNABLE = [
 ] as const satisfies readonly (keyof HearsayConfig)[];
 
 /**
- * Timers and limits that replace those of the preset, such as `{ probeIntervalMs: 2000 }`. The
- * manual's page on the protocol lists their defaults and ranges.
+ * Overrides for the preset's timers and limits, such as `{ probeIntervalMs: 2000 }`. The protocol
+ * reference lists their defaults and ranges.
  */
 export type Tuning = Partial<Omit<HearsayConfig, (typeof NOT_TUNABLE)[number]>>;
 
@@ -48,11 +48,11 @@ export const OPTION_DEFAULTS = {
 } as const satisfies Partial<JoinClusterOptions>;
 
 /**
- * Options of `joinCluster` for a node with a fixed `name`, which reads no environment variables.
- * {@link DiscoveryOptions} has the options without a name.
+ * Options of `joinCluster` for a node with a fixed `name`, which ignores environment variables. To
+ * join without a name, see {@link DiscoveryOptions}.
  */
 export interface JoinClusterOptions {
-  /** Name of the node, unique in the cluster: 1 to 128 bytes. Giving it turns discovery off. */
+  /** Name of the node, unique in the cluster: 1 to 128 bytes. Setting it disables discovery. */
   readonly name: string;
   /**
    * Name of the cluster. Nodes of other clusters are rejected. Default: `default`; without `name`,
@@ -60,7 +60,7 @@ export interface JoinClusterOptions {
    */
   readonly cluster?: string | undefined;
   /**
-   * IP address and port to listen on, for UDP and TCP. Port 0 picks a free port. Give two addresses
+   * IP address and port to listen on, for UDP and TCP. Port 0 picks a free port. Pass two addresses
    * to use both IPv4 and IPv6. Default: `127.0.0.1:7946`; without `name`, discovery chooses it.
    */
   readonly bind?: string | readonly string[] | undefined;
@@ -73,77 +73,82 @@ export interface JoinClusterOptions {
   readonly transport?: 'udp' | 'tcp' | undefined;
   /**
    * Members to join: `host:port`, `[ipv6]:port`, `srv:_gossip._tcp.example` or `file:/path`. The
-   * default port is 7946. Without seeds, the node starts a new cluster. `joinCluster` also takes a
-   * function that returns them.
+   * default port is 7946. Without seeds, the node starts a new cluster. `joinCluster` also accepts
+   * a function that returns them.
    */
   readonly seeds?: readonly string[] | undefined;
   /**
    * Declares that the DNS names in `seeds` list every process, even unready and unreachable ones,
-   * with at most this delay in ms. Locks without a referee need it if the seeds are DNS names.
-   * Default: the list counts as incomplete.
+   * and are at most this many ms out of date. Required for locks if the seeds are DNS names and
+   * there's no referee. Default: the list is assumed to be incomplete.
    */
   readonly seedsStaleMs?: number | undefined;
-  /** DNS servers (`ip:port`) that resolve host names. Default: the system's resolver. */
+  /** DNS servers (`ip:port`) used to resolve host names. Default: the system's resolver. */
   readonly dns?: readonly string[] | undefined;
-  /** Interval for resolving host names again, in ms. Default: 30,000. */
+  /** How often to re-resolve host names, in ms. Default: 30,000. */
   readonly resolveIntervalMs?: number | undefined;
   /**
-   * Labels that all members see, such as `{ role: 'db' }`. At most 1 MiB in all. Tags of up to 512
-   * bytes spread fastest. Default: none.
+   * Labels that all members see, such as `{ role: 'db' }`. At most 1 MiB in total. Tags of up to
+   * 512 bytes spread fastest. Default: none.
    */
   readonly tags?: Tags | undefined;
-  /** Timings: `lan` (one data centre), `wan` (several) or `local` (one machine). Default: `lan`. */
+  /**
+   * Timing preset: `lan` (one data centre), `wan` (several) or `local` (one machine). Default:
+   * `lan`.
+   */
   readonly preset?: Preset | undefined;
-  /** Timers and limits that replace those of the preset, such as `{ probeIntervalMs: 2000 }`. */
+  /** Overrides for the preset's timers and limits, such as `{ probeIntervalMs: 2000 }`. */
   readonly tuning?: Tuning | undefined;
   /**
-   * Directory that keeps the node's state, the shared map and the addresses of members across
-   * restarts. Created if missing. Each node needs its own. Default: nothing is saved.
+   * Directory that persists the node's state, the shared map and member addresses across restarts.
+   * Created if missing. Each node needs its own. Default: nothing is saved.
    */
   readonly dataDir?: string | undefined;
   /**
-   * Time for a seed to accept this node, in ms. Then the call rejects with JOIN_TIMEOUT. Default:
-   * 10,000.
+   * How long to wait for a seed to accept this node before rejecting with JOIN_TIMEOUT, in ms.
+   * Default: 10,000.
    */
   readonly joinTimeoutMs?: number | undefined;
   /**
-   * Time that `leave()` gives other members to receive what this node has published and written, in
-   * ms. Functions of locks and jobs get as long to end. Default: 5,000.
+   * How long `leave()` waits for other members to receive this node's events and writes, in ms.
+   * Lock and job functions get the same amount of time to finish. Default: 5,000.
    */
   readonly leaveTimeoutMs?: number | undefined;
   /**
-   * Start a new cluster alone if no seed answers for this time, in ms. The node goes on trying the
-   * seeds, and their cluster and its own become one. Default: never.
+   * Starts a new cluster if no seed responds within this time, in ms. The node keeps trying the
+   * seeds, and the two clusters merge once it reaches one. Default: never.
    */
   readonly startAloneAfterMs?: number | undefined;
-  /** Keep trying until a seed accepts this node. Default: false. */
+  /** Keeps retrying until a seed accepts this node. Default: false. */
   readonly retry?: boolean | undefined;
   /** Cancels the join, which then rejects with ABORTED. No effect after the node has joined. */
   readonly signal?: AbortSignalLike | undefined;
-  /** Receives log lines: `console`, a pino logger or similar. Default: no log. */
+  /** Receives log lines: `console`, a pino logger or similar. Default: no logging. */
   readonly logger?: Logger | undefined;
   /**
-   * Shared secret that encrypts all traffic: 32 random bytes in base64, from `hearsay keygen`. With
-   * several, the first encrypts and all decrypt. `none` stands for no encryption. A node that
-   * listens beyond loopback needs a secret, or `insecure`.
+   * Shared secret that encrypts all traffic: 32 random bytes in base64, from `hearsay keygen`. If
+   * you pass several, the first is used to encrypt and all are tried for decryption. `none` means
+   * no encryption. A node that listens on a non-loopback address needs a secret, or `insecure`.
    */
   readonly secret?: string | readonly string[] | undefined;
-  /** File with one secret on each line, instead of `secret`. `rotateKeys` rewrites it. */
+  /** File with one secret per line, as an alternative to `secret`. `rotateKeys` rewrites it. */
   readonly secretFile?: string | undefined;
   /** Uses mutual TLS for the TCP connections between members. Default: no TLS. */
   readonly tls?: TlsOptions | undefined;
   /** Gives this node its own signing key, and a role that limits what it may do. Default: none. */
   readonly identity?: IdentityOptions | undefined;
-  /** Compress large transfers to members that set it, too. Needs `secret`. Default: false. */
+  /**
+   * Compresses large transfers to members that also enable it. Requires `secret`. Default: false.
+   */
   readonly compress?: boolean | undefined;
-  /** Allow a `bind` address beyond loopback without a `secret`. Default: false. */
+  /** Allows a non-loopback `bind` address without a `secret`. Default: false. */
   readonly insecure?: boolean | undefined;
 }
 
 /**
- * Options of `joinCluster`. Without `name`, the node chooses its name, `cluster`, `bind`, `seeds`
- * and `secret` from its environment (discovery). Options that you pass override these choices. An
- * unknown option is refused with BAD_OPTION.
+ * Options of `joinCluster`. Without `name`, discovery derives the node's name, `cluster`, `bind`,
+ * `seeds` and `secret` from the environment. Any options you pass take precedence. Unknown options
+ * are rejected with BAD_OPTION.
  */
 export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'seeds'> {
   /**
@@ -152,25 +157,25 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
    */
   readonly seeds?: readonly string[] | SeedsFunction | undefined;
   /**
-   * Store that decides which process grants locks, such as `postgresReferee(…)`. All processes
-   * need the same. Default: without `name`, HEARSAY_REFEREE, or on one machine a file. Without a
-   * referee, the processes vote.
+   * External arbiter that decides which process grants locks, such as `postgresReferee(…)`. All
+   * processes must use the same one. Without a referee, the processes vote. Default: if `name`
+   * isn't set, HEARSAY_REFEREE, or a file when running on one machine.
    */
   readonly referee?: Referee | undefined;
   /**
-   * Name of the node, unique in the cluster: 1 to 128 bytes. **Giving it turns discovery off**, so
+   * Name of the node, unique in the cluster: 1 to 128 bytes. **Setting it disables discovery**, so
    * HEARSAY_JOIN and HEARSAY_SECRET are ignored. Default: the name in `dataDir`, or a new one.
    */
   readonly name?: string | undefined;
   /**
    * Declares that all processes run on one machine or in one container, even if the platform could
-   * start replicas. Only without `name`. Default: HEARSAY_ONE_MACHINE.
+   * start replicas. Can't be combined with `name`. Default: HEARSAY_ONE_MACHINE.
    */
   readonly oneMachine?: boolean | undefined;
   /**
-   * Joins without being listed as a member, for a script or a test. A guest owns no keys of a ring,
-   * runs no singleton or job, and lets its process exit when no call is pending. Default: false, or
-   * without `name`, HEARSAY_GUEST.
+   * Joins without being listed as a member, for scripts and tests. A guest owns no ring keys, runs
+   * no singletons or jobs, and lets its process exit when no call is pending. Default: false, or
+   * HEARSAY_GUEST if `name` isn't set.
    */
   readonly guest?: boolean | undefined;
 }
@@ -178,25 +183,26 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
 /** Options of a node whose name is given or chosen. */
 export type NamedOptions = Omit<DiscoveryOptions, 'oneMachine'> & { readonly name: string };
 
-/** The option `tls`. Each value is the path of a PEM file, or its text. */
+/** The `tls` option. Each value is either the path to a PEM file or its contents. */
 export interface TlsOptions {
-  /** Certificate of this node. */
+  /** This node's certificate. */
   readonly cert: string;
-  /** Private key of `cert`. */
+  /** Private key for `cert`. */
   readonly key: string;
-  /** Authorities that sign the certificates of the members. */
+  /** Certificate authorities that sign the members' certificates. */
   readonly ca: string;
 }
 
-/** The option `identity`: how this node proves who it is, and which other nodes it accepts. */
+/** The `identity` option: how this node proves who it is, and which other nodes it accepts. */
 export interface IdentityOptions {
-  /** Ed25519 private key of this node: a PEM file or its text. */
+  /** This node's Ed25519 private key: the path to a PEM file, or its contents. */
   readonly key: string;
   /**
-   * Certificate from `hearsay identity issue`: a file or its text. Not needed with an allow list.
+   * Certificate from `hearsay identity issue`: a file path or the file's contents. Not needed with
+   * an allow list.
    */
   readonly cert?: string | undefined;
-  /** Authorities, allow list and revoked keys: a YAML file or its text. */
+  /** Certificate authorities, allow list and revoked keys: a YAML file's path or contents. */
   readonly trust: string;
 }
 
@@ -249,14 +255,17 @@ export interface ClusterOptions
 
 /** Options of `cluster.join`. */
 export interface JoinRequest {
-  /** More seeds, in addition to those of `joinCluster`. */
+  /** Extra seeds, in addition to those passed to `joinCluster`. */
   readonly seeds?: readonly string[];
   /** Cancels the join, which then rejects with ABORTED. */
   readonly signal?: AbortSignalLike | undefined;
-  /** Time for a seed to accept this node, in ms. Default: `joinTimeoutMs` of `joinCluster`. */
+  /** How long to wait for a seed to accept this node, in ms. Default: `joinTimeoutMs`. */
   readonly timeoutMs?: number;
-  /** Keeps trying until a seed accepts this node. Default: `retry` of `joinCluster`. */
+  /** Keeps retrying until a seed accepts this node. Default: `joinCluster`'s `retry` option. */
   readonly retry?: boolean;
-  /** False: forget these seeds if the join fails. Default: a running node keeps trying them. */
+  /**
+   * Set to false to forget these seeds if the join fails. By default, a running node keeps trying
+   * them.
+   */
   readonly keepSeeds?: boolean;
 }

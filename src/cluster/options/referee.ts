@@ -4,46 +4,49 @@ import type { Signal } from '../../membership/api/node-handle.ts';
 import type { SeedsFunction } from './seeds-function.ts';
 
 /**
- * A store that decides which process grants locks. Implement it to use a database other than
- * Postgres, and check it with `refereeTests` of `hearsay/testing`.
+ * An external store that decides which process grants locks. Implement it to use a database other
+ * than Postgres, and verify it with `refereeTests` from `hearsay/testing`.
  *
- * It keeps one text for each cluster, and replaces it only if it is unchanged (compare-and-swap).
- * It must never lose a write that it has confirmed. A method that cannot answer rejects, and its
- * message says why.
+ * It stores one string per cluster, and replaces it only if it hasn't changed (compare-and-swap).
+ * It must never lose an acknowledged write. A method that can't complete must reject with a message
+ * that says why.
  */
 export interface Referee {
-  /** Returns the record as of the last confirmed write, never from a replica or a cache. */
+  /** Returns the record as of the last acknowledged write, never from a replica or a cache. */
   read(request: RefereeRequest): PromiseLike<RefereeAnswer>;
   /**
-   * Stores `text` if the record still has this `version`, or if both are missing. Of several calls
-   * with one version, at most one succeeds. The answer to the others has no `record`.
+   * Stores `text` if the record still has this `version`, or if there's no record and `version` is
+   * undefined. Among calls with the same version, at most one succeeds. The others return no
+   * `record`.
    */
   replace(request: RefereeRequest & RefereeChange): PromiseLike<RefereeAnswer>;
-  /** Finds the other processes, unless the node has seeds of its own. */
+  /** Discovers the other processes, unless the node has its own seeds. */
   readonly seeds?: SeedsFunction | undefined;
 }
 
-/** Argument of the methods of a {@link Referee}. */
+/** Argument passed to {@link Referee} methods. */
 export interface RefereeRequest {
   /** Name of the cluster. */
   readonly cluster: string;
-  /** Aborted when the node no longer waits for the answer. */
+  /** Aborted when the node stops waiting for the result. */
   readonly signal: Signal;
 }
 
-/** The write that {@link Referee.replace} is asked for. */
+/** The write requested from {@link Referee.replace}. */
 export interface RefereeChange {
   /** Version of the record to replace. Undefined to create the record. */
   readonly version: string | undefined;
-  /** JSON, usually of less than 1 kB and at most 250 kB. No text is written twice. */
+  /**
+   * A JSON string, usually under 1 kB and at most 250 kB. The same string is never written twice.
+   */
   readonly text: string;
 }
 
-/** Result of the methods of a {@link Referee}. */
+/** Result of {@link Referee} methods. */
 export interface RefereeAnswer {
-  /** The stored record. Undefined if there is none, or if `replace` has stored nothing. */
+  /** The stored record. Undefined if there is none, or if `replace` didn't write. */
   readonly record: RefereeRecord | undefined;
-  /** Clock of the referee in ms since 1970, if it has one. It limits the harm of a wrong clock. */
+  /** The referee's clock, if it has one, in ms since 1970. It limits the damage from clock skew. */
   readonly wallMs?: number | undefined;
 }
 
@@ -55,9 +58,9 @@ export interface OwnAnswer extends RefereeAnswer {
 
 /** What a {@link Referee} stores for one cluster. */
 export interface RefereeRecord {
-  /** The text of the last write, unchanged. */
+  /** The string from the last write, unchanged. */
   readonly text: string;
-  /** Changes with each write. Never reuse a version for another text, even after a deletion. */
+  /** Changes on every write. Never reuse a version for different text, even after a deletion. */
   readonly version: string;
 }
 

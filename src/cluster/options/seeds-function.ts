@@ -4,32 +4,32 @@ import { EXPIRY_MS_MIN } from '../../features/locks/polled-list.ts';
 import type { ListEntry } from '../../features/locks/renewals.ts';
 import type { Signal } from '../../membership/api/node-handle.ts';
 
-/** Argument of a {@link SeedsFunction}. */
+/** Argument passed to a {@link SeedsFunction}. */
 export interface SeedsRequest {
   /** Name of the cluster. */
   readonly cluster: string;
   /** Address at which other members reach this node, such as `10.0.0.4:7946`. */
   readonly address: string;
-  /** Key for an entry of this node. It is new after each join and each change of `address`. */
+  /** Key for this node's entry. It changes on every join, and whenever `address` changes. */
   readonly id: string;
-  /** Aborted when the node no longer waits for the result. */
+  /** Aborted when the node stops waiting for the result. */
   readonly signal: Signal;
 }
 
 /**
- * Returns seeds such as `10.0.0.4:7946` or `db.internal`. Without any other node in the result, the
- * node starts a cluster. It calls the function again from time to time, until it leaves.
+ * Returns seeds such as `10.0.0.4:7946` or `db.internal`. If the result contains no other node,
+ * this node starts a new cluster. It calls the function again periodically until it leaves.
  */
 export interface SeedsFunction {
   /** Returns the addresses to join through. */
   (request: SeedsRequest): readonly string[] | PromiseLike<readonly string[]>;
   /**
-   * Declares the result complete, so that locks work: each call first stores `address` under `id`
-   * for this time, and then returns the addresses of all entries that have not expired. Both must
-   * use the same store, never a replica or a cache. In ms, at least 10,000.
+   * Declares that the result lists every process, which enables locks. Each call must first store
+   * `address` under `id` with this TTL, then return the addresses of all unexpired entries. Both
+   * steps must use the same store, never a replica or a cache. In ms, at least 10,000.
    */
   readonly expiryMs?: number | undefined;
-  /** Removes the entry `id`. Called after the node has closed its sockets. */
+  /** Removes the entry for `id`. Called after the node has closed its sockets. */
   readonly remove?: ((request: SeedsRequest) => unknown) | undefined;
 }
 

@@ -2,7 +2,10 @@
 export interface DurationCounts {
   count: number;
   sumMs: number;
-  /** Durations above the previous `maxMs` and up to this one. Longer ones are only in `count`. */
+  /**
+   * Each bucket counts durations above the previous `maxMs`, up to its own. Longer durations appear
+   * only in `count`.
+   */
   readonly buckets: readonly { readonly maxMs: number; count: number }[];
 }
 

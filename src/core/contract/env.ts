@@ -16,7 +16,7 @@ export type Carrier = 'udp' | 'any';
  */
 export interface Env<M, E> {
   readonly self: Peer;
-  /** Steady clock in milliseconds. Never goes back, may jump forward after a pause. */
+  /** Monotonic clock in milliseconds. It may jump forward after a pause. */
   readonly now: number;
   /** System clock in milliseconds since 1970. May jump. */
   readonly wallMs: number;
@@ -48,7 +48,10 @@ export interface Env<M, E> {
    */
   watch?(peer: Peer): void;
   unwatch?(peer: Peer): void;
-  /** Holds a route beyond the current handler. Calls are counted. False: the book is full. */
+  /**
+   * Holds a route beyond the current handler. Calls are counted. False if the address table is
+   * full.
+   */
   keep(peer: Peer): boolean;
   /** Reverses one `keep`. */
   forget(peer: Peer): void;

@@ -1,7 +1,7 @@
 import type { DurationCounts } from './duration-counts.ts';
 import type { SendFailure } from './protocol.ts';
 
-/** Traffic of one message type. Sizes do not include headers. */
+/** Traffic for one message type. Sizes exclude headers. */
 export interface MessageCounts {
   /** Number of messages in UDP packets. */
   packets: number;
@@ -13,7 +13,7 @@ export interface MessageCounts {
   streamedBytes: number;
 }
 
-/** Packets by the kind in their envelope. */
+/** Packet counts by envelope kind. */
 export interface PacketCounts {
   message: number;
   hello: number;
@@ -22,15 +22,16 @@ export interface PacketCounts {
 }
 
 /**
- * Why a connection was given up or not dialled:
- * - `silent`: it owed an answer, and a new one opened meanwhile.
- * - `unread`: the other node took no data for ten seconds.
- * - `descriptors`: this process has too many open files. A periodic check counts, too.
+ * Why a connection was abandoned or never dialled:
+ *
+ * - `silent`: a reply on it was outstanding, and a new connection opened in the meantime.
+ * - `unread`: the other node read no data for ten seconds.
+ * - `descriptors`: this process has too many open files. A periodic check also counts.
  * - `limit`: this node has too many connections in use.
  */
 export type StreamTrouble = 'silent' | 'unread' | 'descriptors' | 'limit';
 
-/** Network counters of this node since it joined. Packets use UDP, and streams use TCP. */
+/** This node's network counters since it joined. Packets use UDP, and streams use TCP. */
 export interface HostCounters {
   /** Delivered messages by type. */
   readonly messagesIn: Readonly<Record<string, Readonly<MessageCounts>>>;
@@ -52,21 +53,21 @@ export interface HostCounters {
   readonly framesIn: number;
   /** Messages sent over TCP. */
   readonly framesOut: number;
-  /** Attempts of this node to open a TCP connection. */
+  /** Outgoing TCP connection attempts. */
   readonly dials: number;
-  /** TCP connections that this node has opened. */
+  /** Outgoing TCP connections established. */
   readonly dialsOpened: number;
   /** Failed attempts to open a TCP connection, by reason. */
   readonly dialsFailed: Readonly<Record<SendFailure, number>>;
   /** Incoming TCP connections. */
   readonly accepts: number;
-  /** Connections that were given up or not dialled, by reason. */
+  /** Connections that were abandoned or never dialled, by reason. */
   readonly streamTroubles: Readonly<Record<StreamTrouble, number>>;
   /** Sends known to have failed, by reason. */
   readonly failures: Readonly<Record<SendFailure, number>>;
   /** Rejected inputs by reason. */
   readonly rejected: Readonly<Record<string, number>>;
-  /** Packets for an earlier instance at this address: usual after a restart. */
+  /** Packets addressed to a previous instance at this address, which is normal after a restart. */
   readonly misdirected: number;
   /** `gone` replies for a route that is unknown or was not used recently. */
   readonly goneIgnored: number;
@@ -74,18 +75,18 @@ export interface HostCounters {
   readonly challenges: number;
   /** Packets dropped because no node answered the hello at their address. */
   readonly heldDropped: number;
-  /** Packets dropped because too many waited for the socket or the stream. */
+  /** Packets dropped because the socket's or stream's queue was full. */
   readonly packetsDropped: number;
-  /** Packets dropped on purpose, by faults that an experiment has set on this node. */
+  /** Packets dropped deliberately, by faults injected on this node. */
   readonly packetsImpaired: number;
   /** Packets sent over a stream because UDP does not work. Also counted as frames. */
   readonly packetsStreamed: number;
-  /** Packets to an address that no socket of this node can reach. */
+  /** Packets for an address that none of this node's sockets can reach. */
   readonly unroutable: number;
-  /** Time by which the event loop ran timers too late. */
+  /** Event loop lag: how late timers fired. */
   readonly loopDelays: Readonly<DurationCounts>;
-  /** Timers that ran more than 20 ms late, because the process was paused or lacked CPU. */
+  /** Timers that fired more than 20 ms late, because the process was paused or starved of CPU. */
   readonly timersLate: number;
-  /** Event loop turns in which late timers waited until received input was handled. */
+  /** Event loop turns in which late timers were deferred until received input was handled. */
   readonly turnsWaited: number;
 }

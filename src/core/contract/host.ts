@@ -10,7 +10,7 @@ export type HostEvent =
       readonly reason: string;
       readonly source: string;
       readonly count: number;
-      /** For TLS, the reason that OpenSSL gives. */
+      /** For TLS, the reason reported by OpenSSL. */
       readonly detail?: string;
     }
   /** A handler threw, or the sockets failed: the node has stopped. */

@@ -5,13 +5,13 @@
  * A {@link Peer} is an interned (address, nodeId): the route to one instance as a small number.
  */
 
-/** Random ID that a node gets at each start: 64 bits as 16 lowercase hexadecimal digits. */
+/** Random ID that a node gets each time it starts: 64 bits, as 16 lowercase hex digits. */
 export type NodeId = string;
 
 /** NodeId of a route if only the address is known. */
 export const ANYONE: NodeId = '0000000000000000';
 
-/** IP address and port in canonical text: `10.0.0.4:7946` or `[2001:db8::1]:7946`. */
+/** IP address and port in canonical form: `10.0.0.4:7946` or `[2001:db8::1]:7946`. */
 export type Address = string;
 
 /**

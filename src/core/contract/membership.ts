@@ -1,10 +1,10 @@
 import type { NodeId, Peer } from './identity.ts';
 
 /**
- * Status of a member. The first two count as live.
+ * A member's status. The first two count as live.
  *
- * - `alive`: it answers.
- * - `suspect`: it has missed a probe, and still has time to answer.
+ * - `alive`: it's responding.
+ * - `suspect`: it has missed a probe, and still has time to refute the suspicion.
  * - `dead`: it has crashed or cannot be reached.
  * - `left`: it has called `leave()`.
  * - `evicted`: it was removed with `evict()`.
@@ -16,35 +16,35 @@ export function isLive(status: Status): boolean {
   return status === 'alive' || status === 'suspect';
 }
 
-/** A member as any design shows it to the API, the checkers and the conformance suite. */
+/** A member, in the form that every design exposes to the API, checkers and conformance suite. */
 export interface MemberView {
   readonly name: string;
   readonly peer: Peer;
   /** Generation: start time of this instance in milliseconds. The latest instance wins. */
   readonly start: number;
-  /** Incarnation: rises with each refutation and each change of the member's own data. */
+  /** Incarnation number. It increases with each refutation and each change to the member's data. */
   readonly counter: number;
   readonly status: Status;
 }
 
 /** How much of one resource a node uses, and its limit. */
 export interface ResourceUsage {
-  /** Plural, such as 'indirect pings'. */
+  /** Name of the resource, in the plural, such as 'indirect pings'. */
   readonly what: string;
   readonly count: number;
   readonly countMax: number;
 }
 
-/** Data of one key that a node holds, as any design shows it to the checkers. */
+/** A node's copy of one key, in the form that every design exposes to the checkers. */
 export interface HeldEntry {
-  /** Owner of the state that has the entry. Undefined: the entry is in the shared map. */
+  /** Owner of the state that contains the entry; undefined for the shared map. */
   readonly owner: NodeId | undefined;
-  /** True for the state of this node itself. */
+  /** True if the entry is in this node's own state. */
   readonly isOwn: boolean;
   readonly key: string;
-  /** The greater text wins among entries with the same owner and key. */
+  /** Among entries with the same owner and key, the one with the greater string wins. */
   readonly rank: string;
-  /** Undefined: the entry is a tombstone. */
+  /** Undefined if the entry is a tombstone. */
   readonly content: string | undefined;
 }
 

@@ -34,11 +34,12 @@ export interface Protocol<M, E> {
 }
 
 /**
- * Reason of a failed send:
- * - `refused`: no process listens there (ECONNREFUSED for a new connection, nothing else).
- * - `gone`: another instance answers there.
- * - `lost`: no answer, connection reset, or no route.
- * - `local`: this machine failed, which says nothing about the receiver.
+ * Why a send failed:
+ *
+ * - `refused`: no process is listening there (only ECONNREFUSED on a new connection).
+ * - `gone`: a different instance answers at that address.
+ * - `lost`: no response, connection reset, or no route.
+ * - `local`: the failure was on this machine, so it says nothing about the receiver.
  */
 export type SendFailure = 'refused' | 'gone' | 'lost' | 'local';
 

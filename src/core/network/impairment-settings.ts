@@ -3,20 +3,20 @@ import type { CutMode } from './partitions.ts';
 /** `in`: to this node. `out`: from this node. */
 export type Direction = 'in' | 'out';
 
-/** Simulated faults at one live node. */
+/** Simulated network faults on one live node. */
 export interface ImpairmentSettings {
-  /** Fraction of packets to lose, 0 to 1. */
+  /** Fraction of packets to drop, from 0 to 1. */
   readonly loss?: number | undefined;
   /** Additional latency in milliseconds, at most 10,000. */
   readonly delayMs?: number | undefined;
-  /** Random latency on top, at most 10,000 ms. Packets can then overtake each other. */
+  /** Extra random latency, at most 10,000 ms. This can reorder packets. */
   readonly jitterMs?: number | undefined;
   /** Nodes to cut off: `ip:port`, or an IP address for all its ports. */
   readonly cut?: readonly string[] | undefined;
   /** Protocols to block. */
   readonly block?: readonly ('udp' | 'tcp')[] | undefined;
-  /** `reject` refuses new connections at once instead of losing them. Default `drop`. */
+  /** `reject` refuses new connections immediately instead of dropping them. Default: `drop`. */
   readonly mode?: CutMode | undefined;
-  /** `out`: only sent packets and opened streams. `in`: only received ones. Default `both`. */
+  /** `out` affects only outgoing packets and streams, `in` only incoming ones. Default: `both`. */
   readonly direction?: Direction | 'both' | undefined;
 }

@@ -6,7 +6,7 @@ import type { Random } from '../random.ts';
 export type LatencyModel =
   | { readonly type: 'constant'; readonly ms: number }
   | { readonly type: 'uniform'; readonly minMs: number; readonly maxMs: number }
-  /** `sigma` is the standard deviation of the logarithm: 0.5 puts 1 in 100 above 3.2 medians. */
+  /** `sigma` is the standard deviation of the logarithm. At 0.5, p99 is 3.2 times the median. */
   | { readonly type: 'lognormal'; readonly medianMs: number; readonly sigma: number };
 
 /** Returns a random one-way latency in ms. */

@@ -13,11 +13,11 @@ import { NO_ZONE, ZoneLatencySampler, type ZoneLatency } from './zone-latency.ts
 export interface NetworkModel {
   /** One-way latency. */
   readonly latency: LatencyModel | ZoneLatency;
-  /** Probability that a packet is lost, 0 … 1. Default 0. */
+  /** Probability that a packet is lost, from 0 to 1. Default: 0. */
   readonly loss?: number;
-  /** Fraction of packets that arrive twice. Default 0. */
+  /** Fraction of packets that arrive twice. Default: 0. */
   readonly duplication?: number;
-  /** Fraction of packets that are delayed, each by a random time below `byMs`. Default 0. */
+  /** Fraction of packets that are delayed, each by a random time below `byMs`. Default: 0. */
   readonly reordering?: { readonly fraction: number; readonly byMs: number };
   /** Bandwidth of each machine's link. Default: no limit. */
   readonly bandwidth?: Bandwidth;

@@ -5,11 +5,11 @@ import { latency, type Latency, type LatencyModel } from './latency.ts';
 /** Latencies within and between zones, equal in both directions. */
 export interface ZoneLatency {
   readonly type: 'zones';
-  /** Between places of the same zone. All places without a zone form one more zone. */
+  /** Latency within a zone. Machines without a zone together form one extra zone. */
   readonly within: LatencyModel;
-  /** Between places of different zones. */
+  /** Latency between different zones. */
   readonly between: LatencyModel;
-  /** For single pairs of zones instead. A pair with the same name twice: within that zone. */
+  /** Overrides for specific pairs of zones. Name a zone twice to set the latency within it. */
   readonly pairs?: readonly {
     readonly zones: readonly [string, string];
     readonly latency: LatencyModel;

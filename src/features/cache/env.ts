@@ -42,17 +42,17 @@ export type CallEnded =
     } & Confirmations);
 
 /**
- * Result of `set`, `delete`, `deleteByTag` and `clear` of a cache. If a member has not confirmed,
- * the process also warns.
+ * Result of a cache's `set`, `delete`, `deleteByTag` and `clear`. If any member didn't confirm, the
+ * process also emits a warning.
  */
 export interface Confirmations {
   /** Names of the other members that no longer return the old value, or have no such cache. */
   readonly confirmed: string[];
   /**
-   * Names of the processes that may still return it: they are starting, paused, cut off or switched
-   * off. One that has never been a member here is listed by its address.
+   * Names of the processes that may still return the old value, because they're starting, paused,
+   * cut off or powered off. A process this node has never seen as a member is listed by address.
    */
   readonly unconfirmed: string[];
-  /** True if this node or a member that has confirmed had an entry to remove. */
+  /** True if this node, or a member that confirmed, had an entry to remove. */
   readonly found: boolean;
 }

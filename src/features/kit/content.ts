@@ -4,7 +4,7 @@ import type { BytePool } from '../../core/bytes/byte-pool.ts';
 import { findJsonLoss } from './json-loss.ts';
 import { plainCopy } from './plain-copy.ts';
 
-/** A value that JSON can hold. Fields that are `undefined` are left out. */
+/** A JSON value. Fields set to `undefined` are omitted. */
 export type Json =
   | null
   | boolean
@@ -14,8 +14,8 @@ export type Json =
   | { readonly [key: string]: Json | undefined };
 
 /**
- * Value of the state, the map, an event, a message or a query. A Uint8Array stays bytes only as the
- * whole value. Inside JSON, a Buffer or a Date becomes what its `toJSON` returns.
+ * A value in the state, the map, an event, a message or a query. A Uint8Array is preserved only as
+ * the top-level value. Inside JSON, a Buffer or Date is replaced by its `toJSON` result.
  */
 export type Content = Json | Uint8Array;
 

@@ -2,9 +2,9 @@ import { Fifo } from '../../core/limits/fifo.ts';
 import type { NodeHandle, WrapPromise } from '../../membership/api/node-handle.ts';
 import { onAbort, type SubscribeOptions } from '../../membership/api/subscription.ts';
 
-/** Takes the place of events that were dropped because the reader was too slow. */
+/** Stands in for events that were dropped because the consumer was too slow. */
 export interface Overflow {
-  /** Tells this notice apart from the events. */
+  /** Distinguishes this notice from regular events. */
   readonly type: 'overflow';
   /** Number of dropped events. */
   readonly dropped: number;
@@ -31,9 +31,9 @@ export function streamOptions(
 }
 
 /**
- * Events for a `for await` loop. If the loop falls behind by more than `bufferMax` events or 64
- * MiB, the oldest are dropped and it gets an {@link Overflow}. A burst that arrives while the loop
- * is waiting does not count as falling behind.
+ * An async iterator over events. If the consumer falls behind by more than `bufferMax` events or 64
+ * MiB, the oldest are dropped and it receives an {@link Overflow}. A burst that arrives while the
+ * consumer is waiting doesn't count as falling behind.
  */
 export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
   readonly #options: EventStreamOptions;
@@ -101,7 +101,7 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
     return this.#options.wrapPromise?.(next) ?? next;
   }
 
-  /** Ends the stream at once and drops the buffered events. */
+  /** Ends the stream immediately and discards buffered events. */
   async return(): Promise<IteratorResult<T | Overflow, undefined>> {
     this.#buffer.clear();
     this.#bytes = 0;
@@ -116,7 +116,7 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
     return this;
   }
 
-  /** Ends the stream at the end of a block with `using`. */
+  /** Ends the stream at the end of a `using` block. */
   [Symbol.dispose](): void {
     void this.return();
   }

@@ -12,8 +12,8 @@ export type Sendable<T, Kept = never> = T extends Uint8Array
   : AsJson<T, Kept>;
 
 /**
- * Accepts a JSON value whose type is an `interface`, which TypeScript does not assign to `Json`. In
- * mocks and `Parameters`, where `V` is `object`, it accepts nothing more than `Json`.
+ * Accepts JSON values typed with an `interface`, which TypeScript won't assign to `Json`. In mocks
+ * and `Parameters`, where `V` is `object`, it accepts only what `Json` does.
  */
 export type JsonLike<V> = V extends unknown
   ? keyof V extends never

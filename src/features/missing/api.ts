@@ -11,12 +11,12 @@ import type { MissingFeature } from './protocol.ts';
  */
 export type WatchPort = (address: Address, report: (isOpen: boolean) => void) => () => void;
 
-/** A missing process as programs and commands get it. */
+/** A missing process, as reported by the API and the CLI. */
 export interface ShownProcess {
   readonly address: string;
-  /** Null if it has never been a member of the node that reports it. */
+  /** Null if the reporting node has never seen it as a member. */
   readonly name: string | null;
-  /** Shows that it runs: its socket accepts, or it renews its entry with the referee. */
+  /** Evidence that it's running: its socket accepts connections, or it renews its referee entry. */
   readonly sign: 'accepts' | 'renews';
 }
 

@@ -55,12 +55,12 @@ export type QueryEvent =
       readonly counts: QueryCounts;
     };
 
-/** `complete`: all members answered or refused. `enough`: the wanted number of answers came. */
+/** `complete`: every member answered or refused. `enough`: `limit` answers arrived. */
 export type QueryEnd = 'complete' | 'enough' | 'deadline' | 'cancelled';
 
 /** Results of one query so far. */
 export interface QueryCounts {
-  /** Number of members that the query is for. */
+  /** Number of members the query was addressed to. */
   readonly asked: number;
   /** Number of members known to have received it, including those that answered or refused. */
   readonly acknowledged: number;

@@ -53,10 +53,12 @@ export interface QueryAnswer {
 export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
 
 /**
+ * Why a member didn't answer a query:
+ *
  * - `failed`: the handler threw an error, or its command failed.
  * - `no-handler`: the member has no handler for this name.
- * - `busy`: too many queries are open at the member.
- * - `too-large`: the answer exceeds the limit, or a large payload or answer has no way.
+ * - `busy`: the member has too many open queries.
+ * - `too-large`: the answer exceeds the limit, or there's no path for a large payload or answer.
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 

@@ -8,37 +8,38 @@ import type { Member } from '../../membership/api/member.ts';
 import { ringOwners, weightIn } from './owners.ts';
 import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
-/** Options of `cluster.ring`. Give the same ones in all processes. */
+/** Options of `cluster.ring`. Use the same options in every process. */
 export interface RingOptions {
   /** Only members with all of these tags own keys. Default: all live members. */
   readonly where?: Tags | undefined;
   /**
-   * Name of a tag that holds the weight of each member, such as `'2'` or `'0.5'`. A member owns
-   * keys in proportion. Without the tag its weight is 1. With `'0'`, or text that is no number, it
-   * owns no keys. Default: equal weights.
+   * Name of the tag that holds each member's weight, such as `'2'` or `'0.5'`. Members own keys in
+   * proportion to their weight. A member without the tag has weight 1, and one with `'0'` or a
+   * non-numeric value owns no keys. Default: equal weights.
    */
   readonly weightTag?: string | undefined;
 }
 
-/** Event: members of a ring or their weights have changed, so keys have other owners. */
+/** Emitted when a ring's members or their weights change, so that some keys have new owners. */
 export interface RingMove extends MembersChange {
   /** Returns the owner of a key before this change. */
   readonly ownerBefore: (key: string) => Member | undefined;
 }
 
 /**
- * Assigns each key to one live member, for sharding. If a member comes or goes, only its own keys
- * move (rendezvous hashing). The ring reads local memory, and moves no data.
+ * Assigns each key to one live member, for sharding. When a member joins or leaves, only its own
+ * keys move (rendezvous hashing). Lookups are local, and the ring doesn't move any data.
  *
- * Members with the same member list agree. A key can have two owners for moments after a change,
- * and one on each side of a partition. `unsound` members own keys only if all are unsound.
+ * Members with the same member list agree on owners. A key can briefly have two owners after a
+ * change, and has one on each side of a partition. `unsound` (degraded) members own keys only if
+ * all members are unsound.
  *
  * @example
  * const ring = cluster.ring('rooms', { where: { role: 'worker' } });
  * await cluster.send(ring.ownerOf('lobby'), 'enter', 'lobby');
  */
 export class Ring {
-  /** Name of the ring. Rings with different names spread the same keys differently. */
+  /** Name of the ring. Rings with different names distribute the same keys differently. */
   readonly name: string;
   readonly #self: string;
   readonly #where: Tags;
@@ -97,7 +98,7 @@ export class Ring {
     return this.#hashing.first(key);
   }
 
-  /** Returns up to `count` members: the owner, then those that take the key over in turn. */
+  /** Returns up to `count` members: the owner, followed by its successors in failover order. */
   owners(key: string, count: number): Member[] {
     checkText('ring: key', key);
     checkCount('ring.owners: count', count, 0);
@@ -110,8 +111,9 @@ export class Ring {
   }
 
   /**
-   * Adds a listener for `moved`, which says that keys have other owners. It comes once after a
-   * burst of changes to members or weights, and when this node stops. `ownerOf` changes earlier.
+   * Adds a listener for `moved`, which fires when keys change owners: once after a burst of
+   * membership or weight changes, and when this node stops. `ownerOf` reflects a change before the
+   * event fires.
    */
   on(type: 'moved', listener: (move: RingMove) => unknown, options?: SubscribeOptions): this {
     this.#subscriptions.add(type, listener, options);

@@ -19,19 +19,20 @@ import type { RunOnceFeature } from './protocol.ts';
 /** Options of `cluster.runOnce` with a fixed list of voters. */
 export interface RunOnceOptions {
   /**
-   * Time for which the job is scheduled: a Date or ms since 1970. It must be the same in all
-   * processes, so do not use `Date.now()`. An earlier call waits for it, up to 24 hours.
+   * When the job is scheduled to run: a Date, or ms since 1970. It must be the same in every
+   * process, so don't use `Date.now()`. If you call early, the call waits until then, for up to 24
+   * hours.
    */
   readonly due: { getTime(): number } | number;
   /**
-   * Names of the 1 to 15 members whose majority chooses who runs the job, usually three or five.
-   * The list must be the same in all processes.
+   * Names of the 1 to 15 members, usually three or five, that decide by majority who runs the job.
+   * The list must be the same in every process.
    */
   readonly voters: readonly string[];
   /**
-   * Time to choose a process, from the call or from `due` if that is later: 1 to 600,000 ms. Then
-   * the result is `no-majority`. Default: 30,000. Without `voters`, the time that a new cluster
-   * needs before its first lock is added.
+   * How long to wait for a process to be chosen before resolving to `no-majority`: 1 to 600,000 ms,
+   * measured from the call or from `due`, whichever is later. Default: 30,000. Without `voters`,
+   * the time a new cluster needs to grant its first lock is added.
    */
   readonly timeoutMs?: number | undefined;
 }
@@ -42,8 +43,9 @@ export type JobOptions = Omit<RunOnceOptions, 'voters'> & {
 };
 
 /**
- * `JobOptions` in a call. In `Parameters<Cluster['runOnce']>`, where `Use` is unknown, `voters` may
- * be both left out and read without a check, because releases have allowed one or the other.
+ * `JobOptions` at a call site. In `Parameters<Cluster['runOnce']>`, where `Use` is unknown,
+ * `voters` can be both omitted and read without a check, because past releases allowed one or the
+ * other.
  */
 export type JobArgument<Use> = Omit<JobOptions, 'voters'> & {
   // oxlint-disable-next-line typescript/no-explicit-any

@@ -30,8 +30,8 @@ export type JobOutcome =
 /**
  * Result of `cluster.runOnce`:
  *
- * - `ran`: this call ran the function, and it has finished.
+ * - `ran`: this call ran the function, and it finished.
  * - `elsewhere`: another call was chosen. It may still be running, or may have crashed.
- * - `no-majority`: this call got no decision in time. The job may have run elsewhere.
+ * - `no-majority`: this call timed out waiting for a decision. The job may have run elsewhere.
  */
 export type RunOnceResult = 'ran' | 'elsewhere' | 'no-majority';

@@ -31,13 +31,13 @@ import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 /** Options of `cluster.send` and `cluster.notify`. */
 export interface SendOptions {
   /**
-   * Time to wait for the reply, or with `notify` for the delivery: 1 to 600,000 ms. Then `send`
-   * rejects with SEND_TIMEOUT, although the handler may have run. Default: 5,000.
+   * How long to wait for the reply, or for delivery with `notify`: 1 to 600,000 ms. After that,
+   * `send` rejects with SEND_TIMEOUT, although the handler may have run. Default: 5,000.
    */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Message that a {@link MessageHandler} gets. */
+/** The message passed to a {@link MessageHandler}. */
 export interface ReceivedMessage<T = Content | undefined> {
   /** Name of the message. */
   readonly name: string;
@@ -45,14 +45,14 @@ export interface ReceivedMessage<T = Content | undefined> {
   readonly payload: T;
   /** Name of the member that sent the message. */
   readonly from: string;
-  /** Time that was left until the deadline when the message arrived, in ms. */
+  /** Time remaining until the deadline when the message arrived, in ms. */
   readonly leftMs: number;
 }
 
 /**
- * Handler for `cluster.receive`. Returns the result for the sender: JSON, a Uint8Array or nothing,
- * at most 1 MiB. It may return a promise, and the next message does not wait for it. If it throws,
- * `send` rejects with HANDLER_FAILED.
+ * Handler for `cluster.receive`. Its return value goes back to the sender: JSON or a Uint8Array of
+ * up to 1 MiB, or nothing. It may be async, in which case the next message doesn't wait for it. If
+ * it throws, `send` rejects with HANDLER_FAILED.
  */
 export type MessageHandler<T = Content | undefined> = (message: ReceivedMessage<T>) => unknown;
 

@@ -3,16 +3,16 @@ import { UNCHECKED, type ServiceInstance } from './instance.ts';
 
 export const SERVICE_EVENTS = ['service-failed', 'service-healthy'] as const;
 
-/** Event of `cluster.services.on`. A withdrawal and a `leave()` cause no event. */
+/** Event from `cluster.services.on`. Withdrawing an instance or calling `leave()` emits none. */
 export interface ServiceEvent {
   /**
-   * `service-failed` if the check starts to fail, or the member is declared dead or unsound.
-   * `service-healthy` if the instance is listed, for the first time or again.
+   * `service-failed` when the check starts failing, or the member is declared dead or unsound.
+   * `service-healthy` when the instance is first listed, or is listed again.
    */
   readonly type: (typeof SERVICE_EVENTS)[number];
   /** The instance whose health has changed. */
   readonly instance: ServiceInstance;
-  /** Number of healthy instances that the service has now. */
+  /** Number of healthy instances the service now has. */
   readonly healthy: number;
 }
 

@@ -8,23 +8,23 @@ import type { Member } from '../../membership/api/member.ts';
 import { ADAPTER_PREFIX } from '../../membership/trust/rights.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 
-/** One address at which a service is offered. It is frozen, because all callers share it. */
+/** One address where a service is available. The object is frozen, because callers share it. */
 export interface ServiceInstance {
   /** Name of the service. */
   readonly service: string;
   /** Name of the member that offers it. */
   readonly member: string;
-  /** `host:port`, with brackets for IPv6, as a URL needs it. */
+  /** `host:port`, with IPv6 addresses in brackets so it can be used in a URL. */
   readonly address: string;
   /** IP address or host name. */
   readonly host: string;
   /** Port on which it listens. */
   readonly port: number;
-  /** Labels of the offer. */
+  /** The offer's labels. */
   readonly tags: Tags;
-  /** Relative share of the results of `pick`. */
+  /** Relative share of `pick` results. */
   readonly weight: number;
-  /** Last reported load; 0 without a report. */
+  /** Last reported load; 0 if none was reported. */
   readonly load: number;
   /** True if `list` includes it. Otherwise `why` has the reason. */
   readonly isHealthy: boolean;

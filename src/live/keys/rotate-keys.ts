@@ -17,10 +17,11 @@ import { BUSY, replySchema, ROTATION_MESSAGE, CANNOT_SAVE, LEASE_MS } from './me
 import type { Confirmation, RotationRequest } from './messages.ts';
 
 /**
- * Replaces the encryption key on all members. If it rejects, the cluster goes on working, and it
- * can be called again.
+ * Rotates the encryption key on all members. If it rejects, the cluster keeps working and you can
+ * safely retry.
  *
- * @throws HearsayError MEMBER_UNREACHABLE or HANDLER_FAILED; names the members that did not confirm
+ * @throws HearsayError MEMBER_UNREACHABLE or HANDLER_FAILED, naming the members that did not
+ * confirm
  * @throws HearsayError BAD_OPTION, BAD_SECRET, BAD_KEY, NOT_PERMITTED or NOT_RUNNING
  */
 export async function rotateKeys(

@@ -9,20 +9,21 @@ import { Lease, type LeaseState } from './lease.ts';
 
 export interface KubernetesRefereeOptions {
   /**
-   * Name of the Lease with the addresses, in the namespace of the pod. The Lease with the record
-   * has this name and `-locks`. Both are created if they are missing.
+   * Name of the Lease that lists the addresses, in the pod's namespace. A second Lease, with the
+   * suffix `-locks`, holds the referee's record. Both are created if missing.
    */
   readonly lease: string;
 }
 
 /**
- * Returns a value for the option `referee`, which also finds the other pods. The variable
- * `HEARSAY_REFEREE=kubernetes:NAME` does the same, also for commands in `kubectl exec`.
+ * Creates a `referee` backed by Kubernetes Leases, which also discovers the other pods. Setting
+ * `HEARSAY_REFEREE=kubernetes:NAME` does the same, and also applies to commands run with
+ * `kubectl exec`.
  *
  * @example
  * const cluster = await joinCluster({ referee: kubernetesReferee({ lease: 'web-peers' }) });
  *
- * @throws UsageError BAD_OPTION, or REFEREE_FAILED outside of a pod with a service account
+ * @throws UsageError BAD_OPTION, or REFEREE_FAILED if not running in a pod with a service account
  */
 export function kubernetesReferee(options: KubernetesRefereeOptions): Referee {
   checkOptionNames('kubernetesReferee', options, ['lease']);

@@ -10,39 +10,40 @@ import { Table, USES, type Use } from './table.ts';
 
 /** Options of {@link postgresReferee}. */
 export interface PostgresRefereeOptions {
-  /** `table` or `schema.table`. Created if it is missing. Default: `hearsay_processes`. */
+  /** Table name, as `table` or `schema.table`. Created if missing. Default: `hearsay_processes`. */
   readonly table?: string | undefined;
   /**
-   * Time for which a process stays listed without a renewal, in ms. Locks depend on it only while
-   * some processes use `postgresSeeds`. Default: 30,000.
+   * How long a process stays listed without renewing its entry, in ms. This affects locks only
+   * while some processes use `postgresSeeds`. Default: 30,000.
    */
   readonly expiryMs?: number | undefined;
 }
 
-/** Options of {@link postgresReferee} with a connection of its own. */
+/** Options for a {@link postgresReferee} that opens its own connection. */
 export interface PostgresConnectionOptions extends PostgresRefereeOptions {
-  /** URL of the primary, such as `postgres://app:password@db/shop`. Undefined is refused. */
+  /** URL of the primary, such as `postgres://app:password@db/shop`. Passing undefined throws. */
   readonly connectionString: string | undefined;
 }
 
 /** Options of {@link postgresSeeds}. */
 export interface PostgresSeedsOptions {
-  /** `table` or `schema.table`. Created if it is missing. Default: `hearsay_processes`. */
+  /** Table name, as `table` or `schema.table`. Created if missing. Default: `hearsay_processes`. */
   readonly table?: string | undefined;
   /**
-   * Time for which a process stays listed without a renewal, in ms. Locks outlast a slightly
-   * shorter outage of the database, and a lost machine can block them for this long.
-   * Default: 30,000.
+   * How long a process stays listed without renewing its entry, in ms. Locks survive a database
+   * outage slightly shorter than this, and a lost machine can block them for this long. Default:
+   * 30,000.
    */
   readonly expiryMs?: number | undefined;
 }
 
 /**
- * Returns a value for the option `referee`. Through a table in Postgres, the processes then find
- * each other and decide which of them grants locks.
+ * Creates a `referee` backed by a Postgres table, which processes use to find each other and to
+ * decide which of them grants locks.
  *
- * It opens one connection with the package `pg`, and replaces it if it is silent or leads to a
- * standby. The variable `HEARSAY_REFEREE=postgres://…` does the same, also for commands.
+ * It opens one connection using the `pg` package, and reconnects if that connection hangs or
+ * reaches a standby. Setting `HEARSAY_REFEREE=postgres://…` does the same, and also applies to CLI
+ * commands.
  *
  * @example
  * const referee = postgresReferee({ connectionString: process.env.DATABASE_URL });
@@ -52,8 +53,8 @@ export interface PostgresSeedsOptions {
  */
 export function postgresReferee(options: PostgresConnectionOptions): Referee;
 /**
- * Returns a referee that uses your own client. Give it a pool of its own, with timeouts. In a
- * shared pool, your own queries can take all connections.
+ * Creates a referee that uses your own Postgres client. Use a dedicated pool with timeouts, because
+ * in a shared pool your application's queries can take up every connection.
  *
  * @example
  * const referee = postgresReferee((text, values) => pool.query(text, values));
@@ -95,8 +96,8 @@ export function tableReferee(
 }
 
 /**
- * Returns a value for the option `seeds`. Its list of processes is complete, so they can vote on
- * locks. `postgresReferee` needs fewer conditions, and recovers sooner from crashes.
+ * Creates a `seeds` function backed by a Postgres table. It lists every process, so they can vote
+ * on locks. `postgresReferee` has fewer requirements and recovers from crashes faster.
  *
  * @example
  * const seeds = postgresSeeds((text, values) => pool.query(text, values));

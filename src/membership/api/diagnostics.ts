@@ -3,28 +3,28 @@ import { newDurationCounts, type DurationCounts } from '../../core/index.ts';
 import { ADAPTER_PREFIX, OWN_PREFIX } from '../trust/rights.ts';
 
 /**
- * What the subscribers of each tracing channel of `node:diagnostics_channel` get. `node` is the
- * name of the local member.
+ * What subscribers receive on each `node:diagnostics_channel` tracing channel. `node` is the local
+ * member's name.
  */
 export interface TracingContexts {
-  /** A call of `topic.publish`. */
+  /** A call to `topic.publish`. */
   publish: { readonly node: string; readonly topic: string; readonly value: unknown };
   /**
-   * A call of `cluster.send`. A subscriber of `start` may replace `payload`, here and in `receive`.
+   * A call to `cluster.send`. A `start` subscriber may replace `payload`, here and in `receive`.
    */
   send: { readonly node: string; readonly name: string; readonly to: string; payload: unknown };
-  /** A call of a handler of `cluster.receive`. */
+  /** A call to a `cluster.receive` handler. */
   receive: {
     readonly node: string;
     readonly name: string;
     readonly from: string;
     payload: unknown;
   };
-  /** A call of `cluster.lock`. */
+  /** A call to `cluster.lock`. */
   lock: { readonly node: string; readonly names: readonly string[] };
-  /** A call of `cluster.runOnce`. */
+  /** A call to `cluster.runOnce`. */
   runOnce: { readonly node: string; readonly key: string };
-  /** A call of the loader of a cache. */
+  /** A call to a cache's loader. */
   load: { readonly node: string; readonly cache: string; readonly key: string };
 }
 

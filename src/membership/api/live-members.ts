@@ -6,15 +6,15 @@ import { SettleTimer } from './settle-timer.ts';
 import { onAbort, onlySignalOf, type SubscribeOptions } from './subscription.ts';
 
 /**
- * Event: the members that can take work, those that are live and `sound`, have changed. A restarted
- * member is both removed and added.
+ * Emitted when the set of members that can accept work (live and `sound`) changes. A restarted
+ * member appears in both `removed` and `added`.
  */
 export interface MembersChange {
-  /** Members that are new in the set. */
+  /** Members added to the set. */
   readonly added: readonly Member[];
   /** Members that are no longer in the set, as they were before the change. */
   readonly removed: readonly Member[];
-  /** All members of the set after the change. */
+  /** All members in the set after the change. */
   readonly members: readonly Member[];
 }
 

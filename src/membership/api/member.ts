@@ -1,11 +1,11 @@
 import type { Member as Snapshot } from '../contract/events.ts';
 import type { ProbeRecord } from '../swim/probe-records.ts';
 
-/** A process as the cluster lists it. It is a snapshot, so read it again for current values. */
+/** A process in the cluster's member list. It's a snapshot, so read it again for current values. */
 export interface Member extends Omit<Snapshot, 'peer'> {
   /** Smoothed round-trip time of this node's pings, in ms. Absent before the first reply. */
   readonly rttMs?: number;
-  /** Last probe by this node. Absent before the first probe, and in events. */
+  /** This node's last probe of the member. Absent before the first probe, and in events. */
   readonly probe?: ProbeRecord;
 }
 

@@ -6,10 +6,10 @@ import type { Member } from './member.ts';
 import type { SubscribeOptions } from './subscription.ts';
 
 /**
- * Members of the cluster that this node knows, itself included.
+ * The cluster members known to this node, including itself.
  *
  * Iteration, `size` and `where` cover live members: those that are alive or suspect. Each
- * {@link Member} is a snapshot that does not change.
+ * {@link Member} is an immutable snapshot.
  *
  * @example
  * for (const { name, address } of cluster.members) console.log(name, address);
@@ -40,23 +40,23 @@ export class Members implements Iterable<Member> {
     );
   }
 
-  /** Iterates over the live members, this node included. */
+  /** Iterates over the live members, including this node. */
   [Symbol.iterator](): Iterator<Member> {
     return this.#all(true)[Symbol.iterator]();
   }
 
-  /** Number of live members, this node included. */
+  /** Number of live members, including this node. */
   get size(): number {
     return this.#live();
   }
 
-  /** Returns a member in any status; undefined if the name is unknown. */
+  /** Returns a member regardless of its status; undefined if the name is unknown. */
   get(name: string): Member | undefined {
     return this.#get(name);
   }
 
   /**
-   * Returns the live members that have all of these tags, and this quality if one is given:
+   * Returns the live members that have all of these tags, optionally filtered by quality:
    * `where({ role: 'db' }, { quality: 'sound' })`.
    */
   where(tags: Tags, options: { readonly quality?: Quality | undefined } = {}): Member[] {
@@ -73,15 +73,15 @@ export class Members implements Iterable<Member> {
     );
   }
 
-  /** Returns all known members, also dead, left and evicted ones. */
+  /** Returns all known members, including dead, left and evicted ones. */
   all(): Member[] {
     return [...this.#all()];
   }
 
   /**
-   * Adds a listener for `change`: the set of live, `sound` members has changed. A burst of changes
-   * gives one event. It comes after half a second without changes and without a suspect member, and
-   * after 5 s at the latest.
+   * Adds a listener for `change`, which fires when the set of live, `sound` members changes. It's
+   * debounced: it fires after half a second with no changes and no suspect members, or after 5 s at
+   * the latest.
    */
   on(
     type: 'change',

@@ -114,7 +114,7 @@ export type WrapPromise = <T>(promise: Promise<T>) => Promise<T>;
 /** Calls `run` outside the async context (`AsyncLocalStorage`) of the caller. */
 export type Detach = <R>(run: () => R) => R;
 
-/** Part of the standard AbortSignal that this library uses. */
+/** The subset of the standard AbortSignal that hearsay uses. */
 export interface AbortSignalLike {
   readonly aborted: boolean;
   readonly reason?: unknown;
@@ -122,7 +122,7 @@ export interface AbortSignalLike {
   removeEventListener(type: 'abort', listener: () => void): void;
 }
 
-/** AbortSignal type of the platform, so that it can be passed to `fetch`. */
+/** The platform's AbortSignal type, so that you can pass the signal to `fetch`. */
 export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Own } }
   ? Own
   : AbortSignalLike;

@@ -3,9 +3,11 @@
 import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
 import { createAbortController, type AbortSignalLike } from './node-handle.ts';
 
-/** Options of the methods that add a listener or a handler, or return events for a loop. */
+/** Options for methods that add a listener or handler, or return an event stream. */
 export interface SubscribeOptions {
-  /** Ends the subscription. A loop then ends without an error, and drops what is unread. */
+  /**
+   * Unsubscribes when aborted. A `for await` loop exits without an error, discarding unread events.
+   */
   readonly signal?: AbortSignalLike | undefined;
 }
 

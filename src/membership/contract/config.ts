@@ -13,7 +13,7 @@ import {
 import { inlineTags, LARGE_TAGS_BYTES_MAX, tagsBytes } from '../wire/tags.ts';
 import type { Identity } from '../trust/trust.ts';
 
-/** Set of timers: `lan` for one data centre, `wan` for several, `local` for one machine. */
+/** Timing preset: `lan` for one data centre, `wan` for several, `local` for one machine. */
 export type Preset = 'lan' | 'wan' | 'local';
 
 /** One option of the protocol. Presets that are left out have the value of `lan`. */
@@ -39,18 +39,18 @@ const OPTIONS = {
     range: [1024, PACKET_BYTES_MAX],
   },
 
-  /** Interval between probes of one member each (SWIM's protocol period). */
+  /** Time between probes, each of which checks one member (SWIM's protocol period). */
   probeIntervalMs: { lan: 1000, wan: 5000, range: [10, HOUR_MS] },
-  /** Time for the reply to a ping, before helpers are asked. */
+  /** How long to wait for a ping's reply before probing indirectly. */
   probeTimeoutMs: { lan: 500, wan: 3000, local: 200, range: [1, HOUR_MS] },
-  /** Members asked for an indirect ping (k of SWIM). */
+  /** Number of members asked to send an indirect ping (SWIM's k). */
   helpers: { lan: 3, local: 1, range: [0, 16] },
 
-  /** α: a suspicion lasts at least Min = α · max(1, log10 live) · interval. */
+  /** α: the minimum suspicion timeout is Min = α · max(1, log10 live) · interval. */
   suspicionAlpha: { lan: 4, wan: 6, local: 3, range: [0.1, 1000] },
-  /** β: a suspicion lasts at most β · Min. */
+  /** β: the maximum suspicion timeout is β · Min. */
   suspicionBeta: { lan: 6, range: [1, 1000] },
-  /** K: further accusers that shorten a suspicion from its maximum to Min. */
+  /** K: additional accusers needed to shorten a suspicion from its maximum to Min. */
   confirmations: { lan: 3, range: [0, 16] },
 
   /** Interval between gossip rounds while there are updates to broadcast. */
@@ -59,11 +59,11 @@ const OPTIONS = {
   gossipFanout: { lan: 3, wan: 4, range: [1, 64] },
   /** λ: an update is sent at most λ · ⌈log10(N + 1)⌉ times. */
   transmitLambda: { lan: 4, range: [1, 64] },
-  /** Interval between push-pulls with a random member. */
+  /** Interval between push-pull syncs with a random member. */
   exchangeIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
-  /** Interval between attempts to reach a dead member, or a seed without a live member. */
+  /** Interval between attempts to reach a dead member, or a seed with no live member. */
   reconnectIntervalMs: { lan: 10_000, range: [100, DAY_MS] },
-  /** Time for which dead, left and evicted members are remembered (tombstones). */
+  /** How long dead, left and evicted members are remembered (as tombstones). */
   tombstoneMs: { lan: DAY_MS, range: [1000, 31 * DAY_MS] },
   /** Maximum number of tombstones. */
   tombstonesMax: { lan: 16_384, range: [1, 1_000_000] },
@@ -72,59 +72,61 @@ const OPTIONS = {
   /** @deprecated Use `tombstonesMax`. */
   certificatesMax: { lan: 16_384 },
 
-  /** Keeps probes and most gossip among the members with the same tag `zone`. */
+  /** Keeps probes and most gossip among members with the same `zone` tag. */
   zones: { lan: false },
-  /** Members of each zone that gossip with other zones. */
+  /** Number of members per zone that gossip with other zones. */
   zoneRelays: { lan: 3, range: [1, 16] },
-  /** Marks this node as unsound if many members suspect it again and again. */
+  /** Marks this node as unsound (degraded) if many members repeatedly suspect it. */
   quality: { lan: true },
 
-  /** Interval between comparisons of the state with a random member, while nothing differs. */
+  /** Interval between state comparisons with a random member, while they find no differences. */
   compareIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
   /** Adapts sync and gossip intervals to size and activity, and skips checks in partitions. */
   adaptivePace: { lan: true },
-  /** Maximum number of keys in the state of one node. As many deleted ones are remembered. */
+  /** Maximum number of keys in one node's state. Up to as many deleted keys are remembered. */
   stateEntriesMax: { lan: 4096, range: [0, 1_000_000] },
-  /** Maximum size of the state of one node, in bytes, without large values. */
+  /** Maximum size of one node's state, in bytes, excluding large values. */
   stateBytesMax: { lan: 2 ** 20, range: [0, 2 ** 30] },
-  /** Time for which the state of a departed member is kept, if it is below `tombstoneMs`. */
+  /** How long a departed member's state is kept, capped at `tombstoneMs`. */
   departedStateMs: { lan: 31 * DAY_MS, range: [1000, 31 * DAY_MS] },
-  /** Maximum number of keys in the shared map. As many deleted ones are remembered. */
+  /** Maximum number of keys in the shared map. Up to as many deleted keys are remembered. */
   mapEntriesMax: { lan: 65_536, range: [0, 1_000_000] },
-  /** Maximum memory for the map and the state of other nodes, in bytes, without large values. */
+  /** Maximum memory for the map and other nodes' state, in bytes, excluding large values. */
   dataBytesMax: { lan: 2 ** 30, range: [0, 2 ** 32] },
-  /** Largest value, in bytes. Use the same on all nodes. */
+  /** Maximum size of a value, in bytes. Use the same limit on all nodes. */
   valueBytesMax: { lan: 16 * 2 ** 20, range: [1, 64 * 2 ** 20] },
-  /** Maximum size of all large values on this node, in bytes. */
+  /** Maximum total size of the large values on this node, in bytes. */
   valuesBytesMax: { lan: 256 * 2 ** 20, range: [0, 2 ** 32] },
-  /** Maximum memory for kept events, in bytes. In a container: at most a twelfth of its limit. */
+  /** Maximum memory for retained events, in bytes. Capped at 1/12 of a container's limit. */
   eventBytesMax: { lan: 160 * 2 ** 20, range: [0, 2 ** 32] },
 
-  /** Raises probe interval and timeout while this node misses replies (Lifeguard). */
+  /** Raises the probe interval and timeout while this node is missing replies (Lifeguard). */
   localHealth: { lan: true },
-  /** Lets helpers report a failed ping (Lifeguard). */
+  /** Lets helpers report a failed indirect ping (Lifeguard). */
   nacks: { lan: true },
-  /** Shortens a suspicion with each accuser (Lifeguard). */
+  /** Shortens the suspicion timeout with each additional accuser (Lifeguard). */
   dynamicSuspicion: { lan: true },
-  /** Informs a suspected member with the next packet, so that it refutes at once (Lifeguard). */
+  /** Tells a suspect in the next packet, so it can refute immediately (Lifeguard). */
   tellSuspect: { lan: true },
-  /** Probes by TCP, too, if a ping got no reply. Packets use TCP where UDP is blocked. */
+  /** Also probes over TCP if a ping gets no reply. Packets use TCP where UDP is blocked. */
   streamProbe: { lan: true },
-  /** Takes a refused connection as evidence of a crash. */
+  /** Treats a refused connection as evidence of a crash. */
   refusal: { lan: true },
   /** Sends a final probe before a member is declared dead. */
   lastQuestion: { lan: true },
-  /** Probes again instead of declaring a death, if this node was paused. */
+  /** Probes again instead of declaring a member dead if this node was paused. */
   pauseGuard: { lan: true },
   /** Treats a reported death as a suspicion, if the reporter or the report is unreliable. */
   doubt: { lan: true },
-  /** Ignores refused connections while more than 10 % of the members refuse (a firewall). */
+  /** Ignores refused connections while over 10% of members refuse them, as with a firewall. */
   massRefusal: { lan: false },
-  /** Sends events, writes and votes over TCP to members that can read them there. */
+  /** Sends events, writes and votes over TCP to members that support it. */
   channels: { lan: true },
-  /** Members from which rare events use a fan-out tree. With fewer, a flood costs little. */
+  /**
+   * Minimum cluster size for sending rare events over a fan-out tree. Below it, flooding is cheap.
+   */
   fanOutMembersMin: { lan: 128, range: [2, 1_000_000] },
-  /** Accusers needed to declare a death; all other live members, if there are fewer. */
+  /** Accusers needed to declare a member dead, capped at the number of other live members. */
   accusers: { lan: 1, range: [1, 16] },
 } satisfies Record<string, OptionValues>;
 

@@ -2,25 +2,25 @@ import type { ProbeFailure } from '../members/accusation.ts';
 import type { DurationCounts } from '../../core/index.ts';
 import type { MembershipEvent } from './events.ts';
 
-/** Counters of the membership protocol since this node joined. */
+/** Membership protocol counters since this node joined. */
 export interface ProtocolCounters {
-  /** Probes by this node, one member each period. */
+  /** Probes sent by this node, one per protocol period. */
   readonly probes: {
-    /** Pings, and acks from the member itself, also late ones. */
+    /** Direct pings, and acks from the member itself, including late ones. */
     readonly direct: RequestCounts;
-    /** Ping requests to helpers, and acks through them. */
+    /** Ping requests sent to helpers, and acks relayed by them. */
     readonly indirect: RequestCounts;
     readonly stream: RequestCounts;
     /** Failed probes by result. */
     readonly failed: Readonly<Record<ProbeFailure, number>>;
-    /** Direct pings with an ack. Undefined in large simulations. */
+    /** Round-trip times of acknowledged direct pings. Undefined in large simulations. */
     readonly roundTrips: Readonly<DurationCounts> | undefined;
   };
-  /** Indirect pings for other members. */
+  /** Indirect pings sent on behalf of other members. */
   readonly relays: RequestCounts;
   /** Suspicions that a member has failed. */
   readonly suspicions: {
-    /** Started by failed probes of this node. */
+    /** Started by this node's failed probes. */
     readonly raised: number;
     /** First reported by other members. */
     readonly heard: number;
@@ -30,52 +30,52 @@ export interface ProtocolCounters {
   };
   /** Members that were declared dead. */
   readonly deaths: {
-    /** Declared by the suspicion timeout of this node. */
+    /** Declared by this node, after its suspicion timeout. */
     readonly declared: number;
     /** Reported by other members. */
     readonly heard: number;
-    /** False deaths: the same instance came back. */
+    /** False positives: the same instance came back. */
     readonly wrong: number;
   };
   /** Deaths postponed because this node was paused, or received no messages. */
   readonly held: { readonly paused: number; readonly deaf: number };
-  /** Suspicions of this node that it refuted. */
+  /** Suspicions about this node that it refuted. */
   readonly refutations: number;
-  /** Comparisons of the member list with another member (push-pull). */
+  /** Member list comparisons with other members (push-pull). */
   readonly exchanges: {
     /** Requests sent. */
     readonly asked: number;
-    /** Requests received with an equal checksum. */
+    /** Requests received with a matching checksum. */
     readonly equal: number;
-    /** Requests received with another checksum. */
+    /** Requests received with a different checksum. */
     readonly differing: number;
   };
-  /** Changes of members that were spread by gossip. */
+  /** Membership updates spread by gossip. */
   readonly updates: UpdateCounters;
-  /** Events of all topics. Undefined before the first event. */
+  /** Events across all topics. Undefined before the first event. */
   readonly events: EventCounters | undefined;
 }
 
-/** Member updates in the broadcasts of SWIM. */
+/** Membership updates in SWIM broadcasts. */
 export interface UpdateCounters {
-  /** Put into the broadcast queue. */
+  /** Added to the broadcast queue. */
   readonly queued: number;
-  /** Taken from the queue, once for each receiver. */
+  /** Sent from the queue, counted once per receiver. */
   readonly sent: number;
   /** Received from other members, by broadcast and push-pull. */
   readonly received: number;
-  /** Received ones that changed the member list. The others were duplicates. */
+  /** Received updates that changed the member list. The rest were duplicates. */
   readonly applied: number;
 }
 
-/** Events of all topics. */
+/** Event counts across all topics. */
 export interface EventCounters {
   readonly published: number;
   /** Received and passed to the application. */
   readonly delivered: number;
-  /** Sent, once for each receiver. */
+  /** Sent, counted once per receiver. */
   readonly sent: number;
-  /** Received again. */
+  /** Received more than once. */
   readonly duplicates: number;
   /** Gaps reported to the application. */
   readonly gaps: number;

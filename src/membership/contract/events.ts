@@ -11,48 +11,48 @@ export interface Member {
   readonly name: string;
   /** IP address and port at which the other members reach it. */
   readonly address: Address;
-  /** Random ID, which changes at each start of the member. */
+  /** Random ID, which changes each time the member starts. */
   readonly nodeId: NodeId;
   readonly peer: Peer;
   /** `alive` or `suspect` for a live member; otherwise `dead`, `left` or `evicted`. */
   readonly status: Status;
   /**
-   * `unsound` if the member runs, but others often fail to reach it or it cannot work. Otherwise
-   * `sound`. It is always set, except by agents of release 0.1.
+   * `unsound` (degraded) if the member is running, but is often unreachable or unable to work;
+   * otherwise `sound`. Always set, except by agents running 0.1.
    */
   readonly quality?: Quality;
   /** Why the member cannot work, if that is what makes it `unsound`. */
   readonly trouble?: DisablingTrouble;
-  /** Labels that the member has set with the option `tags` or with `setTags`. */
+  /** Labels that the member set with the `tags` option or `setTags`. */
   readonly tags: Tags;
   /**
    * Whether others can open TCP connections to it: `yes`, `no`, or `unknown` before the first try.
    */
   readonly streams: Streams;
   /**
-   * Start time in ms since 1970, by its own clock. It is raised if necessary, so that a restarted
-   * member has a greater value than before.
+   * Start time in ms since 1970, by the member's own clock. It's increased if necessary, so a
+   * restarted member always has a greater value than before.
    */
   readonly start: number;
-  /** Incarnation number. The member raises it to refute a suspicion or to change its tags. */
+  /** Incarnation number. The member increments it to refute a suspicion or to change its tags. */
   readonly counter: number;
 }
 
-/** Details of a failed probe by this node. */
+/** Details of a failed probe sent by this node. */
 export interface ProbePath {
   /** Time from the ping to the suspicion, in ms. */
   readonly tookMs: number;
-  /** Result of the ping over TCP. `open` means that it had neither an answer nor a failure yet. */
+  /** Result of the TCP ping. `open` means it was still pending. */
   readonly stream: ProbeFailure | 'open' | 'untried';
-  /** The members that were asked to ping it, too. */
+  /** The members that were asked to ping it indirectly. */
   readonly helpers: readonly AskedHelper[];
   /** Smoothed round-trip time of earlier pings to this member in ms, if known. */
   readonly rttMs: number | undefined;
-  /** Local health score at that time: 0 is good, 8 the worst. */
+  /** Local health score at the time, from 0 (healthy) to 8. */
   readonly health: number;
 }
 
-/** A member that this node asked to ping a silent member, and its answer. */
+/** A member that this node asked to ping an unresponsive member, and its answer. */
 export interface AskedHelper {
   /** Name of the helper. */
   readonly name: string;
@@ -62,7 +62,7 @@ export interface AskedHelper {
   readonly tookMs: number | undefined;
 }
 
-/** The events that programs get as they are. `M` is the form of a member. */
+/** Events that reach the application unchanged. `M` is the member type. */
 export type CommonEvent<M> =
   /** A member with a new name has joined. */
   | { readonly type: 'member-joined'; readonly member: M }
@@ -71,18 +71,18 @@ export type CommonEvent<M> =
       readonly type: 'member-failed';
       /** The member as it is now. */
       readonly member: M;
-      /** The members whose probes have failed, and how. */
+      /** The members whose probes failed, and how. */
       readonly accusers: readonly Accusation[];
       /** True if this node declared it dead; false if another member did. */
       readonly own: boolean;
-      /** Duration of the suspicion on this node, in ms; 0 if it was not suspected here. */
+      /** How long this node suspected the member, in ms; 0 if it didn't. */
       readonly afterMs: number;
     }
   /** A member has left with `leave()`. */
   | { readonly type: 'member-left'; readonly member: M }
   /** A member was evicted by an operator. If it is this node, the node stops. */
   | { readonly type: 'member-evicted'; readonly member: M }
-  /** Many members suspect this member again and again, or it cannot work. It can be this node. */
+  /** Many members repeatedly suspect this member, or it's unable to work. It may be this node. */
   | { readonly type: 'member-unsound'; readonly member: M }
   /** An unsound member has recovered, or has restarted. */
   | { readonly type: 'member-sound'; readonly member: M }
@@ -90,29 +90,30 @@ export type CommonEvent<M> =
   | { readonly type: 'zone-lost'; readonly zone: string }
   /** A lost zone has a live member again. */
   | { readonly type: 'zone-returned'; readonly zone: string }
-  /** Other members suspected this node or declared it dead. It has refuted that. */
+  /** Other members suspected this node or declared it dead, and it has refuted the claim. */
   | {
       readonly type: 'accused';
-      /** What the other members took this node for. */
+      /** The status that the other members assigned to this node. */
       readonly status: 'suspect' | 'dead';
-      /** The members whose probes have failed, and how. */
+      /** The members whose probes failed, and how. */
       readonly accusers: readonly Accusation[];
       /** `cluster.health` at that moment. */
       readonly health: number;
     }
-  /** Another live node has the same name. If `yields`, this node stops. */
+  /** Another live node has the same name. If `yields` is true, this node stops. */
   | { readonly type: 'name-conflict'; readonly name: string; readonly yields: boolean }
   /**
-   * TCP reaches the member at `address`, and UDP does not: packets to such members use TCP.
-   * Reported for the first of them, and with `blocked: false` when none is left.
+   * The member at `address` is reachable over TCP but not UDP, so packets to such members use TCP.
+   * Emitted for the first such member, and with `blocked: false` once there are none left.
    */
   | { readonly type: 'packets-blocked'; readonly blocked: boolean; readonly address: Address }
   /** This node knows no other live member. */
   | { readonly type: 'isolated' }
   /**
-   * This node was suspended or offline for `forMs`, longer than dead members are remembered, or had
-   * adopted a wrong cluster time (`forMs` is 0). It has removed all other members (`forgotten` live
-   * ones) and joins again. Then it reports the live members as joined.
+   * This node was suspended or offline for `forMs`, which is longer than dead members are
+   * remembered, or it had adopted an incorrect cluster time (`forMs` is 0). It has dropped all
+   * other members (`forgotten` counts the live ones) and is rejoining. It will then report the live
+   * members as joined.
    */
   | { readonly type: 'slept'; readonly forMs: number; readonly forgotten: number }
   /** This node has joined the cluster. `members` is the number of live members. */
@@ -173,15 +174,15 @@ export type MembershipEvent =
       readonly unsynced?: readonly string[];
     };
 
-/** Data of a node that no other member was known to have when the node left. */
+/** Data that no other member was known to have when this node left. */
 export interface Undelivered {
   /** Number of published events. */
   readonly events: number;
   /** True if its tags were too large to spread by gossip, and no member has fetched them. */
   readonly tags: boolean;
-  /** Keys of its own state. */
+  /** Keys in its own state. */
   readonly state: readonly string[];
-  /** Keys of the shared map that it wrote last, or of which only it has an earlier value. */
+  /** Shared map keys that it wrote last, or for which only it has an earlier value. */
   readonly map: readonly string[];
 }
 

@@ -6,17 +6,17 @@
  */
 
 /**
- * How a probe of a member has failed:
+ * How a probe failed:
  *
- * - `silence`: no reply came in time.
- * - `refused`: the machine refused the TCP connection, so it is up but the process does not listen.
- * - `gone`: another process answers at this address, so the member has restarted or moved.
+ * - `silence`: the probe timed out.
+ * - `refused`: the TCP connection was refused, so the host is up but the process isn't listening.
+ * - `gone`: a different process answers at this address, so the member has restarted or moved.
  */
 export type ProbeFailure = 'silence' | 'refused' | 'gone';
 
-/** Report of one member that it could not reach another. */
+/** One member's report that it couldn't reach another. */
 export interface Accusation {
-  /** Name of the member that reports it. */
+  /** Name of the reporting member. */
   readonly by: string;
   /** How its probe failed. */
   readonly met: ProbeFailure;

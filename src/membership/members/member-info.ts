@@ -49,7 +49,7 @@ export interface MemberUpdate {
 
 /** Whether other members can open TCP connections to a member. `unknown` before the first try. */
 export type Streams = 'unknown' | 'yes' | 'no';
-/** Labels of a member or a service, such as `{ role: 'db' }`. All values are text. */
+/** Labels of a member or a service, such as `{ role: 'db' }`. All values are strings. */
 export type Tags = Readonly<Record<string, string>>;
 
 export const NAME_BYTES_MAX = 128;

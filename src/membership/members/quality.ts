@@ -4,7 +4,7 @@
  */
 import type { Tags } from './member-info.ts';
 
-/** `unsound`: the member runs, but others often fail to reach it, or it cannot work. */
+/** `unsound` means degraded: the member is running, but often unreachable or unable to work. */
 export type Quality = 'sound' | 'unsound';
 
 export const UNSOUND_TAG = '~unsound';

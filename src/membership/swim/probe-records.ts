@@ -7,9 +7,9 @@
 import { BoundedMap, countDuration, newDurationCounts, type Peer } from '../../core/index.ts';
 import type { ProbeFailure } from '../members/accusation.ts';
 
-/** Result of a probe: the ping with which this node checks that a member is alive. */
+/** Result of a probe, the ping that this node sends to check that a member is alive. */
 export interface ProbeRecord {
-  /** End of the probe, ms since 1970. */
+  /** When the probe finished, in ms since 1970. */
   readonly at: number;
   /**
    * How the member answered: `direct`, `indirect` (through the member `via`) or `stream` (over
@@ -26,7 +26,7 @@ export interface ProbeRecord {
   readonly rttMs?: number;
 }
 
-/** Path of an ack: from the member itself, through a helper, or over a stream. */
+/** How an ack arrived: directly from the member, through a helper, or over TCP. */
 export type ProbeAnswer = 'direct' | 'indirect' | 'stream';
 
 /** Records by slot, so that a new instance replaces the record of the previous one. */

@@ -21,22 +21,22 @@ import {
 } from '../../core/index.ts';
 import type { Reader, SignatureScheme } from '../../core/index.ts';
 
-/** Rights of a node. A pattern is a whole name, or a prefix followed by `*`. */
+/** A node's permissions. Each pattern is an exact name, or a prefix followed by `*`. */
 export interface Role {
-  /** Patterns of topics. */
+  /** Topic patterns. */
   readonly publish: readonly string[];
-  /** Patterns of map keys. */
+  /** Map key patterns. */
   readonly write: readonly string[];
   readonly evict: boolean;
-  /** Patterns of messages. Like the following fields, undefined allows all. */
+  /** Message name patterns. Here and in the fields below, undefined allows everything. */
   readonly send?: readonly string[] | undefined;
-  /** Patterns of queries. */
+  /** Query name patterns. */
   readonly query?: readonly string[] | undefined;
-  /** Patterns of the keys of jobs, and of the names of locks. */
+  /** Job key and lock name patterns. */
   readonly jobs?: readonly string[] | undefined;
-  /** Patterns of the rings in which it owns keys. */
+  /** Patterns for the rings in which it may own keys. */
   readonly rings?: readonly string[] | undefined;
-  /** Patterns of the names of adapters, such as `socket.io/*`. */
+  /** Adapter name patterns, such as `socket.io/*`. */
   readonly adapters?: readonly string[] | undefined;
 }
 
@@ -48,15 +48,15 @@ export interface NamedKey {
   readonly publicKey: Uint8Array;
 }
 
-/** A role for the key of a node, and its period of validity in ms since 1970. */
+/** The role granted to a node's key, and its validity period in ms since 1970. */
 export interface Grant extends NamedKey {
   /** What the node may do. */
   readonly role: Role;
-  /** Start of the validity. */
+  /** Start of the validity period. */
   readonly notBeforeMs: number;
-  /** End of the validity. */
+  /** End of the validity period. */
   readonly notAfterMs: number;
-  /** True if `notAfterMs` is from the trust of this node, not from a certificate. */
+  /** True if `notAfterMs` comes from this node's trust file rather than a certificate. */
   readonly endsByTrust?: boolean;
 }
 

@@ -12,9 +12,9 @@ import type { MemberTable } from '../members/member-table.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { Zone } from './zone.ts';
 
-/** A zone with live members. Members without the tag `zone` share the empty name. */
+/** A zone with live members. Members without a `zone` tag share a zone with an empty name. */
 export interface ZoneSummary {
-  /** Value of the tag `zone`. */
+  /** Value of the `zone` tag. */
   readonly name: string;
   /** Number of live members. */
   readonly members: number;

@@ -5,8 +5,8 @@ import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 /**
  * Accuracy (Chandra and Toueg 1996): no healthy node lists a healthy member as dead.
  *
- * Both must have been free of faults for `graceMs`. A member accepted later than that may still be
- * listed as dead because of an earlier instance. It may also hold the tombstones of a faulty seed.
+ * Both must have been fault-free for `graceMs`. A member accepted later than that may still be
+ * listed as dead because of an earlier instance. It may also hold a faulty seed's tombstones.
  */
 export class Accuracy implements Checker {
   readonly name = 'accuracy';

@@ -3,7 +3,7 @@ import type { Checker, Observed, Report } from './checker.ts';
 /**
  * Bounded resources: each count that a design reports in `holdings` stays within its limit, and
  * pending timers within `timersMax`. Timers are never cancelled, so a design that sets too many
- * would use up the memory.
+ * would run out of memory.
  */
 export class Bounded implements Checker {
   readonly name = 'bounded';

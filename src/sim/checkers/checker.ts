@@ -1,18 +1,16 @@
 import type { HeldEntry, ResourceUsage, MemberView, Peer } from '../../core/index.ts';
 
-/** State of a run at one moment. Times are milliseconds since the start. */
+/** A snapshot of a run. Times are in milliseconds since the start. */
 export interface Observed {
   /** Current simulated time. */
   readonly elapsedMs: number;
-  /**
-   * Time since which no node has started, ended or had a fault; undefined while there is a fault.
-   */
+  /** When a node last started, stopped or had a fault; undefined while a fault is active. */
   readonly quietSinceMs: number | undefined;
   /** All nodes, including those that are down. */
   readonly nodes: readonly ObservedNode[];
   /**
-   * The node of which a route names an instance, past or present. For a route without a nodeId: the
-   * node that runs there now.
+   * Returns the node whose past or present instance this route points to. For a route without a
+   * nodeId, returns the node currently running at that address.
    */
   ownerOf(peer: Peer): ObservedNode | undefined;
 }
@@ -29,15 +27,15 @@ export interface ObservedNode {
   readonly self: Peer;
   /** True if the process exists, even if it is paused. */
   readonly isUp: boolean;
-  /** Reason why the last instance stopped itself, if it did. */
+  /** Why the last instance stopped itself, if it did. */
   readonly stopReason: string | undefined;
-  /** Time since which the node runs without faults; undefined while it does not. */
+  /** Since when the node has been running without faults; undefined if it currently isn't. */
   readonly healthySinceMs: number | undefined;
-  /** Time since which the node has no process; undefined while it has one. */
+  /** Since when the node has had no process; undefined while it has one. */
   readonly downSinceMs: number | undefined;
   /**
-   * Returns its member list. The same array for nodes of one cluster with equal lists, if the
-   * design counts its changes.
+   * Returns its member list. If the design counts its changes, nodes in the same cluster with equal
+   * lists return the same array.
    */
   members(): readonly MemberView[];
   /** Resource usage as reported by the design. */
@@ -52,13 +50,13 @@ export interface ObservedNode {
   checksum(): number;
 }
 
-/** A failure that a {@link Checker} has reported. */
+/** A failure reported by a {@link Checker}. */
 export interface Violation {
   /** Name of the checker. */
   readonly checker: string;
   /** Milliseconds since the start. */
   readonly atMs: number;
-  /** Name of the node at which it was seen. */
+  /** Name of the node where it was observed. */
   readonly node: string;
   /** What is wrong. */
   readonly text: string;
@@ -69,20 +67,25 @@ export type Report = (node: string, text: string) => void;
 
 /** Checks a property of a simulated cluster. Pass it to `world.watch`. */
 export interface Checker {
-  /** Name of the property, for the reports of violations. */
+  /** Name of the property, used in violation reports. */
   readonly name: string;
   /** Inspects the run at intervals, and calls `report` for each violation. */
   observe(run: Observed, report: Report): void;
 }
 
-/** Nodes that have run without faults for at least `ms`. Checkers demand nothing of others. */
+/**
+ * Returns the nodes that have run without faults for at least `ms`. Checkers require nothing of the
+ * others.
+ */
 export function healthyFor(run: Observed, ms: number): ObservedNode[] {
   return run.nodes.filter(
     ({ healthySinceMs }) => healthySinceMs !== undefined && run.elapsedMs - healthySinceMs >= ms,
   );
 }
 
-/** Nodes of `healthyFor` that are members of a cluster. A joining node shares no state yet. */
+/**
+ * Returns the `healthyFor` nodes that have joined a cluster. A joining node shares no state yet.
+ */
 export function membersFor(run: Observed, ms: number): ObservedNode[] {
   return healthyFor(run, ms).filter((node) => node.isUp && isMember(node));
 }

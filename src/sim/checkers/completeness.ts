@@ -3,8 +3,8 @@ import type { Checker, Observed, Report } from './checker.ts';
 import { isLive } from '../../core/index.ts';
 
 /**
- * Strong completeness (Chandra and Toueg 1996) within a bound: `boundMs` after a process has ended,
- * no healthy node lists it as alive or suspect.
+ * Strong completeness (Chandra and Toueg 1996) within a bound: `boundMs` after a process exits, no
+ * healthy node lists it as alive or suspect.
  */
 export class Completeness implements Checker {
   readonly name = 'completeness';

@@ -3,8 +3,8 @@ import { groupBy } from '../../core/group-by.ts';
 import { onceForEachList, type Checker, type Observed, type Report } from './checker.ts';
 
 /**
- * Convergence: without faults, the member lists of a cluster differ for at most `boundMs`, in their
- * checksums and in their live instances. Short differences are normal, because a suspicion and its
+ * Convergence: in the absence of faults, a cluster's member lists differ in checksum or live
+ * instances for at most `boundMs`. Brief differences are normal, because a suspicion and its
  * refutation take time to spread.
  */
 export class Convergence implements Checker {
@@ -14,7 +14,7 @@ export class Convergence implements Checker {
   /** Time at which the member lists of each cluster last agreed. */
   readonly #agreedAtMs = new Map<string, number>();
 
-  /** `counters`: incarnations must agree, too. Heartbeat counters never do. */
+  /** With `counters`, incarnation numbers must also agree. Heartbeat counters never do. */
   constructor(options: { readonly boundMs: number; readonly counters?: boolean }) {
     this.#boundMs = options.boundMs;
     this.#counters = options.counters ?? false;

@@ -7,7 +7,7 @@ import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 export interface DataAgreementOptions extends OfflinePeriodsOptions {
   /** Maximum time until all nodes agree, once there are no faults and no writes. */
   readonly boundMs: number;
-  /** Allows state of ended instances, because a forged member may claim one. Default false. */
+  /** Allows state from stopped instances, because a forged member may claim one. Default: false. */
   readonly ghosts?: boolean;
 }
 
@@ -27,12 +27,12 @@ interface DataSnapshot {
 /**
  * Agreement on shared state.
  *
- * A node never loses an entry or returns to an older version. After `boundMs` without faults and
- * writes, all nodes have the same shared map, the same state of each member as that member itself,
- * and no state of ended instances. Deleted entries do not come back.
+ * A node never loses an entry or rolls back to an older version. After `boundMs` without faults or
+ * writes, all nodes have the same shared map, their copy of each member's state matches that
+ * member's own, and none holds state from stopped instances. Deleted entries don't reappear.
  *
- * Tombstones are kept for `rememberedMs`. A node that was offline for longer may bring deleted
- * entries back, unless a complete replica was online all the time: see offline-periods.ts.
+ * Tombstones are kept for `rememberedMs`. A node that was offline for longer may resurrect deleted
+ * entries, unless a complete replica stayed online throughout.
  */
 export class DataAgreement implements Checker {
   readonly name = 'data';
@@ -50,7 +50,7 @@ export class DataAgreement implements Checker {
   /** Name of the node that wrote the state of each instance. */
   readonly #authors = new Map<string, string>();
 
-  /** @param mark counts a rare check */
+  /** @param mark called to record that a rarely reached check ran */
   constructor(options: DataAgreementOptions, mark: (name: string) => void = () => {}) {
     this.#boundMs = options.boundMs;
     this.#rememberedMs = options.rememberedMs;

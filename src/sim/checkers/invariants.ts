@@ -6,7 +6,7 @@ export class Invariants implements Checker {
   readonly name = 'invariants';
   readonly #marks: ReadonlyMap<string, number>;
 
-  /** @param marks the coverage marks of the run */
+  /** @param marks the run's coverage marks */
   constructor(marks: ReadonlyMap<string, number>) {
     this.#marks = marks;
   }

@@ -3,11 +3,11 @@ import { onceForEachList } from './checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
 /**
- * No unknown members: each name in a member list is that of a node of this cluster, and each live
- * entry names an instance, past or present, of that node.
+ * No unknown members: every name in a member list belongs to a node in this cluster, and every live
+ * entry refers to a past or present instance of that node.
  *
- * With `boundMs`, for runs with forged updates, a false member may be live for that time, and then
- * be listed as dead until it is dropped.
+ * For runs with forged updates, set `boundMs`. A fake member may then be live for that long, and
+ * listed as dead afterwards until it's dropped.
  */
 export class NoGhosts implements Checker {
   readonly name = 'no-ghosts';

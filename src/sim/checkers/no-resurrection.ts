@@ -20,9 +20,9 @@ interface ViewHistory {
 }
 
 /**
- * No resurrection by old gossip: a member that a node listed as dead, left or evicted returns only
- * with a newer generation or a higher incarnation. After the node has dropped the tombstone, any
- * running instance may return, and one that other nodes cannot know to have ended.
+ * No resurrection by stale gossip: a member that a node listed as dead, left or evicted returns
+ * only with a newer generation or a higher incarnation. Once the node has dropped the tombstone,
+ * any running instance may return, as may one that other nodes can't know has stopped.
  */
 export class NoResurrection implements Checker {
   readonly name = 'no-resurrection';

@@ -11,9 +11,9 @@ import { type Peer, isLive } from '../../core/index.ts';
 import { isMember, type Observed, type ObservedNode } from './checker.ts';
 
 export interface OfflinePeriodsOptions {
-  /** Time for which nodes keep tombstones. */
+  /** How long nodes keep tombstones. */
   readonly rememberedMs: number;
-  /** Maximum error of a node's measure of its own offline time. Default 0. */
+  /** Maximum error in a node's measurement of its own offline time. Default: 0. */
   readonly errorMs?: number;
 }
 

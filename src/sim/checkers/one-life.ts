@@ -4,7 +4,7 @@ import type { Checker, Observed, Report } from './checker.ts';
 
 /**
  * One live instance per name: after `boundMs` without faults, a member list has one live entry for
- * each name, and this entry names the running instance and its current address.
+ * each name, and that entry refers to the running instance and its current address.
  */
 export class OneLife implements Checker {
   readonly name = 'one-life';

@@ -12,7 +12,7 @@ const EVERY_MS = 1_000;
 const VIOLATIONS_MAX = 1_000;
 
 export interface WatchOptions {
-  /** Milliseconds between two checks; default 1,000. */
+  /** Time between checks, in ms. Default: 1,000. */
   readonly everyMs?: number;
   /** Collects violations and continues. Default: the first violation stops the run. */
   readonly collect?: boolean;

@@ -118,7 +118,7 @@ export class SimNode<P, E> {
   }
 }
 
-/** The TCP port drops packets, refuses, or accepts and closes at once. */
+/** The TCP port drops packets, refuses connections, or accepts and immediately closes them. */
 export type TcpFault = 'drops' | 'rejects' | 'accepts-and-closes';
 
 export interface SimNodeOptions {

@@ -4,18 +4,18 @@ import type { LatencyModel } from '../../core/network/latency.ts';
 import type { ZoneLatency } from '../../core/network/zone-latency.ts';
 import type { TcpFault } from '../engine/sim-node.ts';
 
-/** A fault, or the end of one, as JSON data. Nodes are given by name. */
+/** A fault, or the end of one, as JSON data. Nodes are identified by name. */
 export type Fault =
   /** Kills the process. Its machine closes open connections and refuses new ones. */
   | { readonly type: 'crash'; readonly node: string }
-  /** Switches the machine off. It answers nothing. */
+  /** Powers off the machine, so it doesn't respond at all. */
   | { readonly type: 'power-off'; readonly node: string }
   | Restart
-  /** Stops the process as SIGSTOP does: no handler runs, and the kernel queues what arrives. */
+  /** Pauses the process like SIGSTOP: no handlers run, and the kernel queues incoming data. */
   | { readonly type: 'pause'; readonly node: string }
-  /** Continues a paused process: first the queued messages, then the overdue timers. */
+  /** Resumes a paused process. It handles queued messages first, then overdue timers. */
   | { readonly type: 'resume'; readonly node: string }
-  /** Takes the CPU away: timers run, but sent and received messages are queued. */
+  /** Starves the process of CPU: timers run, but incoming and outgoing messages are queued. */
   | { readonly type: 'starve'; readonly node: string }
   /** Ends `starve`: releases the queued messages in order. */
   | { readonly type: 'feed'; readonly node: string }
@@ -23,94 +23,102 @@ export type Fault =
   | OneWayCut
   | PairCut
   | UdpCut
-  /** Ends the partition or cut of this name, or all of them. */
+  /** Heals the partition or cut with this name, or all of them. */
   | { readonly type: 'heal'; readonly name?: string }
-  /** Makes the TCP port drop packets, refuse, or accept and close at once; `sound` ends it. */
+  /**
+   * Makes the TCP port drop packets, refuse connections, or accept and immediately close them.
+   * `sound` restores it.
+   */
   | { readonly type: 'tcp-port'; readonly node: string; readonly is: TcpFault | 'sound' }
-  /** Closes the TCP listener and all connections it accepted, and opens it again after `forMs`. */
+  /** Closes the TCP listener and all connections it accepted, and reopens it after `forMs`. */
   | { readonly type: 'listener-restart'; readonly node: string; readonly forMs: number }
-  /** Lets a firewall forget the open TCP flows of one node, or all. New connections pass. */
+  /** Makes a firewall forget the open TCP flows of one node, or all. New connections still work. */
   | { readonly type: 'forget-flows'; readonly node?: string }
   /**
-   * Runs out of file descriptors: dials fail at once, which is no evidence against the other node.
+   * Exhausts file descriptors: dials fail immediately, which doesn't count against the other node.
    */
   | { readonly type: 'descriptors'; readonly node: string; readonly are: 'short' | 'enough' }
-  /** Fills the address book: `keep` returns false. */
+  /** Fills the address table, so `keep` returns false. */
   | { readonly type: 'book'; readonly node: string; readonly is: 'full' | 'roomy' }
-  /** Fraction of packets lost: everywhere, or in addition for the traffic of one node. */
+  /** Drops a fraction of all packets. With `node`, adds loss to that node's traffic. */
   | { readonly type: 'loss'; readonly loss: number; readonly node?: string }
-  /**
-   * Fraction of packets that arrive twice: everywhere, or for the traffic of one node. 0 ends it.
-   */
+  /** Duplicates a fraction of packets, for all nodes or just one. 0 turns it off. */
   | { readonly type: 'duplication'; readonly fraction: number; readonly node?: string }
   | Reordering
   | LinkBandwidth
-  /** Drops packets above `bytes`, with headers of IPv6 and UDP: all, or of one node. 0 ends it. */
+  /**
+   * Drops packets larger than `bytes`, including IPv6 and UDP headers, for all nodes or just one. 0
+   * turns it off.
+   */
   | { readonly type: 'mtu'; readonly bytes: number; readonly node?: string }
-  /** Delays all packets from and to a node by `byMs`. 0 ends it. */
+  /** Delays all packets to and from a node by `byMs`. 0 turns it off. */
   | { readonly type: 'slow'; readonly node: string; readonly byMs: number }
-  /** Changes the wall clock by `byMs`, which may be negative. Timers are not affected. */
+  /** Shifts the wall clock by `byMs`, which may be negative. Timers are not affected. */
   | { readonly type: 'wall-jump'; readonly node: string; readonly byMs: number }
-  /** Lets the clock and the timers run at `rate` times the true speed. 1 ends it. */
+  /** Runs the clock and timers at `rate` times real speed. 1 turns it off. */
   | { readonly type: 'drift'; readonly node: string; readonly rate: number }
-  /** Changes the address of a running process. The old address is dead and connections are lost. */
+  /**
+   * Changes a running process's address. The old address stops working and connections are lost.
+   */
   | { readonly type: 'move'; readonly node: string; readonly address: Address }
   /** Changes the latency of the network, or the latencies between zones. */
   | { readonly type: 'latency'; readonly latency: LatencyModel | ZoneLatency };
 
-/** Starts a new instance. If the node runs, it is killed first. */
+/** Starts a new instance. If the node is running, it's killed first. */
 export interface Restart {
   readonly type: 'restart';
   readonly node: string;
-  /** With 'kept' (the default) the last record is cut at a random byte, unless it was durable. */
+  /**
+   * With 'kept' (the default), the last record is truncated at a random byte unless it's durable.
+   */
   readonly saved?: 'kept' | 'wiped';
   /** New address of the node. */
   readonly address?: Address;
 }
 
-/** Separates the groups from each other. Nodes in no group form one more group. */
+/** Isolates the groups from each other. Unlisted nodes form one extra group. */
 export interface Partition {
   readonly type: 'partition';
   readonly groups: readonly (readonly string[])[];
-  /** Default 'drop'. */
+  /** Default: 'drop'. */
   readonly mode?: CutMode;
-  /** Partitions with different names are in force at the same time. */
+  /** Partitions with different names can be active at the same time. */
   readonly name?: string;
 }
 
-/** Drops or rejects packets from `from` to `to`. The way back stays open. */
+/** Drops or rejects packets from `from` to `to`. The reverse direction still works. */
 export interface OneWayCut {
   readonly type: 'one-way-cut';
   readonly from: readonly string[];
   readonly to: readonly string[];
-  /** Default 'drop'. */
+  /** Default: 'drop'. */
   readonly mode?: CutMode;
-  /** Partitions and cuts share their names. */
+  /** Partitions and cuts share one namespace. */
   readonly name?: string;
 }
 
-/** Separates the two nodes of each pair from each other, and from no other node. */
+/** Cuts the link between the two nodes in each pair, leaving their other links intact. */
 export interface PairCut {
   readonly type: 'pair-cut';
   readonly pairs: readonly (readonly [string, string])[];
-  /** Default 'drop'. */
+  /** Default: 'drop'. */
   readonly mode?: CutMode;
-  /** Partitions and cuts share their names. */
+  /** Partitions and cuts share one namespace. */
   readonly name?: string;
 }
 
-/** Drops the UDP packets from `from` to `to`, and lets TCP pass. `heal` ends it. */
+/** Drops UDP packets from `from` to `to`, but lets TCP through. `heal` ends it. */
 export interface UdpCut {
   readonly type: 'udp-cut';
   /** Default: all nodes. */
   readonly from?: readonly string[];
   /** Default: all nodes. */
   readonly to?: readonly string[];
-  /** Cuts with different names are in force at the same time. */
+  /** Cuts with different names can be active at the same time. */
   readonly name?: string;
 }
 
-/** Delays a fraction of packets by up to `byMs`, so that later packets overtake them. 0 ends it. */
+/** Delays a fraction of packets by up to `byMs`, so they arrive out of order. 0 turns it off. */
 export interface Reordering {
   readonly type: 'reordering';
   readonly fraction: number;
@@ -119,11 +127,13 @@ export interface Reordering {
   readonly node?: string;
 }
 
-/** Limits the link of a node, in each direction, for packets and streams together. 0 ends it. */
+/**
+ * Limits a node's bandwidth in each direction, for packets and streams combined. 0 turns it off.
+ */
 export interface LinkBandwidth {
   readonly type: 'bandwidth';
   readonly bitsPerSecond: number;
-  /** Drops packets if more bytes are queued. Default: 100 ms of the link, at least 16 kB. */
+  /** Drops packets if more bytes are queued. Default: 100 ms of traffic, at least 16 kB. */
   readonly queueBytesMax?: number;
   /** Default: all nodes that have no limit of their own. */
   readonly node?: string;

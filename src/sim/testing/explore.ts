@@ -6,16 +6,16 @@ import { World } from './world.ts';
 
 /** Options of {@link explore}. */
 export interface Exploration {
-  /** Number of worlds, with the random seeds 1, 2, 3 and so on, or a list of random seeds. */
+  /** Number of worlds to run, using random seeds 1, 2, 3 and so on, or a list of random seeds. */
   readonly seeds: number | readonly number[];
-  /** Test of one world: starts programs, lets time pass, and checks. It fails if it throws. */
+  /** The test to run in each world: start programs, advance time and assert. Throwing fails it. */
   readonly test: (world: World) => unknown;
   /**
-   * Options for random faults, drawn for each seed, or a list of faults for all seeds. Default:
-   * random.
+   * Options for random faults, generated per seed, or a fixed list of faults for all seeds.
+   * Default: random.
    */
   readonly faults?: TroubleOptions | readonly TimedFault[];
-  /** Network of each world. Default: that of a `World`. */
+  /** Network model for each world. Default: the same as for `World`. */
   readonly network?: Partial<NetworkModel>;
 }
 
@@ -23,11 +23,11 @@ export interface Exploration {
 export interface Explored {
   /** Number of worlds. */
   readonly runs: number;
-  /** Virtual time of all worlds together, in milliseconds. */
+  /** Total simulated time across all worlds, in milliseconds. */
   readonly elapsedMs: number;
 }
 
-/** A failing seed, with the fewest faults that still make it fail. */
+/** A failing seed, with the faults shrunk to a minimal set that still fails. */
 export class ExploreError extends Error {
   override readonly name: string = 'ExploreError';
   /** Random seed of the world that failed. */
@@ -66,8 +66,21 @@ interface ExploreRun {
 }
 
 /**
- * Runs a test in many worlds, each with its own seed and random faults. After the first failure,
- * repeats this world with fewer faults, until none can be left out.
+ * Runs a test in many worlds, each with its own seed and random faults. On the first failure, it
+ * shrinks the case by rerunning that world with fewer faults, until no more can be removed.
+ *
+ * @example
+ * await explore({
+ *   seeds: 20,
+ *   async test(world) {
+ *     const clusters: Cluster[] = [];
+ *     for (const [i, name] of ['a', 'b', 'c'].entries()) {
+ *       world.start(name, async (io) => (clusters[i] = await io.joinCluster({ retry: true })));
+ *     }
+ *     await world.run(120_000); // By default, all faults end within 70 s.
+ *     for (const { members } of clusters) assert.equal(members.size, 3);
+ *   },
+ * });
  *
  * @throws ExploreError
  */

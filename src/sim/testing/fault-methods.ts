@@ -5,7 +5,7 @@ import type { LatencyModel } from '../../core/network/latency.ts';
 import type { TcpFault } from '../engine/sim-node.ts';
 import type { ZoneLatency } from '../../core/network/zone-latency.ts';
 
-/** Default mode: 'drop'. Cuts with different names are in force at the same time. */
+/** The default mode is 'drop'. Cuts with different names can be active at the same time. */
 export interface CutOptions {
   readonly mode?: CutMode;
   readonly name?: string;
@@ -21,90 +21,101 @@ export abstract class FaultMethods {
     this.apply({ type: 'crash', node });
   }
 
-  /** Switches the machine off. It answers nothing. */
+  /** Powers off the machine, so it doesn't respond at all. */
   powerOff(node: string): void {
     this.apply({ type: 'power-off', node });
   }
 
   /**
-   * Calls the program again; a running process is killed first. The nodes find what they saved,
-   * unless it is wiped. The last record may be cut, as after a real crash. With `address` the
-   * machine gets a new address.
+   * Runs the program again, killing the process first if it's running. Its nodes keep their saved
+   * data unless it's wiped. The last record may be truncated, as after a real crash. With
+   * `address`, the machine gets a new address.
    */
   restart(node: string, how: { saved?: 'kept' | 'wiped'; address?: Address } = {}): void {
     this.apply({ type: 'restart', node, ...how });
   }
 
-  /** Stops the process as SIGSTOP does: no code runs, and messages wait. */
+  /** Pauses the process like SIGSTOP: no code runs, and messages are queued. */
   pause(node: string): void {
     this.apply({ type: 'pause', node });
   }
 
-  /** Continues a paused process: first the waiting messages, then the overdue timers. */
+  /** Resumes a paused process. It handles queued messages first, then overdue timers. */
   resume(node: string): void {
     this.apply({ type: 'resume', node });
   }
 
-  /** Takes the CPU away: timers run, but sent and received messages wait. */
+  /** Starves the process of CPU: timers run, but incoming and outgoing messages are queued. */
   starve(node: string): void {
     this.apply({ type: 'starve', node });
   }
 
-  /** Ends `starve`: releases the waiting messages in order. */
+  /** Ends `starve`: releases the queued messages in order. */
   feed(node: string): void {
     this.apply({ type: 'feed', node });
   }
 
-  /** Separates the groups from each other. Processes in no group form one more group. */
+  /**
+   * Isolates the groups from each other. Unlisted processes form one extra group.
+   *
+   * @example
+   * world.partition([['a', 'b'], ['c']]);
+   * await world.run(30_000);
+   * world.heal();
+   */
   partition(groups: readonly (readonly string[])[], how: CutOptions = {}): void {
     this.apply({ type: 'partition', groups, ...how });
   }
 
-  /** Stops packets from `from` to `to`. The way back stays open. */
+  /** Blocks packets from `from` to `to`. The reverse direction still works. */
   oneWayCut(from: readonly string[], to: readonly string[], how: CutOptions = {}): void {
     this.apply({ type: 'one-way-cut', from, to, ...how });
   }
 
-  /** Separates the two processes of each pair from each other, and from no other process. */
+  /** Cuts the link between the two processes in each pair, leaving their other links intact. */
   pairCut(pairs: readonly (readonly [string, string])[], how: CutOptions = {}): void {
     this.apply({ type: 'pair-cut', pairs, ...how });
   }
 
-  /** Drops UDP packets and lets TCP pass. `from` and `to` are all processes by default. */
+  /** Drops UDP packets but lets TCP through. `from` and `to` default to all processes. */
   udpCut(how: Omit<UdpCut, 'type'> = {}): void {
     this.apply({ type: 'udp-cut', ...how });
   }
 
-  /** Ends the partition or cut of this name, or all of them. */
+  /** Heals the partition or cut with this name, or all of them. */
   heal(name?: string): void {
     this.apply({ type: 'heal', ...(name !== undefined && { name }) });
   }
 
   /**
-   * Drops a fraction (0 to 1) of all packets. With `node`, adds loss for that process. 0 ends it.
+   * Drops a fraction (0 to 1) of all packets. With `node`, adds loss for that process. 0 turns it
+   * off.
    */
   loss(loss: number, node?: string): void {
     this.apply({ type: 'loss', loss, ...(node !== undefined && { node }) });
   }
 
-  /** Delivers a fraction of packets twice: of all processes, or of one. 0 ends it. */
+  /** Duplicates a fraction of packets, for all processes or just one. 0 turns it off. */
   duplication(fraction: number, node?: string): void {
     this.apply({ type: 'duplication', fraction, ...(node !== undefined && { node }) });
   }
 
-  /**
-   * Delays a fraction of packets by up to `byMs`, so that later packets overtake them. 0 ends it.
-   */
+  /** Delays a fraction of packets by up to `byMs`, so they arrive out of order. 0 turns it off. */
   reordering(fraction: number, byMs: number, node?: string): void {
     this.apply({ type: 'reordering', fraction, byMs, ...(node !== undefined && { node }) });
   }
 
-  /** Limits the link of one machine, or of each, in each direction. 0 ends it. */
+  /**
+   * Limits the bandwidth of one machine, or of every machine, in each direction. 0 turns it off.
+   */
   bandwidth(bitsPerSecond: number, node?: string): void {
     this.apply({ type: 'bandwidth', bitsPerSecond, ...(node !== undefined && { node }) });
   }
 
-  /** Drops packets above `bytes`, with the headers of IPv6 and UDP: all, or of one. 0 ends it. */
+  /**
+   * Drops packets larger than `bytes`, including IPv6 and UDP headers, for all nodes or just one. 0
+   * turns it off.
+   */
   mtu(bytes: number, node?: string): void {
     this.apply({ type: 'mtu', bytes, ...(node !== undefined && { node }) });
   }
@@ -114,22 +125,25 @@ export abstract class FaultMethods {
     this.apply({ type: 'latency', latency });
   }
 
-  /** Delays all packets from and to a process by `byMs`. 0 ends it. */
+  /** Delays all packets to and from a process by `byMs`. 0 turns it off. */
   slow(node: string, byMs: number): void {
     this.apply({ type: 'slow', node, byMs });
   }
 
-  /** Makes the TCP port drop packets, refuse, or accept and close at once; 'sound' ends it. */
+  /**
+   * Makes the TCP port drop packets, refuse connections, or accept and immediately close them.
+   * `sound` restores it.
+   */
   tcpPort(node: string, is: TcpFault | 'sound'): void {
     this.apply({ type: 'tcp-port', node, is });
   }
 
-  /** Closes the TCP listener and its connections, and opens it again after `forMs`. */
+  /** Closes the TCP listener and its connections, and reopens it after `forMs`. */
   listenerRestart(node: string, forMs: number): void {
     this.apply({ type: 'listener-restart', node, forMs });
   }
 
-  /** Lets a firewall forget the open TCP flows of one node, or all. New connections pass. */
+  /** Makes a firewall forget the open TCP flows of one node, or all. New connections still work. */
   forgetFlows(node?: string): void {
     this.apply({ type: 'forget-flows', ...(node === undefined ? {} : { node }) });
   }
@@ -139,24 +153,22 @@ export abstract class FaultMethods {
     this.apply({ type: 'descriptors', node, are });
   }
 
-  /** With `full`, the node has no room for the address of a new member. `roomy` ends it. */
+  /** With `full`, the node's address table has no room for new members. `roomy` ends it. */
   book(node: string, is: 'full' | 'roomy'): void {
     this.apply({ type: 'book', node, is });
   }
 
-  /**
-   * Lets the clock and all timers, also those of the program, run at `rate` times the true speed.
-   */
+  /** Runs the clock and all timers, including the program's, at `rate` times real speed. */
   drift(node: string, rate: number): void {
     this.apply({ type: 'drift', node, rate });
   }
 
-  /** Gives the machine a new address. The old address is dead and connections are lost. */
+  /** Gives the machine a new address. The old address stops working and connections are lost. */
   move(node: string, address: Address): void {
     this.apply({ type: 'move', node, address });
   }
 
-  /** Changes the wall clock by `byMs`, which may be negative. Timers are not affected. */
+  /** Shifts the wall clock by `byMs`, which may be negative. Timers are not affected. */
   wallJump(node: string, byMs: number): void {
     this.apply({ type: 'wall-jump', node, byMs });
   }

@@ -1,6 +1,12 @@
 import type { Referee, RefereeRecord } from '../../cluster/options/referee.ts';
 
-/** Returns a referee for the nodes of one test. Give all of them the same one. */
+/**
+ * Creates an in-memory referee for one test. Pass the same instance to all of its nodes.
+ *
+ * @example
+ * const referee = memoryReferee();
+ * for (const name of ['a', 'b']) world.start(name, (io) => io.joinCluster({ referee }));
+ */
 export function memoryReferee(): Referee {
   const records = new Map<string, RefereeRecord>();
   let writes = 0;

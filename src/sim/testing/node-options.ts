@@ -57,7 +57,7 @@ function discovered({ oneMachine: _, ...given }: DiscoveryOptions, name: string)
   return { ...(given.seeds === undefined && search), ...definedOnly(given), name };
 }
 
-/** Rights of a simulated identity: all (`true`), those of a built-in role, or the listed ones. */
+/** A simulated identity's permissions: all (`true`), a built-in role, or an explicit list. */
 export type RoleOption =
   | boolean
   | 'admin'

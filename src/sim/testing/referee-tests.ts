@@ -7,11 +7,14 @@ import { createAbortController } from '../../membership/api/node-handle.ts';
 
 /** Options of {@link refereeTests}. */
 export interface RefereeTestOptions {
-  /** Returns a new client, as another process would have. All clients must use the same store. */
+  /** Returns a new client, as if from a separate process. All clients must use the same store. */
   readonly connect: () => Referee | PromiseLike<Referee>;
-  /** Clock in ms since 1970: `Date.now`. It checks `wallMs`, and gives each run new clusters. */
+  /**
+   * Clock in ms since 1970: pass `Date.now`. Used to check `wallMs`, and to give each run fresh
+   * clusters.
+   */
   readonly now: () => number;
-  /** Deletes the record of a cluster, as an operator could. Adds the tests of deletions. */
+  /** Deletes a cluster's record, as an operator might. Setting it adds the deletion tests. */
   readonly remove?: ((cluster: string) => unknown) | undefined;
 }
 
@@ -24,8 +27,9 @@ export interface RefereeTest {
 }
 
 /**
- * Returns tests of all that a {@link Referee} promises. Each run uses new clusters, so tests may
- * run at the same time. Their names start with `conformance-`, and their records stay in the store.
+ * Returns conformance tests for everything a {@link Referee} guarantees. Each run uses fresh
+ * clusters, so tests can run concurrently. The clusters' names start with `conformance-`, and their
+ * records stay in the store.
  *
  * @example
  * const tests = refereeTests({ connect: () => myReferee(url), now: Date.now });

@@ -12,15 +12,15 @@ import { ProgramRun } from './program-run.ts';
 import { SimulatedPlatform, type WorldNames } from './simulated-platform.ts';
 import type { Role } from '../../membership/trust/certificate.ts';
 
-/** A program on its own simulated machine, from `world.start`. */
+/** A program on its own simulated machine, returned by `world.start`. */
 export interface Process {
-  /** Name that was given to `world.start`. */
+  /** The name passed to `world.start`. */
   readonly name: string;
-  /** IP address of the machine. Other processes can also use the name of the process. */
+  /** The machine's IP address. Other processes can also reach it by the process name. */
   readonly ip: string;
-  /** Whether the process runs now. */
+  /** The process's current state. */
   readonly state: 'running' | 'paused' | 'down';
-  /** Number of times that the program was called. */
+  /** Number of times the program has been started. */
   readonly runs: number;
   /** Lines logged by the program and its nodes, in all runs. */
   readonly log: readonly LogLine[];
@@ -28,14 +28,14 @@ export interface Process {
 
 /** Options of `world.start`. */
 export interface StartOptions {
-  /** Zone of the machine, for latencies by zone. */
+  /** The machine's zone, for per-zone latencies. */
   readonly zone?: string;
   /**
-   * If the program throws, restarts it after this many ms, as a supervisor does. Default: a program
+   * If the program throws, restarts it after this many ms, like a supervisor. Default: a program
    * that throws fails the test.
    */
   readonly restartAfterMs?: number;
-  /** Gives the nodes of this program signed identities with this role; `true`: with all rights. */
+  /** Gives this program's nodes signed identities with this role. `true` grants all permissions. */
   readonly identity?: RoleOption;
 }
 

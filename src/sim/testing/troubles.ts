@@ -5,7 +5,7 @@ import type { TimedFault } from './world-error.ts';
 /** Faults that belong together: the first starts a problem, the last ends it. */
 export type Trouble = readonly TimedFault[];
 
-/** Selects the random faults of `explore`. */
+/** Configures the random faults that `explore` injects. */
 export interface TroubleOptions {
   /** Number of faults in each run. Default: 5. */
   readonly count?: number;

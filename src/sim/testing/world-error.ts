@@ -5,14 +5,14 @@ import { lineText, seconds, type LogLine } from './world-log.ts';
 /** A fault with its time in milliseconds after the start of the world. */
 export type TimedFault = { readonly atMs: number } & Fault;
 
-/** State of a world for error messages. */
+/** A world's state, for error messages. */
 export interface WorldStatus {
   readonly seed: number;
   readonly elapsedMs: number;
   readonly trace: string;
   readonly faults: readonly TimedFault[];
   readonly log: readonly LogLine[];
-  /** `WorldOptions` that give the same world again. */
+  /** The `WorldOptions` that reproduce this world. */
   readonly options: object;
 }
 
@@ -21,13 +21,13 @@ const LINES_SHOWN = 12;
 const FAULTS_SHOWN = 30;
 
 /**
- * A failure in a simulated world. The message says what happened, when, and how to see it again.
+ * A failure in a simulated world. The message says what happened, when, and how to reproduce it.
  */
 export class WorldError extends Error {
   override readonly name: string = 'WorldError';
   /** The problem, without the state of the world. */
   readonly summary: string;
-  /** Random seed of the world, with which the failure can be repeated. */
+  /** The world's random seed, for reproducing the failure. */
   readonly seed: number;
   /** Milliseconds since the start of the world. */
   readonly elapsedMs: number;

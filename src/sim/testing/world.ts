@@ -23,13 +23,16 @@ import { WorldError, type WorldStatus, type TimedFault } from './world-error.ts'
 
 /** Options of a {@link World}. */
 export interface WorldOptions {
-  /** Random seed, from 0 to 2^53 − 1. Equal seeds and programs give equal runs. Default: 1. */
+  /**
+   * Random seed, from 0 to 2^53 − 1. The same seed and programs always produce the same run.
+   * Default: 1.
+   */
   readonly seed?: number;
   /** Latency and loss. Default: a local network, 0.2 to 2 ms each way, without loss. */
   readonly network?: Partial<NetworkModel>;
   /**
-   * Faults with their times. A function is called when time first moves, and gets the names of the
-   * processes started so far.
+   * Faults and their times. If you pass a function, it's called when time first advances, with the
+   * names of the processes started so far.
    */
   readonly faults?:
     | readonly TimedFault[]
@@ -56,10 +59,18 @@ const NETWORK: NetworkModel = { latency: { type: 'uniform', minMs: 0.2, maxMs: 2
 const WAIT_MS_MAX = 600_000;
 
 /**
- * A simulated world: machines, a network and a clock, in which real programs run.
+ * A simulated world of machines, a network and a clock, which runs real programs.
  *
- * Time moves only inside `await world.run(ms)` and `await world.until(…)`, as fast as the computer
+ * Time advances only inside `await world.run(ms)` and `await world.until(…)`, as fast as the CPU
  * allows. The result depends only on the seed and the programs.
+ *
+ * @example
+ * const world = new World({ seed: 1 });
+ * const clusters: Cluster[] = [];
+ * for (const name of ['a', 'b', 'c']) {
+ *   world.start(name, async (io) => clusters.push(await io.joinCluster()));
+ * }
+ * await world.until(() => clusters[0]?.members.size === 3);
  */
 export class World extends FaultMethods {
   readonly #simulation: WorldSimulation;
@@ -78,7 +89,7 @@ export class World extends FaultMethods {
   /**
    * Creates a world without processes. Add them with `start`.
    *
-   * @param cleanUp not public: lets a measurement of memory free what real hosts free
+   * @param cleanUp for internal use: lets memory measurements free what real hosts would free
    */
   constructor(
     { seed = 1, network, faults = [] }: WorldOptions = {},
@@ -112,7 +123,7 @@ export class World extends FaultMethods {
     return this.#worldLog.lines;
   }
 
-  /** All processes, in the order of `start`. */
+  /** All processes, in the order they were started. */
   get processes(): readonly Process[] {
     return [...this.#processes.values()];
   }
@@ -127,20 +138,22 @@ export class World extends FaultMethods {
     return this.#simulation;
   }
 
-  /** Hash over everything so far, as 24 hexadecimal digits. Runs with equal traces did the same. */
+  /**
+   * Returns a hash of the run so far, as 24 hex digits. Runs with equal traces behaved identically.
+   */
   trace(): string {
     return this.#simulation.traceHash + this.#worldLog.hash;
   }
 
-  /** State of the world for error messages. */
+  /** Returns the world's state, for error messages. */
   standing(): WorldStatus {
     const { seed, elapsedMs, faults, log } = this;
     return { seed, elapsedMs, trace: this.trace(), faults, log, options: this.#options };
   }
 
   /**
-   * Starts a program on a new machine. Other programs reach the machine by `name`, as a host name,
-   * or by its IP address. The program is called as soon as time moves, and again after every
+   * Starts a program on a new machine. Other programs can reach it by IP address, or by using
+   * `name` as a host name. The program is called as soon as time advances, and again after every
    * restart.
    */
   start(name: string, program: Program, options: StartOptions = {}): Process {
@@ -175,7 +188,9 @@ export class World extends FaultMethods {
     return process;
   }
 
-  /** Runs for `ms` milliseconds of virtual time. Rejects with a WorldError at the first failure. */
+  /**
+   * Runs for `ms` milliseconds of simulated time. Rejects with a WorldError at the first failure.
+   */
   async run(ms: number): Promise<void> {
     await this.#advance(() => false, ms);
   }
@@ -232,19 +247,19 @@ export class World extends FaultMethods {
   }
 
   /**
-   * Adds a condition that must always hold. `holds` is called each time a program has run. The run
-   * fails if it returns false or throws.
+   * Adds an invariant. `holds` is called each time a program has run, and the run fails if it
+   * returns false or throws.
    */
   always(name: string, holds: () => unknown): void {
     this.#invariants.push({ name, holds });
   }
 
-  /** Runs one of the simulator's checkers at intervals, over the views of all nodes. */
+  /** Periodically runs one of the simulator's checkers against every node's view. */
   watch(checker: Checker, options: WatchOptions = {}): void {
     this.#simulation.watch(checker, options);
   }
 
-  /** Applies a fault now. Processes are given by name. */
+  /** Applies a fault now. Processes are identified by name. */
   override apply(fault: Fault): void {
     this.#pastFaults.push({ atMs: this.elapsedMs, ...fault });
     const { type } = fault;
@@ -263,7 +278,7 @@ export class World extends FaultMethods {
     }
   }
 
-  /** Ends all processes. Their signals abort, so that the programs can close real resources. */
+  /** Stops all processes and aborts their signals, so programs can release real resources. */
   close(): void {
     for (const process of this.#processes.values()) {
       if (process.state !== 'down')

@@ -16,9 +16,9 @@ type EventsByType = {
 };
 
 /**
- * Follows the members of a cluster of another system, without becoming a member.
+ * Watches the members of another system's cluster without joining it.
  *
- * It reads the whole list at regular intervals, so it reports what has changed between two of them.
+ * It polls the full member list, and reports what changed between polls.
  */
 export class ClusterObserver extends TypedEvents<EventsByType> {
   readonly #reader: MemberReader;
@@ -40,19 +40,19 @@ export class ClusterObserver extends TypedEvents<EventsByType> {
     this.#timer = this.#readLater();
   }
 
-  /** Members as of the last reading, sorted by name. */
+  /** Members as of the last poll, sorted by name. */
   get members(): readonly ObservedMember[] {
     return [...this.#members.values()];
   }
 
-  /** Stops reading. No event follows. */
+  /** Stops polling. No further events are emitted. */
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#reader.close();
   }
 
-  /** Calls `close()` at the end of a block with `using`. */
+  /** Calls `close()` at the end of a `using` block. */
   [Symbol.dispose](): void {
     this.close();
   }

@@ -18,10 +18,10 @@ import { tlsConnectionOptions, tlsSetting } from './observe-tls.ts';
 import { keysSetting } from '../serf/live/encryption.ts';
 
 /**
- * Reads the members of a cluster of another system, and follows their changes. The cluster does not
- * see it as a member.
+ * Reads the member list of another system's cluster and watches it for changes. The cluster doesn't
+ * see the observer as a member.
  *
- * Rejects with a {@link HearsayError} if no node answers.
+ * Rejects with a {@link HearsayError} if no node responds.
  */
 export async function observeCluster(given: ObserveOptions): Promise<ClusterObserver> {
   const { system, intervalMs = 1000, ...options } = checkOptions(given);

@@ -1,36 +1,37 @@
 /** Options of `observeCluster`. */
 export interface ObserveOptions {
   /**
-   * System that the cluster runs. `serf` also stands for Consul, Nomad, Alertmanager, Loki, and
-   * others with memberlist.
+   * The system that the cluster runs. Use `serf` for Consul, Nomad, Alertmanager, Loki and other
+   * memberlist-based systems too.
    */
   readonly system: ObservedSystem;
-  /** Nodes to ask, as `host:port`: one is enough, another one replaces it if it fails. */
+  /** Nodes to poll, as `host:port`. One is enough; if it fails, another takes its place. */
   readonly nodes: string | readonly string[];
-  /** Serf, Consul, Nomad: gossip key in base64. All keys of the keyring, if there are several. */
+  /** Serf, Consul, Nomad: the gossip key in base64. If the keyring has several, pass them all. */
   readonly key?: string | readonly string[];
   /**
-   * Cassandra: `cluster_name`, by default `Test Cluster`. memberlist: label of the cluster, if it
+   * Cassandra: `cluster_name`, by default `Test Cluster`. memberlist: the cluster's label, if it
    * has one.
    */
   readonly cluster?: string;
-  /** Redis: user of the ACL. Default: `default`. */
+  /** Redis: the ACL user. Default: `default`. */
   readonly username?: string;
-  /** Redis: password of the user. */
+  /** Redis: the user's password. */
   readonly password?: string;
   /**
-   * Redis, Cassandra, Loki: encrypts the connections. `true`: with public authorities, without a
-   * certificate. Cassandra needs one, because its nodes connect to this process, too.
+   * Redis, Cassandra, Loki: encrypts connections. `true` trusts the public CAs and presents no
+   * certificate. Cassandra requires a certificate, because its nodes also connect back to this
+   * process.
    */
   readonly tls?: boolean | ObserveTls;
   /**
    * Cassandra: IP address at which the nodes reach this process, with or without a port. Default:
-   * the address of this machine on the route to them, and any free port.
+   * this machine's address on the route to them, and any free port.
    */
   readonly advertise?: string;
-  /** Time between two readings, in ms. Default: 1,000. */
+  /** Time between polls, in ms. Default: 1,000. */
   readonly intervalMs?: number;
-  /** Longest time for one reading, in ms. Default: 5,000. */
+  /** Timeout for each poll, in ms. Default: 5,000. */
   readonly timeoutMs?: number;
 }
 
@@ -39,14 +40,14 @@ export const OBSERVED_SYSTEMS = ['serf', 'redis-cluster', 'cassandra'] as const;
 /** A system whose clusters `observeCluster` can read. */
 export type ObservedSystem = (typeof OBSERVED_SYSTEMS)[number];
 
-/** The option `tls` of `observeCluster`. Certificates and keys are PEM text. */
+/** The `tls` option of `observeCluster`. Certificates and keys are PEM strings. */
 export interface ObserveTls {
-  /** Authorities that sign the certificates of the nodes. Default: the public ones. */
+  /** Certificate authorities that sign the nodes' certificates. Default: the public CAs. */
   readonly ca?: string;
-  /** Certificate of this client, if the nodes require one. */
+  /** Client certificate, if the nodes require one. */
   readonly cert?: string;
-  /** Key of `cert`. */
+  /** Private key for `cert`. */
   readonly key?: string;
-  /** Name in the certificates of the nodes. Default: the host name or IP address of each node. */
+  /** Name expected in the nodes' certificates. Default: each node's host name or IP address. */
   readonly servername?: string;
 }

@@ -1,18 +1,18 @@
 import type { Status } from '../../core/index.ts';
 
-/** Member of a cluster of another system, such as Serf, Redis Cluster or Cassandra. */
+/** A member of another system's cluster, such as Serf, Redis Cluster or Cassandra. */
 export interface ObservedMember {
   /** Unique in its cluster. Serf: the name; Redis: the node ID; Cassandra: the host ID. */
   readonly name: string;
-  /** `host:port` of the gossip; Redis: of the clients. */
+  /** Gossip address as `host:port`. For Redis, the client address. */
   readonly address: string;
-  /** Status in that cluster, translated to the statuses of hearsay. */
+  /** Status in that cluster, mapped to a hearsay status. */
   readonly status: Status;
-  /** Tags of Serf, or facts of the other systems: role, slots, version, rack. */
+  /** Serf's tags, or metadata from other systems: role, slots, version, rack. */
   readonly tags: Readonly<Record<string, string>>;
   /**
-   * Only for Redis Cluster, where each node judges by itself: the status of this member on every
-   * node that answered, by the name of that node.
+   * Redis Cluster only, where each node forms its own view: this member's status according to each
+   * node that responded, keyed by node name.
    */
   readonly views?: Readonly<Record<string, Status>>;
 }
@@ -26,7 +26,7 @@ type MemberEventType =
   | 'member-refuted'
   | 'member-failed'
   | 'member-left'
-  /** The cluster does not list the member any more. */
+  /** The cluster no longer lists the member. */
   | 'member-removed';
 
 /** One type for each name, so that a listener gets the type of its event. */
@@ -34,23 +34,23 @@ type MemberEvents = {
   [T in MemberEventType]: { readonly type: T; readonly member: ObservedMember };
 };
 
-/** Any event of a `ClusterObserver`. The field `type` tells them apart. */
+/** Any event from a `ClusterObserver`, discriminated by `type`. */
 export type ObservedEvent =
   | MemberEvents[MemberEventType]
   | {
       readonly type: 'member-updated';
       readonly member: ObservedMember;
       readonly before: ObservedMember;
-      /** `views`: other nodes than before disagree with the status. */
+      /** `views` means that a different set of nodes now disagrees with the status. */
       readonly changed: readonly ('address' | 'tags' | 'views')[];
     }
-  /** No node answers. The member list stays as it was. */
+  /** No node is responding. The member list is left unchanged. */
   | { readonly type: 'unreachable'; readonly error: Error }
   | { readonly type: 'reachable' };
 
-/** Name of an event of a `ClusterObserver`, such as `member-failed`. */
+/** Name of a `ClusterObserver` event, such as `member-failed`. */
 export type ObservedEventType = ObservedEvent['type'];
-/** The event of a `ClusterObserver` with this name. */
+/** The `ClusterObserver` event with this name. */
 export type ObservedEventOf<T extends ObservedEventType> = Extract<
   ObservedEvent,
   { readonly type: T }

@@ -11,40 +11,42 @@ import type { CacheKey, CacheSettings, EntryOptions, LoadOptions } from './optio
 import { Reads, type Loader } from './reads.ts';
 import { HotValues } from './value.ts';
 
-/** Counts of one cache in this process. */
+/** Statistics for one cache in this process. */
 export interface CacheStats {
-  /** Reads that the memory of this process has answered at once. */
+  /** Reads served immediately from this process's memory. */
   readonly hits: number;
-  /** All other reads. Those that another member or call has answered cause no load. */
+  /**
+   * All other reads. A miss that another member or a concurrent call serves doesn't cause a load.
+   */
   readonly misses: number;
-  /** Calls of a loader in this process. For Keyv, calls of `set` after a miss. */
+  /** Loader calls in this process. For Keyv, `set` calls after a miss. */
   readonly loads: number;
-  /** Loads that have failed. */
+  /** Loads that failed. */
   readonly failedLoads: number;
-  /** Reads that got an expired value, because the load had failed or was overdue. */
+  /** Reads that returned an expired value because the load failed or was overdue. */
   readonly staleReads: number;
-  /** Calls of `set`, `delete`, `deleteByTag` and `clear`. */
+  /** Calls to `set`, `delete`, `deleteByTag` and `clear`. */
   readonly invalidations: number;
-  /** Invalidations that some member did not confirm. */
+  /** Invalidations that at least one member didn't confirm. */
   readonly unconfirmed: number;
-  /** Entries that were removed to make room. */
+  /** Entries evicted to make room. */
   readonly evictions: number;
-  /** Times that all entries were dropped because of a missed invalidation. */
+  /** Number of times all entries were dropped because of a missed invalidation. */
   readonly resets: number;
-  /** Number of entries in memory now. */
+  /** Number of entries currently in memory. */
   readonly entries: number;
-  /** Memory that the entries take now, in bytes. */
+  /** Memory currently used by the entries, in bytes. */
   readonly bytes: number;
-  /** True while most members do not reply, so that only recent entries are used. */
+  /** True while most members are unresponsive, in which case only recent entries are served. */
   readonly isCutOff: boolean;
 }
 
 /**
- * Cache in the memory of each process, from `cluster.cache`. Simultaneous misses in all processes
- * cause one load, so there is no stampede. An invalidation reaches all processes.
+ * An in-memory cache in each process, returned by `cluster.cache`. Concurrent misses across all
+ * processes trigger a single load, which prevents stampedes. Invalidations reach all processes.
  *
- * Values are JSON, which may contain a Date, a bigint, a Map, a Set or a Uint8Array. Each caller
- * gets its own copy. An instance of another class loses that class, unless you give a `serializer`.
+ * Values are JSON, and may also contain Date, bigint, Map, Set and Uint8Array values. Each caller
+ * gets its own copy. Instances of other classes lose their class unless you set a `serializer`.
  *
  * @example
  * const users = cluster.cache('users', { ttlMs: 60_000 });
@@ -55,7 +57,7 @@ export interface CacheStats {
 export class Cache<T = unknown> {
   /** Name of the cache. Processes that use the same name share it. */
   readonly name: string;
-  /** The options of this cache, with their defaults. */
+  /** This cache's options, with defaults filled in. */
   readonly options: CacheSettings;
   readonly #context: CacheContext;
   readonly #node: CacheContext['handle']['node'];
@@ -92,14 +94,14 @@ export class Cache<T = unknown> {
   }
 
   /**
-   * Returns the value of a key. If no process has it, only one caller in the cluster runs its
-   * `load`, and the others get that result. `undefined` is not cached, so return `null` to remember
-   * that something does not exist. After `leave()`, the value is loaded and not cached.
+   * Returns the value for a key. If no process has it, just one caller in the cluster runs its
+   * `load`, and the others share the result. `undefined` isn't cached, so return `null` to remember
+   * that something doesn't exist. After `leave()`, values are loaded but not cached.
    *
-   * Rejects with the error of `load`, LOAD_TIMEOUT, LOAD_NESTED, KEY_UNUSABLE, VALUE_UNUSABLE or
-   * BAD_OPTION.
+   * Rejects with whatever `load` throws, or with LOAD_TIMEOUT, LOAD_NESTED, KEY_UNUSABLE,
+   * VALUE_UNUSABLE or BAD_OPTION.
    *
-   * @param key a number, or text of 1 to 1,024 bytes
+   * @param key a number, or a string of 1 to 1,024 bytes
    */
   getOrLoad<V extends T | undefined>(
     key: CacheKey,
@@ -113,7 +115,7 @@ export class Cache<T = unknown> {
     return result as Promise<never>;
   }
 
-  /** Returns the value of a key from this or another member, or undefined. */
+  /** Returns the value for a key from this or another member, or undefined on a miss. */
   get(key: CacheKey): Promise<T | undefined> {
     const text = textOf(key);
     return (this.#hit(text) ?? this.#node.wrapPromise(this.#reads.get(text))) as Promise<
@@ -130,9 +132,9 @@ export class Cache<T = unknown> {
   }
 
   /**
-   * Invalidates a key in all processes. Call it after you have changed the data in its source. When
-   * it resolves, no member that has confirmed returns the old value, not even from a load that
-   * began earlier. Rejects with KEY_UNUSABLE or NOT_RUNNING.
+   * Invalidates a key in all processes. Call it after updating the source data. Once it resolves,
+   * no member that confirmed will return the old value, even from a load that started earlier.
+   * Rejects with KEY_UNUSABLE or NOT_RUNNING.
    */
   delete(key: CacheKey): Promise<Confirmations> {
     return this.#node.wrapPromise(

@@ -18,44 +18,45 @@ export interface CacheOptions<T = Untyped> {
    */
   readonly ttlMs?: number | undefined;
   /**
-   * Memory for the entries in this process, in bytes. The least recently used entries make room.
-   * Default: 64 MiB.
+   * Memory limit for this process's entries, in bytes. The least recently used entries are evicted
+   * first. Default: 64 MiB.
    */
   readonly bytesMax?: number | undefined;
   /**
-   * While a load fails or takes far longer than usual, returns a value that expired at most this
-   * many ms ago, and retries with a back-off. A deleted value is never returned. Default: 0.
+   * While a load is failing or taking far longer than usual, serves a value that expired at most
+   * this many ms ago, and retries with backoff. Deleted values are never served. Default: 0.
    */
   readonly staleOnErrorMs?: number | undefined;
   /**
-   * Time after which a load fails with LOAD_TIMEOUT, and its `signal` is aborted: 1 to 600,000 ms.
-   * Default: 30,000.
+   * How long a load may take before it fails with LOAD_TIMEOUT and its `signal` is aborted: 1 to
+   * 600,000 ms. Default: 30,000.
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * Change it when the shape or the tags of the values change. Processes share values only if they
-   * have the same version, but an invalidation reaches all versions. Text or a number, of at most
-   * 127 bytes together with the name of the cache. Default: none, which is a version of its own.
+   * Change this when the shape or tags of your values change. Processes share values only if their
+   * versions match, but invalidations reach all versions. A string or number; together with the
+   * cache name, at most 127 bytes. Default: none, which counts as a separate version.
    */
   readonly version?: string | number | undefined;
   /**
-   * Converts the values, for example to keep their class. The module `node:v8` is one that keeps
-   * Buffers. Processes with a serializer share no values with those without one. Default: none.
+   * Converts values, for example to preserve their class. The `node:v8` module works as a
+   * serializer that preserves Buffers. Processes with a serializer don't share values with
+   * processes without one. Default: none.
    */
   readonly serializer?: Serializer<T> | undefined;
 }
 
-/** Converts the values of a cache, except `null` and `undefined`. */
+/** Converts a cache's values, other than `null` and `undefined`. */
 export interface Serializer<T = Untyped> {
-  /** Returns data that a cache without a serializer can keep. */
+  /** Returns data that a cache could store without a serializer. */
   serialize(value: NonNullable<T>): unknown;
-  /** Gets its own copy of that data for each read. */
+  /** Restores a value. Called on every read, with a fresh copy of the serialized data. */
   deserialize(data: Untyped): T;
 }
 
 /** Options of `cache.getOrLoad` and `cache.set`. */
 export interface EntryOptions {
-  /** Time to live of this entry, in ms. Default: `ttlMs` of the cache. */
+  /** Time to live of this entry, in ms. Default: the cache's `ttlMs`. */
   readonly ttlMs?: number | undefined;
   /** Names for `deleteByTag`: up to 64 distinct strings of 1 to 256 bytes. */
   readonly tags?: readonly string[] | undefined;
@@ -63,7 +64,7 @@ export interface EntryOptions {
 
 /** Options of `cache.getOrLoad`. */
 export interface LoadOptions extends EntryOptions {
-  /** Rejects this call with the reason of the signal. A load that has begun goes on for others. */
+  /** Rejects this call with the signal's reason. A load in progress continues for other callers. */
   readonly signal?: AbortSignalLike | undefined;
 }
 
@@ -159,7 +160,7 @@ export function isUsableKey(key: string): boolean {
   return key !== '' && textBytes(key) <= KEY_BYTES_MAX && !/\p{Surrogate}/u.test(key);
 }
 
-/** Key or tag of an entry. A number stands for its text, so the key 7 is the key `'7'`. */
+/** An entry's key or tag. Numbers are converted to strings, so `7` and `'7'` are the same key. */
 export type CacheKey = string | number | bigint;
 
 /** Returns anything else than a number as it is, for {@link checkKey}. */

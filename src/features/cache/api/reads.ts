@@ -18,11 +18,12 @@ import {
 import { decode } from './value.ts';
 
 /**
- * Reads a value from its source. `signal` is aborted after `timeoutMs`. `setOptions` sets the TTL
- * of the result, and adds tags to those of the call. A TTL of 0 or less keeps nothing.
+ * Loads a value from its source. `signal` is aborted after `timeoutMs`. `setOptions` sets the
+ * result's TTL, and adds tags to those passed in the call. With a TTL of 0 or less, the result
+ * isn't cached.
  *
- * A test or wrapper that calls a loader may omit `setOptions`. `Side` exists only for that: it
- * selects the first shape inside a loader, and the second in a call.
+ * A test or wrapper that calls a loader may omit `setOptions`. `Side` exists only to allow this: it
+ * selects the first shape inside a loader, and the second at a call site.
  */
 // A conditional type would stay unresolved for a loader inside a generic wrapper.
 // oxlint-disable-next-line typescript/no-explicit-any -- Only `any` selects the index signature.

@@ -5,8 +5,9 @@ import type { Lease } from './lock-queue.ts';
 /** A lock from `cluster.acquire`. Its lease is renewed until `release()`. */
 export interface LockHandle extends Lease, AsyncDisposable {
   /**
-   * Gives the lock up. Rejects with LOCK_LOST if it was held beyond `holdMsMax` or beyond the lease
-   * of `leaseMs`, and with LOCK_RELEASED at a second call. `await using` releases only if needed.
+   * Releases the lock. Rejects with LOCK_LOST if it was held past `holdMsMax` or past a lease set
+   * with `leaseMs`, and with LOCK_RELEASED if called twice. `await using` releases the lock only if
+   * you haven't already.
    */
   release(): Promise<void>;
 }

@@ -36,18 +36,18 @@ export interface AsyncContext<T> {
   disable(): void;
 }
 
-/** Says whether locks, singletons and jobs work now. See `cluster.lockStatus`. */
+/** Whether locks, singletons and jobs currently work. See `cluster.lockStatus`. */
 export interface LockStatus {
   /**
-   * Whether this node can get locks:
+   * Whether this node can acquire locks:
    *
    * - `ready`: locks can be granted.
-   * - `blocked`: they cannot be granted now, so calls wait.
+   * - `blocked`: they can't be granted right now, so calls wait.
    * - `idle`: this node has not used locks yet.
-   * - `unavailable`: calls are refused.
+   * - `unavailable`: calls are rejected.
    */
   readonly state: 'unavailable' | 'idle' | 'blocked' | 'ready';
-  /** Why nothing is granted, and what to do. */
+  /** Why locks can't be granted, and how to fix it. */
   readonly why?: string;
   /**
    * Name of the lock leader, the member that grants locks. With a referee, it is known only while
@@ -58,26 +58,26 @@ export interface LockStatus {
   readonly referee?: true;
   /** Names of the members that elect the lock leader, as far as this node knows. */
   readonly voters: string[];
-  /** Processes that keep a new cluster from electing its first lock leader. */
+  /** Processes that are preventing a new cluster from electing its first lock leader. */
   readonly blockers: LockBlocker[];
   /** Number of locks that this node holds. */
   readonly held: number;
-  /** Number of calls of this node that wait for a lock or a job. */
+  /** Number of calls on this node that are waiting for a lock or a job. */
   readonly waiting: number;
 }
 
-/** A lock that is held, as `cluster.locks()` lists it. */
+/** A held lock, as listed by `cluster.locks()`. */
 export interface LockInfo {
   /** Name of the lock. */
   readonly name: string;
   /** Name of the member that holds it. */
   readonly holder: string;
   /**
-   * Fencing token of the holder. 0 if the lock is only reserved, for a holder that has crashed,
-   * blocks its event loop, or still works after the end of its lease.
+   * The holder's fencing token. 0 if the lock is only reserved for a holder that has crashed, has a
+   * blocked event loop, or is still working after its lease expired.
    */
   readonly token: number;
-  /** Names of the members that wait for it, first in line first. At most 1,024 are shown. */
+  /** Names of the members waiting for it, in queue order. At most 1,024 are listed. */
   readonly waiters: string[];
 }
 

@@ -6,31 +6,33 @@ import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../l
 /** Options of `cluster.lock` and `cluster.acquire`. */
 export interface LockOptions {
   /**
-   * If true and the lock is taken, resolves to undefined without calling the function. The call
-   * still waits while the cluster has no lock leader. Default: false.
+   * If true and the lock is already held, resolves to undefined without calling the function. The
+   * call still waits while the cluster has no lock leader. Default: false.
    */
   readonly ifAvailable?: boolean | undefined;
   /**
-   * Time for which the lock is kept without a renewal, in ms: 1,000 to a day. Default: 10,000.
+   * How long the lock stays valid without renewal: 1,000 ms to one day. Default: 10,000.
    *
-   * Raise it only for work that blocks the event loop for more than 7 s, or that must outlast an
-   * outage of the referee. The lock of a crashed holder can stay taken for this long.
+   * Raise it only for work that blocks the event loop for more than 7 s, or that must survive a
+   * referee outage. If the holder crashes, the lock can stay held for this long.
    *
-   * If you set it and the function outlasts the lease, the call rejects with LOCK_LOST. If you do
-   * not set it, that gives only a warning.
+   * If you set this option and the lease expires while the function is running, the call rejects
+   * with LOCK_LOST. If you don't set it, you only get a warning.
    */
   readonly leaseMs?: number | undefined;
   /**
-   * Longest time for which the function may hold the lock, in ms. Then its signal aborts, the call
-   * rejects with LOCK_LOST, and the lock passes on even if the function still runs. Default: no
-   * limit, and a warning after others were kept out for five leases. Infinity gives no warning.
+   * How long the function may hold the lock, in ms. After that, its signal is aborted, the call
+   * rejects with LOCK_LOST, and the lock is released even if the function is still running.
+   * Default: no limit, with a warning once others have been blocked for five lease periods. Pass
+   * Infinity to disable the warning.
    */
   readonly holdMsMax?: number | undefined;
-  /** Ends the wait with ABORTED. Once the function runs, it aborts the signal of the lease. */
+  /** Cancels the wait with ABORTED. Once the function is running, it aborts the lease's signal. */
   readonly signal?: AbortSignalLike | undefined;
   /**
-   * Longest wait for the lock, in ms. Then the call rejects with LOCK_TIMEOUT. Default: no limit.
-   * With `ifAvailable` it is 30,000, plus the time that a new cluster needs before its first lock.
+   * How long to wait for the lock before rejecting with LOCK_TIMEOUT, in ms. Default: no limit.
+   * With `ifAvailable`, the default is 30,000 plus the time a new cluster needs to grant its first
+   * lock.
    */
   readonly timeoutMs?: number | undefined;
 }

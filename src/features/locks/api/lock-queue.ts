@@ -6,23 +6,24 @@ import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts
 import type { LockNode } from './lock-node.ts';
 
 /**
- * Argument of the function of a lock or a singleton. A lease is the right to hold the lock for a
- * limited time. It is renewed for as long as the function runs.
+ * Passed to a lock's or singleton's function. A lease is the right to hold the lock for a limited
+ * time. It's renewed for as long as the function runs.
  */
 export interface Lease {
   /**
-   * Aborted shortly before the lock can be lost, and by `leave()`. Stop work at once then. `lock`
-   * still settles as your function does, so call `signal.throwIfAborted()` to make it reject.
+   * Aborted shortly before the lock could be lost, and by `leave()`. Stop working immediately when
+   * that happens. `lock` still settles with your function's outcome, so call
+   * `signal.throwIfAborted()` to make it reject.
    */
   readonly signal: Signal;
   /**
-   * Fencing token: greater than that of every earlier holder. A whole number below 2^53. Pass it
-   * with each write, so that your database can refuse a holder that has lost the lock.
+   * Fencing token: an integer below 2^53 that's greater than every previous holder's token. Pass it
+   * with each write, so your database can reject a holder that has lost the lock.
    */
   readonly token: number;
   /**
-   * Time in ms until `signal` is aborted, unless the lease is renewed before. It is 0 once the
-   * signal is aborted, and already right after a long pause of the process.
+   * Time until `signal` is aborted unless the lease is renewed first, in ms. It's 0 once the signal
+   * is aborted, and drops to 0 immediately after a long process pause.
    */
   readonly remainingMs: number;
 }

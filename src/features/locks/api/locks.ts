@@ -18,13 +18,13 @@ import { HoldWatch } from './hold-watch.ts';
 import { acquireHandle, type LockHandle } from './lock-handle.ts';
 import { checkOptions, sortedNames, type LockOptions, type Names } from './lock-options.ts';
 
-/** Handle of a task that runs in one process at a time, from `cluster.singleton`. */
+/** Handle to a task that runs in one process at a time, returned by `cluster.singleton`. */
 export interface Singleton {
-  /** True while the function runs on this node. */
+  /** True while the function is running on this node. */
   readonly isRunning: boolean;
   /**
-   * Ends the singleton on this node. Resolves when its function has finished. Do not await it
-   * inside that function, where it would wait for itself.
+   * Stops the singleton on this node, and resolves once its function has finished. Don't await it
+   * inside that function, or it will deadlock.
    */
   stop(): Promise<void>;
 }
@@ -32,11 +32,11 @@ export interface Singleton {
 export type Locked<T> = (lease: Lease) => T;
 
 /**
- * The function of a lock has run past the lease of `leaseMs`, or past `holdMsMax`. Another process
- * may have held the lock meanwhile. The `code` is LOCK_LOST.
+ * A lock's function ran past a lease set with `leaseMs`, or past `holdMsMax`, so another process
+ * may have held the lock in the meantime. The `code` is LOCK_LOST.
  */
 export class LockLostError extends HearsayError {
-  /** What the function has returned. Undefined at `holdMsMax`. */
+  /** The function's return value. Undefined if `holdMsMax` was exceeded. */
   readonly result: unknown;
 
   constructor(message: string, result: unknown) {

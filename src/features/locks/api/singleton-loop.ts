@@ -9,25 +9,28 @@ import { checkLease } from './lock-options.ts';
 /** Options of `cluster.singleton`. */
 export interface SingletonOptions {
   /**
-   * Time for which the work goes on without a renewal, as in an outage of the referee, in ms: 1,000
-   * to a day. After a crash, the next process can wait this long. Default: 10,000.
+   * How long the work may continue without a lease renewal, for example during a referee outage:
+   * 1,000 ms to one day. After a crash, failover can take this long. Default: 10,000.
    */
   readonly leaseMs?: number | undefined;
 }
 
-/** Work that goes on by itself after `start`, such as a timer or a consumer of a queue. */
+/** Work that continues in the background after `start`, such as a timer or a queue consumer. */
 export interface SingletonSteps<T = unknown> extends SingletonOptions {
   /** Starts the work when this process takes over. Its result is passed to `stop`. */
   start(lease: Lease): T | PromiseLike<T>;
-  /** Gets the result of `start` when the lease ends. The lock passes on after it has finished. */
+  /**
+   * Called with the result of `start` when the lease ends. The lock is released once it finishes.
+   */
   stop(started: T): unknown;
 }
 
 export type SingletonWork = SingletonSteps | Run;
 
 /**
- * A function, or {@link SingletonSteps}. A call leaves `By` at `any`, and may give both. A fake of
- * the method sees the bound of `By`, and may call its argument as a function.
+ * A function, or {@link SingletonSteps}. At a call site, `By` defaults to `any` and either is
+ * accepted. A mock of the method sees the constraint of `By`, so it can call its argument as a
+ * function.
  */
 export type SingletonArgument<T, By> =
   | Run

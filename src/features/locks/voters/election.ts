@@ -16,11 +16,11 @@ import type { Answer, Ask } from './messages.ts';
 import { hasSeat, majorityOf, NO_RECORD, reachedTime, type LockRecord } from './record.ts';
 import { Vacancies } from './vacancies.ts';
 
-/** A process that keeps a new cluster from electing its first lock leader. */
+/** A process that is preventing a new cluster from electing its first lock leader. */
 export interface LockBlocker {
   /** Address of the process. */
   readonly address: string;
-  /** What is wrong with it, as the rest of a sentence that starts with the address. */
+  /** What's wrong with it, phrased to follow the address in a sentence. */
   readonly reason: string;
 }
 

@@ -4,25 +4,25 @@ import type { Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import type { WrapPromise } from '../../../membership/api/node-handle.ts';
 
-/** Answer of one member to a query. `from` is its name. It has either a `value` or an `error`. */
+/** One member's answer to a query, with either a `value` or an `error`. `from` is its name. */
 export type Answer<T = Content> =
   /** `value` is undefined if the handler returned nothing. */
   | { readonly from: string; readonly value: T | undefined }
-  /** This member cannot answer. */
+  /** The member couldn't answer. */
   | { readonly from: string; readonly value?: undefined; readonly error: AnswerError };
 
 /** Why a member could not answer a query. */
 export interface AnswerError {
   /**
-   * Kind of the failure:
+   * Kind of failure:
    *
    * - `failed`: the handler threw.
    * - `busy`: the member has too many open queries.
-   * - `too-large`: the answer exceeds 64 kB. Without TCP, or with a member of release 0.2 or older,
-   * payload and answer are limited to 1,023 bytes.
+   * - `too-large`: the answer exceeds 64 kB. Without TCP, or with a member running 0.2 or older,
+   *   payloads and answers are limited to 1,023 bytes.
    */
   readonly why: Exclude<Refusal, 'no-handler'>;
-  /** Error message of the handler; empty if `busy`. */
+  /** The handler's error message; empty if `busy`. */
   readonly text: string;
   /** The `code` of that error, if it has one. */
   readonly code?: string | number;
@@ -31,19 +31,19 @@ export interface AnswerError {
 /** Result of a finished query. */
 export interface QuerySummary extends QueryCounts {
   /**
-   * Why the query has ended:
+   * Why the query ended:
    *
-   * - `complete`: all members have replied.
-   * - `enough`: `limit` answers have arrived.
-   * - `deadline`: the timeout has expired.
-   * - `cancelled`: the caller has left the loop or aborted the signal.
-   * - `closed`: this node has left or stopped.
+   * - `complete`: all members replied.
+   * - `enough`: `limit` answers arrived.
+   * - `deadline`: the timeout expired.
+   * - `cancelled`: the caller exited the loop or aborted the signal.
+   * - `closed`: this node left or stopped.
    */
   readonly why: QueryEnd | 'closed';
 }
 
 /**
- * Answers to one query, in the order of arrival. Leaving the loop early cancels the query.
+ * The answers to a query, in order of arrival. Exiting the loop early cancels the query.
  *
  * @example
  * for await (const answer of cluster.query('uptime')) console.log(answer);
@@ -68,7 +68,7 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
     });
   }
 
-  /** Names of the members that have confirmed the query or answered it. */
+  /** Names of the members that have acknowledged or answered the query. */
   get acks(): ReadonlySet<string> {
     return this.#acks;
   }
@@ -95,7 +95,7 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
     return this;
   }
 
-  /** Cancels the query at the end of a block with `using`. */
+  /** Cancels the query at the end of a `using` block. */
   [Symbol.dispose](): void {
     void this.return();
   }

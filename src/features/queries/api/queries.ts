@@ -16,19 +16,19 @@ import { onAbort, signalOf, type SubscribeOptions } from '../../../membership/ap
 
 /** Options of `cluster.query`. */
 export interface QueryOptions {
-  /** Asks only members with all of these tags, at most 512 bytes. Default: all members. */
+  /** Queries only members that have all these tags (at most 512 bytes). Default: all members. */
   readonly where?: { readonly tags: Tags } | undefined;
-  /** Asks only the live members with these names. Default: all members. */
+  /** Queries only the live members with these names. Default: all members. */
   readonly names?: readonly string[] | undefined;
-  /** Time to wait for answers: 1 to 600,000 ms. Later answers are ignored. Default: 5,000. */
+  /** How long to wait for answers: 1 to 600,000 ms. Later answers are ignored. Default: 5,000. */
   readonly timeoutMs?: number | undefined;
-  /** Ends the query after this number of answers. Default: no limit. */
+  /** Ends the query after this many answers. Default: no limit. */
   readonly limit?: number | undefined;
   /** Cancels the query. */
   readonly signal?: AbortSignalLike | undefined;
 }
 
-/** Query that a {@link QueryHandler} answers. */
+/** The query passed to a {@link QueryHandler}. */
 export interface ReceivedQuery<T = Content> {
   /** Name of the query. */
   readonly name: string;
@@ -36,13 +36,13 @@ export interface ReceivedQuery<T = Content> {
   readonly payload: T | undefined;
   /** Name of the member that sent the query. */
   readonly from: string;
-  /** Time until the timeout of the query when it arrived, in ms. */
+  /** Time remaining until the query's timeout when it arrived, in ms. */
   readonly leftMs: number;
 }
 
 /**
- * Handler for `cluster.answer`. Returns JSON, a Uint8Array or nothing, at most 64 kB, directly or
- * as a promise. If it throws, the sender gets the message of the error.
+ * Handler for `cluster.answer`. Returns JSON or a Uint8Array of up to 64 kB, or nothing, and may be
+ * async. If it throws, the sender receives the error message.
  */
 export type QueryHandler<T = Content> = (query: ReceivedQuery<T>) => unknown;
 

@@ -17,21 +17,21 @@ import { UNCHECKED, WHY_LENGTH_MAX } from '../instance.ts';
 /** Options for the health check of a service. */
 export interface CheckOptions {
   /**
-   * Health check. Return true if the instance is healthy, and return false or throw if not. The
-   * instance is listed after the first success. Default: always healthy.
+   * Health check. Return true if the instance is healthy; otherwise return false or throw. The
+   * instance is listed after the first successful check. Default: always healthy.
    *
-   * It also fails if it takes too long, or returns null, 0, an error, a request of `node:http` or a
-   * response with a status from 300. Everything else passes, even `undefined`. In an array, each
-   * item must pass, or be null or 0.
+   * A check also fails if it times out, or returns null, 0, an error, a `node:http` request, or a
+   * response with status 300 or above. Anything else passes, even `undefined`. If it returns an
+   * array, every item must pass, or be null or 0.
    */
   readonly check?: ((context: { readonly signal: Signal }) => unknown) | undefined;
   /** Time from the start of one check to the next, in ms: at least 100. Default: 5,000. */
   readonly intervalMs?: number | undefined;
-  /** Time after which a check fails and its signal is aborted, in ms. Default: 2,000. */
+  /** How long a check may take before it fails and its signal is aborted, in ms. Default: 2,000. */
   readonly timeoutMs?: number | undefined;
-  /** Failed checks in a row that remove a healthy instance. Default: 1. */
+  /** Consecutive failed checks needed to remove a healthy instance. Default: 1. */
   readonly failures?: number | undefined;
-  /** Passed checks in a row that make an instance healthy, also at its start. Default: 1. */
+  /** Consecutive successful checks needed to become healthy, including at startup. Default: 1. */
   readonly successes?: number | undefined;
 }
 

@@ -24,25 +24,30 @@ export interface OfferOptions extends CheckOptions {
   /** Port on which the instance listens. A member can offer one service on several ports. */
   readonly port: number;
   /**
-   * Host at which others reach it. Default, also for `0.0.0.0` and `::`: this member's IP address.
+   * Host that others use to reach the instance. Defaults to this member's IP address, which also
+   * replaces `0.0.0.0` and `::`.
    */
   readonly host?: string | undefined;
-  /** Labels that the filter `where` can select. Default: none. */
+  /** Labels for the `where` filter to match. Default: none. */
   readonly tags?: Tags | undefined;
-  /** Relative share of the results of `pick`. With 0 it is listed, but never picked. Default: 1. */
+  /**
+   * Relative share of `pick` results. With 0, the instance is listed but never picked. Default: 1.
+   */
   readonly weight?: number | undefined;
 }
 
-/** Handle of an instance that this process offers, from `cluster.services.offer`. */
+/** Handle to a service instance offered by this process, returned by `cluster.services.offer`. */
 export interface Offer {
   /**
    * Reports the load, such as the number of open requests, so that `pick` prefers idle instances.
    * All instances must use the same unit. It is sent at most every 50 ms.
    */
   setLoad(load: number): void;
-  /** Changes the weight or replaces the tags. The instance keeps its health. */
+  /** Changes the weight or replaces the tags. The instance keeps its health status. */
   update(changes: Pick<OfferOptions, 'tags' | 'weight'>): void;
-  /** Removes the instance everywhere, and ends its checks. Call it before you close the server. */
+  /**
+   * Deregisters the instance everywhere and stops its checks. Call it before closing the server.
+   */
   withdraw(): void;
 }
 

@@ -19,7 +19,7 @@ import {
   type SubscribeOptions,
 } from '../../../membership/api/subscription.ts';
 
-/** Selects instances in `list`, `pick` and `watch`. */
+/** Filters the instances returned by `list`, `pick` and `watch`. */
 export interface ServiceFilter {
   /** Only instances with all of these tags. */
   readonly where?: Tags | undefined;
@@ -29,7 +29,7 @@ type WatchFilter = ServiceFilter & SubscribeOptions;
 type Lists = AsyncIterableIterator<ServiceInstance[]>;
 
 /**
- * Service discovery: the services that members offer, with their health. Reads use local memory.
+ * Service discovery: the services that members offer, and their health. Reads are local.
  *
  * @example
  * cluster.services.offer('search', { port: 8080, check: () => index.isLoaded });
@@ -52,9 +52,9 @@ export class Services {
   }
 
   /**
-   * Offers an instance of a service. With `check`, it is listed only while that passes.
+   * Registers an instance of a service. With `check`, it's listed only while the check passes.
    *
-   * @param name text of 1 to 128 bytes
+   * @param name a string of 1 to 128 bytes
    * @throws HearsayError BAD_OPTION, DATA_FULL or NOT_PERMITTED
    */
   offer<Use = Disposable>(name: string, options: OfferOptions): Offer & NoInfer<Use>;
@@ -77,8 +77,8 @@ export class Services {
   }
 
   /**
-   * Returns a healthy instance, for load balancing; undefined if there is none. It draws two
-   * instances by weight, and takes the one with less load.
+   * Picks a healthy instance for load balancing, or returns undefined if there is none. It samples
+   * two instances by weight and takes the less loaded one.
    */
   pick(name: string, filter: ServiceFilter = {}): ServiceInstance | undefined {
     const { last, name: own } = this.#node;
@@ -87,8 +87,8 @@ export class Services {
   }
 
   /**
-   * Yields `list(name, filter)` now, and after each change apart from loads, until the node leaves.
-   * A slow reader gets only the latest list.
+   * Yields `list(name, filter)` immediately and after every change other than load, until the node
+   * leaves. A slow consumer gets only the latest list.
    *
    * @throws HearsayError NOT_RUNNING or BAD_OPTION
    */
@@ -153,7 +153,7 @@ export class Services {
     });
   }
 
-  /** Returns the instances of all services on live members, also those that are not healthy. */
+  /** Returns the instances of all services on live members, including unhealthy ones. */
   all(): ServiceInstance[] {
     return this.#catalog.all();
   }

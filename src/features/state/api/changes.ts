@@ -5,7 +5,7 @@ import type { StateEvent } from '../env.ts';
 import { wholeOf } from '../large-values/content.ts';
 import { bytesOf, isInline, lengthOf, type HeldValue } from '../value.ts';
 
-/** A key in the state of a member has changed, also in the state of this node. */
+/** A key changed in a member's state, which may be this node's own. */
 export type StateChange = {
   readonly type: 'state-changed';
   /** Name of the member. */
@@ -13,30 +13,28 @@ export type StateChange = {
   /** The key that has changed. */
   readonly key: string;
   /**
-   * Undefined if the key was deleted, the member has restarted or is forgotten, or a large
-   * value has not arrived yet.
+   * The new value. Undefined if the key was deleted, the member restarted or was forgotten, or a
+   * large value hasn't arrived yet.
    */
   readonly value: Content | undefined;
   /** The previous value; undefined if there was none. */
   readonly before: Content | undefined;
-  /** Number of writes by this instance of the member; 0 if it has ended or is forgotten. */
+  /** Number of writes by this instance of the member; 0 if it has stopped or been forgotten. */
   readonly version: number;
 };
 
-/** A key of the shared map has changed. */
+/** A key in the shared map changed. */
 export type MapChange = {
   readonly type: 'map-changed';
   /** The key that has changed. */
   readonly key: string;
-  /** The new value; undefined if the key has none now. */
+  /** The new value; undefined if the key no longer has one. */
   readonly value: Content | undefined;
   /** The previous value; undefined if there was none. */
   readonly before: Content | undefined;
-  /** Time of the write by the clock of the writer, in ms since 1970. */
+  /** Time of the write according to the writer's clock, in ms since 1970. */
   readonly at: number | undefined;
-  /**
-   * `nodeId` of the writer. It and `at` are undefined if this node has cleared its map.
-   */
+  /** The writer's `nodeId`. Both `by` and `at` are undefined if this node has cleared its map. */
   readonly by: NodeId | undefined;
 };
 

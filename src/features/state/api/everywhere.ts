@@ -18,7 +18,7 @@ import type { StateFeature } from '../protocol.ts';
 import { fromHeld } from './changes.ts';
 import { signalOf } from '../../../membership/api/subscription.ts';
 
-/** Value of a key in the state of one member. */
+/** A key's value in one member's state. */
 export interface MemberValue<T = Content> {
   /** The member whose state has the key. */
   readonly member: Member;
@@ -26,25 +26,25 @@ export interface MemberValue<T = Content> {
   readonly value: T;
 }
 
-/** The numbers that live members have for one key. */
+/** Summary of the numeric values that live members have for one key. */
 export interface Aggregate {
-  /** Number of members that have a number for the key. */
+  /** Number of members with a numeric value for the key. */
   readonly count: number;
-  /** Sum of the numbers; 0 without any. */
+  /** Sum of the values; 0 if there are none. */
   readonly sum: number;
-  /** Least number; absent without any. */
+  /** Smallest value; absent if there are none. */
   readonly min?: number;
-  /** Greatest number; absent without any. */
+  /** Largest value; absent if there are none. */
   readonly max?: number;
-  /** Mean of the numbers; absent without any. */
+  /** Mean of the values; absent if there are none. */
   readonly mean?: number;
-  /** Number of members that are left out, because their value is not a number. */
+  /** Number of members skipped because their value isn't a number. */
   readonly skipped: number;
 }
 
-/** Event: an entry has appeared, changed or disappeared. */
+/** Emitted when an entry is added, changed or removed. */
 export interface EverywhereChange<T = Content> {
-  /** Tells a change apart from an `overflow`. */
+  /** Distinguishes a change from an `overflow`. */
   readonly type: 'entry-changed';
   /** The member whose state has the key. */
   readonly member: Member;
@@ -57,8 +57,8 @@ export interface EverywhereChange<T = Content> {
 }
 
 /**
- * Looks up keys in the state of all live members, this node included, for example for presence.
- * Entries disappear when their member fails or leaves. Reads use local memory.
+ * Looks up keys in the state of all live members, including this node, for example to track
+ * presence. Entries disappear when their member fails or leaves. Reads are local.
  *
  * @example
  * cluster.state.set('users/ada', { since: Date.now() });
@@ -94,32 +94,32 @@ export class Everywhere {
     return this.get<T>(key).filter(({ value, member }) => predicate(value, member));
   }
 
-  /** Returns the sum of the numbers that live members have for this key; 0 without any. */
+  /** Returns the sum of this key's numeric values across live members; 0 if there are none. */
   sum(key: string): number {
     return this.#aggregateOrWarn(key).sum;
   }
 
-  /** Returns the least number that a live member has for this key; undefined without any. */
+  /** Returns this key's smallest numeric value across live members; undefined if there are none. */
   min(key: string): number | undefined {
     return this.#aggregateOrWarn(key).min;
   }
 
-  /** Returns the greatest number that a live member has for this key; undefined without any. */
+  /** Returns this key's largest numeric value across live members; undefined if there are none. */
   max(key: string): number | undefined {
     return this.#aggregateOrWarn(key).max;
   }
 
-  /** Returns the mean of the numbers that live members have for this key; undefined without any. */
+  /** Returns the mean of this key's numeric values across live members; undefined if none. */
   mean(key: string): number | undefined {
     return this.#aggregateOrWarn(key).mean;
   }
 
-  /** Returns how many live members have a number for this key. */
+  /** Returns how many live members have a numeric value for this key. */
   count(key: string): number {
     return this.#aggregateOrWarn(key).count;
   }
 
-  /** Returns `count`, `sum`, `min`, `max` and `mean` of this key at once. */
+  /** Returns this key's `count`, `sum`, `min`, `max` and `mean` in one call. */
   aggregate(key: string): Aggregate {
     checkText('everywhere: key', key);
     const { feature } = this.#handle;
@@ -151,7 +151,7 @@ export class Everywhere {
   }
 
   /**
-   * Returns the changes of all keys that start with `prefix`, until the node leaves.
+   * Streams changes to keys that start with `prefix`, until the node leaves.
    *
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, BAD_OPTION
    */

@@ -11,7 +11,7 @@ import { signalOf, type SubscribeOptions } from '../../../membership/api/subscri
 export type StateHandle = FeatureHandle<StateFeature>;
 export type KeyValueChange = StateChange | MapChange;
 
-/** Change `C` of a value of type `T`. */
+/** A change `C` whose values have type `T`. */
 export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> & {
   readonly [key in 'value' | 'before']: T | undefined;
 };
@@ -21,8 +21,8 @@ export interface WatchOptions extends SubscribeOptions {
   /** Starts with a change for each existing key. Default: false. */
   readonly present?: boolean;
   /**
-   * Maximum number of unread changes. Beyond it, or beyond 64 MiB, an `overflow` replaces the
-   * oldest. Default: 4,096.
+   * Maximum number of unread changes. Past this limit or 64 MiB, an `overflow` replaces the oldest.
+   * Default: 4,096.
    */
   readonly bufferMax?: number;
 }
@@ -64,10 +64,10 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   }
 
   /**
-   * Returns the value of a key; undefined if the key does not exist. While a large value is
-   * being fetched, returns the previous one.
+   * Returns the value of a key; undefined if the key does not exist. While a large value is being
+   * fetched, returns the previous one.
    *
-   * @typeParam T type that the writers give to the value; not checked
+   * @typeParam T the type of value that writers store; not checked at runtime
    */
   get<T = Content>(key: string): T | undefined {
     const value = this.#value(key);
@@ -100,7 +100,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   }
 
   /**
-   * Returns the changes of all keys that start with `prefix`, until the node leaves.
+   * Streams changes to keys that start with `prefix`, until the node leaves.
    *
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, BAD_OPTION
    */

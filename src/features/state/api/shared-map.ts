@@ -11,11 +11,11 @@ import type { WriteMethod, WriteOptions, WriteWaits } from './write-waits.ts';
 import { fromHeld, type MapChange } from './changes.ts';
 
 /**
- * Map that all members can read and write. The last write of a key wins.
+ * A map that all members can read and write. The last write to a key wins.
  *
- * If two members write the same key at the same time, all members keep the same one of the two
- * values. There are no transactions, and a read can be stale even under a lock. Members reject
- * writes from a clock that is more than five minutes ahead.
+ * If two members write the same key concurrently, all members converge on one of the two values.
+ * There are no transactions, and reads can be stale even under a lock. Members reject writes from a
+ * node whose clock is more than five minutes ahead.
  *
  * @example
  * await cluster.map.set('leader', { name: 'api-1' });
@@ -53,14 +53,16 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
 
   /**
    * Sets a key. Resolves when this node has applied the write, before other members have it. While
-   * the node joins, this takes up to 3 s, because it first loads the map from another member.
+   * the node is joining, this can take up to 3 s, because it first loads the map from another
+   * member.
    *
    * Rejects with NOT_RUNNING, KEY_UNUSABLE, VALUE_UNUSABLE, VALUE_TOO_LARGE, DATA_FULL, or
-   * JOIN_TIMEOUT if the node has not joined within these 3 s. Then nothing has changed.
+   * JOIN_TIMEOUT if the node has not joined within those 3 s. In all of these cases, nothing is
+   * written.
    *
-   * @param key text of 1 to 256 bytes
+   * @param key a string of 1 to 256 bytes
    * @param content JSON or a Uint8Array, at most 16 MiB (`tuning.valueBytesMax`)
-   * @param options to wait for other members or the disk; the write stays after a WRITE_TIMEOUT
+   * @param options waits for other members or the disk; a WRITE_TIMEOUT doesn't undo the write
    */
   set(key: string, content: Content | object, options?: WriteOptions): Promise<void> {
     const write = (): Promise<void> | undefined => {
@@ -74,7 +76,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
     return this.#write('map.set', key, options, write);
   }
 
-  /** Deletes a key, even if this node does not know it yet. Resolves and rejects like `set`. */
+  /** Deletes a key, even if this node hasn't seen it yet. Resolves and rejects like `set`. */
   delete(key: string, options?: WriteOptions): Promise<void> {
     const write = (): Promise<void> | undefined => {
       checkText('map.delete: key', key);

@@ -8,10 +8,10 @@ import type { WriteOptions, WriteWaits } from './write-waits.ts';
 import { fromHeld, type StateChange } from './changes.ts';
 
 /**
- * State of one member: keys and values that only this member writes and all members read.
+ * One member's state: keys and values that only that member writes and all members can read.
  *
- * The state of a dead member stays readable for a day (`tuning.departedStateMs`). A restarted
- * member starts with an empty state, unless it has a data directory.
+ * A dead member's state stays readable for a day (`tuning.departedStateMs`). A restarted member
+ * starts with empty state unless it has a data directory.
  */
 export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEntry>> {
   /** Name of the member. */
@@ -38,7 +38,7 @@ export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEnt
   }
 }
 
-/** Keys and values that only this node writes and all members read: `cluster.state`. */
+/** Keys and values that only this node writes and all members can read: `cluster.state`. */
 export class OwnState extends MemberState {
   readonly #handle: StateHandle;
   readonly #waits: WriteWaits;
@@ -51,10 +51,10 @@ export class OwnState extends MemberState {
   }
 
   /**
-   * Sets a key. The other members get it at once, or by gossip in a large cluster. The value is
-   * kept when this object joins again, and across restarts if there is a data directory.
+   * Sets a key. Other members receive it immediately, or by gossip in a large cluster. The value is
+   * kept across `leave()` and `join()`, and across restarts if there's a data directory.
    *
-   * @param key text of 1 to 256 bytes
+   * @param key a string of 1 to 256 bytes
    * @param content JSON or a Uint8Array, at most 16 MiB (`tuning.valueBytesMax`)
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, VALUE_UNUSABLE, VALUE_TOO_LARGE, DATA_FULL
    */

@@ -9,17 +9,17 @@ import {
 } from '../../../core/arguments.ts';
 import type { StateHandle } from './key-value-view.ts';
 
-/** Options of `set` and `delete` on the state and the map, to wait until a write is stored. */
+/** Options that make `set` and `delete` on the state or map wait until the write is stored. */
 export interface WriteOptions {
   /** Waits until this many other members have the value, or a newer one, in memory. Default: 0. */
   readonly replicas?: number | undefined;
   /**
-   * Waits until the value is on the disk of this node. Needs `dataDir`. If the disk fails, the call
+   * Waits until the value is on this node's disk. Requires `dataDir`. If the disk fails, the call
    * rejects with DATA_DIR_UNUSABLE. Default: false.
    */
   readonly durable?: boolean | undefined;
   /**
-   * Longest wait: 1 to 600,000 ms. Then the call rejects with WRITE_TIMEOUT, which does not undo
+   * How long to wait before rejecting with WRITE_TIMEOUT: 1 to 600,000 ms. A timeout doesn't undo
    * the write. Default: 5,000.
    */
   readonly timeoutMs?: number | undefined;

@@ -1,28 +1,28 @@
 import type { NodeId } from '../../../core/index.ts';
 
 /**
- * Event of a topic, or a gap in the sequence of events. Check `type` before you use `value`. The
- * listeners of one process share a `value`, so do not change it.
+ * An event on a topic, or a gap in the event sequence. Check `type` before using `value`. All
+ * listeners in a process share the same `value`, so don't mutate it.
  */
 export type TopicNotice<T> =
   | {
       readonly type: 'event';
       /** The value that was published. */
       readonly value: T;
-      /** Option `key` of `publish`. */
+      /** The `key` option passed to `publish`. */
       readonly key: string | undefined;
-      /** Name of the publisher. It can be this node. */
+      /** Name of the publisher, which may be this node. */
       readonly origin: string;
-      /** ID of the publisher. After a restart it is new, and `seq` counts from 1 again. */
+      /** The publisher's ID. After a restart it changes, and `seq` starts again at 1. */
       readonly nodeId: NodeId;
-      /** Counts the events of the publisher on all topics. Events arrive once and in this order. */
+      /**
+       * The publisher's sequence number, shared across topics. Events arrive once, in this order.
+       */
       readonly seq: number;
       /** True if it was published before this node joined or before the listener was added. */
       readonly replayed: boolean;
     }
-  /**
-   * Events that are lost because no reachable member still has them. They may belong to any topic.
-   */
+  /** Events were lost because no reachable member still has them. They may be from any topic. */
   | {
       readonly type: 'gap';
       readonly value?: undefined;
@@ -33,7 +33,7 @@ export type TopicNotice<T> =
       readonly from: number;
       /** Last missing `seq`. */
       readonly to: number;
-      /** True if they were published before. Only listeners with `replay` get such a gap. */
+      /** True if the gap is part of a replay. Only listeners with `replay` get such gaps. */
       readonly replayed: boolean;
     };
 
@@ -41,19 +41,19 @@ export type TopicNotice<T> =
 export interface PublishResult {
   /** Name of the publisher. */
   readonly origin: string;
-  /** Number of the event among those of its publisher. */
+  /** The publisher's sequence number for this event. */
   readonly seq: number;
 }
 
 /** Options of `topic.publish`. */
 export interface PublishOptions {
   /**
-   * For events of which only the latest matters: a newer event with the same topic and key replaces
-   * one that is not sent yet. No `gap` reports that. At most 128 bytes. Default: none.
+   * Use this when only the latest event matters: a newer event with the same topic and key replaces
+   * one that hasn't been sent yet, without causing a `gap`. At most 128 bytes. Default: none.
    */
   readonly key?: string | undefined;
   /**
-   * Records the path of the event to each member, for `cluster.trace` and `hearsay trace`. Default:
+   * Records the event's path to each member, for `cluster.trace` and `hearsay trace`. Default:
    * false.
    */
   readonly trace?: boolean | undefined;
@@ -64,5 +64,5 @@ export interface PublishOptions {
   readonly wait?: boolean | undefined;
 }
 
-/** Handles the events of a topic. Errors that it throws are logged. */
+/** Handles a topic's events. Any errors it throws are logged. */
 export type TopicListener<T> = (notice: TopicNotice<T>) => unknown;

@@ -20,15 +20,15 @@ import type { JsonLike } from '../../kit/sendable.ts';
 /** Options of `topic.on` and `topic.events`. */
 export interface ListenOptions extends SubscribeOptions {
   /**
-   * Starts with the earlier events that the cluster still has, marked as `replayed`: up to 4,096 of
-   * each publisher. Default: false.
+   * First replays the earlier events that the cluster still has, up to 4,096 per publisher, marked
+   * as `replayed`. Default: false.
    */
   readonly replay?: boolean | undefined;
 }
 
 /**
- * Pub/sub channel, from `cluster.topic`. Any member can publish, and all listeners in the cluster
- * get the event, including those of the publisher.
+ * A pub/sub channel, returned by `cluster.topic`. Any member can publish, and every listener in the
+ * cluster receives the event, including the publisher's own.
  *
  * @example
  * const deploys = cluster.topic('deploys');
@@ -60,10 +60,10 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
 
   /**
    * Publishes JSON or a Uint8Array of at most 1 MiB. Resolves when the event is in the send queue,
-   * before other members have it. So await `cluster.leave()` before the process exits.
+   * before other members have it, so await `cluster.leave()` before the process exits.
    *
    * Rejects with NOT_RUNNING, EVENT_TOO_LARGE, VALUE_UNUSABLE, BAD_OPTION or QUEUE_FULL. With
-   * `wait`, QUEUE_FULL comes only if 64 MiB of events are already waiting.
+   * `wait`, QUEUE_FULL occurs only if 64 MiB of events are already waiting.
    */
   publish<V extends object>(
     value: T | AnyJson<T, V>,
@@ -82,7 +82,7 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
 
   /**
    * Calls `listener` with each event and gap. Returns a function that removes the listener. The
-   * listener stays if the node leaves and joins again.
+   * listener stays registered if the node leaves and rejoins.
    */
   on(listener: TopicListener<T>, options: ListenOptions = {}): () => void {
     const { replay = false } = options;
@@ -105,8 +105,9 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
   }
 
   /**
-   * Returns events and gaps for a `for await` loop, until `close()` or until the node leaves. If
-   * more than `bufferMax` (default: 4,096) or 64 MiB are unread, `overflow` replaces the oldest.
+   * Returns an async iterator over events and gaps, which ends on `close()` or when the node
+   * leaves. If more than `bufferMax` events (default: 4,096) or 64 MiB are unread, an `overflow`
+   * replaces the oldest.
    */
   events(
     options: ListenOptions & { readonly bufferMax?: number } = {},
@@ -135,18 +136,18 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
     return stream;
   }
 
-  /** Makes `for await (const notice of topic)` short for `topic.events()`. */
+  /** Makes `for await (const notice of topic)` shorthand for iterating over `topic.events()`. */
   [Symbol.asyncIterator](): EventStream<TopicNotice<T>> {
     return this.events();
   }
 
-  /** Removes all listeners and ends all streams of this object. */
+  /** Removes all listeners and ends all streams created through this object. */
   close(): void {
     for (const end of this.#stopFunctions) end();
     this.#stopFunctions.clear();
   }
 
-  /** Calls `close()` at the end of a block with `using`. */
+  /** Calls `close()` at the end of a `using` block. */
   [Symbol.dispose](): void {
     this.close();
   }

@@ -5,25 +5,25 @@ import type { TraceReport } from '../trace/trace-report.ts';
 import type { Traced } from '../trace/traced-events.ts';
 import type { Member } from '../../../membership/api/member.ts';
 
-/** Member on the path of an event, and the members that got the event from it. */
+/** A member on an event's path, and the members it forwarded the event to. */
 export interface TraceNode {
   /** Name of the member. */
   readonly member: string;
   /** How the event arrived. Undefined for the publisher. */
   readonly path: TraceReport['path'] | undefined;
-  /** Time for which the previous member had the event before it sent it on, in ms. */
+  /** How long the previous member held the event before forwarding it, in ms. */
   readonly heldMs: number;
-  /** Time since publication, in ms. Includes the difference between the clocks. */
+  /** Time since the event was published, in ms. Includes any clock skew. */
   readonly atMs: number;
   /** The members that got the event from this one. */
   readonly children: readonly TraceNode[];
 }
 
-/** The paths on which an event reached the members, from `cluster.trace`. */
+/** The paths an event took to reach each member, returned by `cluster.trace`. */
 export interface Trace extends Traced {
-  /** Start of the paths: the publisher or, if it did not answer, the first members after it. */
+  /** Where the paths start: the publisher or, if it didn't answer, the first members after it. */
   readonly roots: readonly TraceNode[];
-  /** Members that did not answer or no longer know the event. */
+  /** Members that didn't answer, or no longer remember the event. */
   readonly silent: readonly string[];
 }
 

@@ -12,7 +12,7 @@ export interface Traced {
   readonly origin: string;
   /** ID of the publisher, which changes when it restarts. */
   readonly nodeId: NodeId;
-  /** Number of the event among those of its publisher. */
+  /** The publisher's sequence number for this event. */
   readonly seq: number;
   /** Name of the topic. */
   readonly topic: string;

@@ -23,23 +23,23 @@ export interface JoinSerfOptions {
   readonly bind?: string;
   /** Address that other members use, if it differs from `bind`. */
   readonly advertise?: string;
-  /** Keys of an encrypted cluster in base64. The first one encrypts. */
+  /** Keys for an encrypted cluster, in base64. The first is used to encrypt. */
   readonly key?: string | readonly string[];
   /** Label of the cluster, if it has one. */
   readonly cluster?: string;
   /** Labels that all members see, at most 512 bytes. Default: none. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Longest time to join, in ms. Default: 10,000. */
+  /** Join timeout, in ms. Default: 10,000. */
   readonly joinTimeoutMs?: number;
 }
 
 /**
- * Joins a Serf cluster as a member. It runs the protocol that the simulator runs as `serf`.
+ * Joins a Serf cluster as a member. It uses the same code as the simulator's `serf` protocol.
  *
- * Reads the member list first, and joins only if that cannot disturb the cluster.
+ * It reads the member list first, and joins only if doing so can't disrupt the cluster.
  *
- * Rejects with a {@link HearsayError}: NAME_TAKEN, WRONG_CLUSTER, WRONG_KEY, NO_ANSWER,
- * BAD_ANSWER, PORT_IN_USE, ADDRESS_UNAVAILABLE or JOIN_TIMEOUT.
+ * Rejects with a {@link HearsayError}: NAME_TAKEN, WRONG_CLUSTER, WRONG_KEY, NO_ANSWER, BAD_ANSWER,
+ * PORT_IN_USE, ADDRESS_UNAVAILABLE or JOIN_TIMEOUT.
  */
 export async function joinSerf(given: JoinSerfOptions): Promise<SerfNode> {
   const options = checkOptions(given);

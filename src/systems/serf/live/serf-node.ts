@@ -12,7 +12,7 @@ import {
   type SubscribeOptions,
 } from '../../../membership/api/subscription.ts';
 
-/** Event that a member of the cluster has published. */
+/** An event published by a cluster member. */
 export interface SerfUserEvent {
   /** Name of the event or the query. */
   readonly name: string;
@@ -23,7 +23,7 @@ export interface SerfUserEvent {
 /** Options of {@link SerfNode.publish}. */
 export interface SerfPublishOptions {
   /**
-   * Lets agents skip the event if a later one of the same name follows within seconds, as
+   * Lets agents skip the event if a later one with the same name follows within seconds, as
    * `serf event` does. Default: false.
    */
   readonly coalesce?: boolean;
@@ -33,7 +33,7 @@ export interface SerfPublishOptions {
 export type SerfQueryHandler = (query: SerfUserEvent) => SerfReply | Promise<SerfReply>;
 type SerfReply = string | Uint8Array | undefined | void;
 
-/** Answer of one member to {@link SerfNode.query}. */
+/** One member's answer to {@link SerfNode.query}. */
 export interface SerfAnswer {
   /** Name of the member. */
   readonly from: string;
@@ -51,9 +51,9 @@ export interface SerfNodeEvents {
   'member-joined': SerfMemberEvent;
   /** A member that had failed or left is back. */
   'member-rejoined': SerfMemberEvent;
-  /** A member does not answer. */
+  /** A member is unresponsive. */
   'member-suspected': SerfMemberEvent;
-  /** A suspected member has answered, so it is alive. */
+  /** A suspected member has refuted the suspicion, so it's alive. */
   'member-refuted': SerfMemberEvent;
   /** A member was declared dead. */
   'member-failed': SerfMemberEvent;
@@ -65,11 +65,11 @@ export interface SerfNodeEvents {
   'user-event': SerfUserEvent;
   /** Invalid input was dropped, `count` times since the last such event. */
   rejected: { readonly reason: string; readonly source: string; readonly count: number };
-  /** The handler of a query threw, or its answer is too long or late. The query gets no answer. */
+  /** A query handler threw, or its answer was too large or too late. No answer is sent. */
   'answer-failed': { readonly name: string; readonly error: unknown };
   /** Another node at this address uses the same name. Rename one of them. */
   'name-conflict': { readonly address: Address };
-  /** The node has left or stopped. `error` is set if it did not leave by itself. */
+  /** The node has left or stopped. `error` is set if it didn't leave voluntarily. */
   closed: { readonly error?: unknown };
 }
 
@@ -130,12 +130,16 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     host.on((event) => this.#handleEvent(event));
   }
 
-  /** All known members, this node too. */
+  /** All known members, including this node. */
   get members(): readonly ObservedMember[] {
     return this.#host.members;
   }
 
-  /** Publishes an event to all members. @throws UsageError EVENT_TOO_LARGE or NOT_RUNNING */
+  /**
+   * Publishes an event to all members.
+   *
+   * @throws UsageError EVENT_TOO_LARGE or NOT_RUNNING
+   */
   publish(name: string, payload: string | Uint8Array = '', options: SerfPublishOptions = {}): void {
     const bytes = Buffer.from(payload);
     if (Buffer.byteLength(name) + bytes.length > EVENT_BYTES_MAX)
@@ -147,7 +151,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
   }
 
   /**
-   * Asks all members. The answers arrive until the timeout, 15 s by default.
+   * Queries all members. Answers are collected until the timeout, which defaults to 15 s.
    *
    * @throws UsageError QUERY_TOO_LARGE or NOT_RUNNING
    */
@@ -183,7 +187,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     onAbort(signal, () => this.#handlers.delete(name));
   }
 
-  /** Replaces all tags of this node. */
+  /** Replaces all of this node's tags. */
   setTags(tags: Readonly<Record<string, string>>): void {
     // The update would announce this node as alive again, and it would end as failed.
     if (this.#isLeaving) throw new UsageError('NOT_RUNNING', 'setTags: this node is leaving');
@@ -202,7 +206,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     await closed;
   }
 
-  /** Calls `leave()` at the end of a block with `await using`. */
+  /** Calls `leave()` at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.leave();
   }
