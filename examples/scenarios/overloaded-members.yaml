@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/scenario.schema.json
 title: Overloaded members
-description: Five nodes get no CPU for long periods. They must not declare healthy nodes dead.
+description: Five nodes have their messages held back for long periods. They must not declare healthy nodes dead.
 
 nodes: 30
 

@@ -14,6 +14,7 @@ import { headline } from './headline.mjs';
 import { memberStates } from './member-states.mjs';
 import { mergeOrder, mergeTable, suspicionPresets, suspicionTable } from './membership.mjs';
 import { metricTable } from './monitoring.mjs';
+import { realSerfTable } from './real-serf.mjs';
 import { realityTable } from './reality.mjs';
 import { recipe, RECIPES } from './recipes.mjs';
 import { scenarioFields, scenarioNetworkFields, scenarioNodeFields } from './scenario-format.mjs';
@@ -74,6 +75,7 @@ export const sections = {
   'sync-table': { make: syncTable },
   systems: { make: systemsTable, slow: true },
   'systems-reality': { make: realityTable },
+  'systems-serf': { make: realSerfTable, slow: true },
   'event-ways': { make: eventWays, slow: true },
   'predict-hundred': {
     make: () => command('sim detect --design hearsay --nodes 100 --loss 0.05 --runs 20'),

@@ -19,11 +19,12 @@ export function phiPicture() {
     async () => {
       const { measureScenario, SCENARIO_DESIGNS } = await compiled('entries/lab.js');
       const { parseScenario } = await compiled('entries/sim.js');
+      const { WARM_UP_MS } = await compiled('lab/sweep/compare-systems.js');
       const pauses = Array.from({ length: 11 }, (_, i) => [
-        { atMs: 60_000 + i * 90_000, type: 'pause', node: `n${i + 1}` },
-        { atMs: 70_000 + i * 92_000, type: 'resume', node: `n${i + 1}` },
+        { atMs: WARM_UP_MS + i * 90_000, type: 'pause', node: `n${i + 1}` },
+        { atMs: WARM_UP_MS + 10_000 + i * 92_000, type: 'resume', node: `n${i + 1}` },
       ]);
-      const crash = { atMs: '60s', type: 'power-off', node: 'n3' };
+      const crash = { atMs: WARM_UP_MS, type: 'power-off', node: 'n3' };
       const values = [5, 6, 8, 10, 12, 14].map((phiThreshold) => {
         const measure = (timeline) => {
           const data = { nodes: 12, design: 'cassandra', config: { phiThreshold }, timeline };

@@ -2,6 +2,9 @@
 import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 
+/** Each run of all designs takes about 30 s of CPU time. */
+const RUNS = 5;
+
 /** The runs of the table and the chart. */
 let results;
 
@@ -12,7 +15,7 @@ async function compare() {
   const plan = lab.planComparison({
     designs: lab.COMPARED_DESIGNS,
     sizes: [10, 30, 100],
-    seeds: [1, 2, 3],
+    seeds: Array.from({ length: RUNS }, (_, i) => i + 1),
   });
   const scenarios = plan.runs.map(({ scenario }) => scenario);
   const measured = await runAll(scenarioWork(scenarios));
@@ -21,26 +24,34 @@ async function compare() {
 }
 
 export async function systemsTable() {
-  const { systemResults } = await compiled('entries/lab.js');
+  const { medianOf, systemSamples } = await compiled('lab/sweep/system-results.js');
+  const { COUNT, sampleText, SECONDS } = await compiled('lab/cli/text/sample-text.js');
   const { systemTitle } = await compiled('lab/systems/system-names.js');
-  const rows = systemResults(await (results ??= compare())).map((system) => [
-    `[${systemTitle(system.design)}](../../src/${folderOf(system.design)}/README.md)`,
-    seconds(system.powerOffMs),
-    seconds(system.joinMs),
-    String(system.falseDeaths),
-    system.stoppedNodes > 0 ? `${system.stoppedNodes} nodes stop` : seconds(system.healedMs),
-    ...system.bytes.slice(1).map(twoDigits),
-  ]);
+  const rows = systemSamples(await (results ??= compare())).map((system) => {
+    const stopped = medianOf(system.stoppedNodes);
+    return [
+      `[${systemTitle(system.design)}](../../src/${folderOf(system.design)}/README.md)`,
+      sampleText(system.powerOffMs, SECONDS),
+      sampleText(system.joinMs, SECONDS),
+      sampleText(system.falseDeaths, COUNT),
+      stopped > 0 ? `${stopped} nodes stop` : sampleText(system.healedMs, SECONDS),
+      ...system.bytes.slice(1).map(medianOf).map(twoDigits),
+    ];
+  });
   const head = [
     'system',
-    'power failure detected',
-    'join seen by all',
+    'power failure detected, s',
+    'join seen by all, s',
     'false deaths',
-    'merge after a partition',
+    'merge after a partition, s',
     'bytes/s, 30 nodes',
     '100 nodes',
   ];
-  return table(head, rows, { right: head.map((_, i) => i > 0) });
+  const { comparisonAnswer } = await compiled('lab/cli/text/comparison-text.js');
+  const { english } = await compiled('lab/cli/text/english.js');
+  const { withTitles } = await compiled('lab/sweep/sweep-results.js');
+  const answer = comparisonAnswer(withTitles(await results), english);
+  return `${answer}\n\n${table(head, rows, { right: head.map((_, i) => i > 0) })}`;
 }
 
 export async function systemsPicture() {
@@ -54,11 +65,6 @@ export async function systemsPicture() {
 
 function twoDigits(value) {
   return value.toLocaleString('en', { maximumSignificantDigits: 2 });
-}
-
-function seconds(ms) {
-  if (ms === null) return 'timed out';
-  return `${(ms / 1000).toFixed(ms < 9950 ? 1 : 0)} s`;
 }
 
 function folderOf(design) {
