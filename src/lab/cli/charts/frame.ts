@@ -38,10 +38,11 @@ export async function framed(plot: string, chart: Chart): Promise<string> {
   );
   const width = Math.max(size.width, head.right, lead.right, notes.right);
   const height = notes.bottom + PADDING;
+  const content = plot.replaceAll(/^<svg[^>]*>|<\/svg>$/g, '');
   return (
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" ` +
     `viewBox="0 0 ${width} ${height}">${head.svg}${lead.svg}` +
-    `<g transform="translate(0,${lead.bottom})">${plot.replaceAll(/^<svg[^>]*>|<\/svg>$/g, '')}</g>` +
+    `<g transform="translate(0,${lead.bottom})">${content}</g>` +
     `${notes.svg}</svg>`
   );
 }
