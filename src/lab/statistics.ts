@@ -53,8 +53,8 @@ export function confidence95(values: ArrayLike<number>): number {
 }
 
 /**
- * The same for a named measure. A count of rounds is a time that was rounded up, so a few runs often
- * agree by chance. Its variance is taken to be at least that of rounding, which is 1/12.
+ * The same for a named measure. A count of rounds is a time that was rounded up, so a few runs
+ * often agree by chance. Its variance is taken to be at least that of rounding, which is 1/12.
  */
 export function confidenceOf(measure: string, values: ArrayLike<number>): number {
   const isRounded =

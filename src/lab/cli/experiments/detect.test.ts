@@ -26,7 +26,7 @@ test.each(['--until 0', '--max-rounds 0', '--until 5s --max-rounds 3'])(
   },
 );
 
-test('detect counts --max-rounds in rounds of the design, and delays packets by --latency', async () => {
+test('detect uses the rounds of the design for --max-rounds, and applies --latency', async () => {
   const run = async (flags: string) =>
     JSON.parse((await hearsay(...`sim detect --nodes 5 --json ${flags}`.split(' '))).out);
   expect(await run('--max-rounds 4')).toEqual(await run('--until 2s'));

@@ -13,7 +13,8 @@ const en = {
     `${runs === 1 ? 'The run' : 'Each run'} simulated ${period}.`,
   finished: (runs: number): string => (runs === 1 ? 'It finished.' : 'All finished.'),
   unfinished: (count: number, runs: number, where: string) =>
-    `${runs === 1 ? 'The run' : `${count} of ${runs} runs`} did not finish${where && ` (${where})`}.`,
+    (runs === 1 ? 'The run' : `${count} of ${runs} runs`) +
+    ` did not finish${where && ` (${where})`}.`,
   others: (count: number) => ` and ${counted(count, 'other setting')}`,
   remedy: (flags: readonly string[]) => `Raise ${flags.join(' or ')} to wait longer.`,
 };

@@ -57,7 +57,8 @@ export function findingText(
   if (found.length > 1) return compared;
   const { mean, runs, settings } = found[0]!;
   const where = summaries.length > 1 ? settingsWithUnits(data, settings) : '';
-  return `${texts.finding.value(subjectOf(data), valueText(data, mean), runs > 1, where)} ${compared}`.trim();
+  const value = texts.finding.value(subjectOf(data), valueText(data, mean), runs > 1, where);
+  return `${value} ${compared}`.trim();
 }
 
 function trendText(data: Data): string | undefined {
