@@ -11,6 +11,7 @@ import { Agent } from '../../agent/agent.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { SILENT } from '../../core/logger.ts';
+import type { Cache } from '../../features/cache/api/cache.ts';
 import { discover } from '../../live/discovery/discover.ts';
 import { KEY, LOCK, SERVICE, VALUE } from './demo-messages.ts';
 import type { ApplicationCommand, ApplicationFacts, ApplicationOptions } from './demo-messages.ts';
@@ -48,6 +49,7 @@ async function startFeatures(
     watch: () => Promise.all([watchValue(cluster), watchService(cluster)]),
     write: () => cluster.map.set(KEY, VALUE),
     publish: () => cluster.topic('deploys').publish(VALUE, { trace: true }),
+    clear: () => prices && clearEverywhere(prices),
     read: () => prices?.getOrLoad('tea', load).then(() => report({ hasRead: true })),
     break: () => breakServer?.(),
     lock: () =>
@@ -74,6 +76,15 @@ async function offerServer(cluster: Cluster): Promise<() => void> {
   return () => void (status = 503);
 }
 
+/** Retries until all members confirm, but gives up on one that a viewer has paused. */
+async function clearEverywhere(cache: Cache): Promise<void> {
+  for (let tries = 0; tries < CLEAR_TRIES_MAX; tries++) {
+    if ((await cache.clear()).unconfirmed.length === 0) break;
+    await wait(CLEAR_RETRY_MS);
+  }
+  report({ hasCleared: true });
+}
+
 async function watchValue({ map }: Cluster): Promise<void> {
   for await (const _ of map.watch(KEY, { present: true })) report({ hasValue: map.has(KEY) });
 }
@@ -91,6 +102,9 @@ function writeLine(value: object): void {
 
 /** The time of a slow database query, so that the reads of all nodes overlap. */
 const LOAD_MS = 100;
+/** Together five seconds: several times what a first connection takes on a busy machine. */
+const CLEAR_TRIES_MAX = 50;
+const CLEAR_RETRY_MS = 100;
 /** Short, so that a viewer need not wait for the failure. */
 const CHECK_MS = 500;
 /** Long, so that a busy machine fails no check. */

@@ -12,11 +12,20 @@ export interface ApplicationOptions {
   readonly folder: string;
 }
 
-export type ApplicationCommand = 'watch' | 'write' | 'publish' | 'read' | 'break' | 'lock';
+export type ApplicationCommand =
+  | 'watch'
+  | 'write'
+  | 'publish'
+  | 'clear'
+  | 'read'
+  | 'break'
+  | 'lock';
 
 /** What one process knows. It reports each field when that changes. */
 export interface ApplicationFacts {
   readonly hasValue?: boolean;
+  /** True once it has cleared the cache, so it's in touch with the other caches. */
+  readonly hasCleared?: boolean;
   /** True if it has got the cached value. */
   readonly hasRead?: boolean;
   /** True if the cache has called the loader of this process. */

@@ -52,6 +52,9 @@ async function readCache(stage: FeatureStage): Promise<void> {
   const { cluster, result, steps, texts } = stage;
   await stage.announce(texts.next.read);
   const readers = () => cluster.running.filter((node) => cluster.servers.includes(node));
+  // Nodes that are still connecting can disagree about a key's owner, and would load it twice.
+  cluster.send('clear', readers());
+  await steps.until(texts.next.read, () => readers().every(({ facts }) => facts.hasCleared));
   cluster.send('read', readers());
   await steps.until(texts.next.read, () => readers().every(({ facts }) => facts.hasRead));
   result.cacheLoads = cluster.nodes.filter(({ facts }) => facts.hasLoaded).length;
