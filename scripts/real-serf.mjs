@@ -1,5 +1,6 @@
-// `node scripts/real-serf.mjs changes|pauses [REPEATS]`: puts 30 real Serf agents on loopback through
-// the situations of `hearsay sim compare`, and prints each sample as a line of JSON. Needs `serf`.
+// `node scripts/real-serf.mjs changes|pauses [REPEATS]`: puts 30 real Serf agents on loopback
+// through the situations of `hearsay sim compare`, and prints each sample as a line of JSON.
+// Set SERF to use a binary other than `serf`.
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -7,6 +8,7 @@ import { loadavg } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+const SERF = process.env.SERF ?? 'serf';
 const NODES = 30;
 /** Lets the gossip about the start die down. */
 const WARM_UP_MS = 60_000;
@@ -81,7 +83,7 @@ async function join() {
   const name = `serf-agent-${String(started++).padStart(5, '0')}`;
   const flags = [`-node=${name}`, `-bind=127.0.0.1:${port}`, `-rpc-addr=127.0.0.1:${port + 1}`];
   const seed = agents.length > 0 ? [`-join=127.0.0.1:${mode.port}`] : [];
-  const child = spawn('serf', ['agent', ...flags, `-encrypt=${KEY}`, ...seed]);
+  const child = spawn(SERF, ['agent', ...flags, `-encrypt=${KEY}`, ...seed]);
   const agent = { name, child, log: [] };
   await once(child, 'spawn');
   for (const output of [child.stdout, child.stderr])

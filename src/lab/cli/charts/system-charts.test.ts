@@ -64,7 +64,7 @@ test('the names of equal lines do not overlap', async () => {
   expect(heights[2]! - heights[1]!).toBeGreaterThan(12);
 });
 
-test('a protocol that does not detect a crash has a lower bound, and nodes that stop are named', () => {
+test('an undetected crash has a lower bound, and nodes that stop are named', () => {
   const text = comparisonText(comparison([10]), SIM_TEXTS.en);
   expect(text).toMatch(/^serf +>80 +>80 +0\.3 /m);
   expect(text).toMatch(/^akka +7\.0 +7\.0 +0\.3 +3 +5\.0 +- +100$/m);

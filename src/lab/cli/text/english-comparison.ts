@@ -13,7 +13,8 @@ export const englishComparison = {
     leaders: (first: readonly string[], seconds: string, rest: readonly string[], later: string) =>
       (first.length === 1
         ? `${first[0]} detects a power failure soonest, in ${seconds} s; `
-        : `${listed(first)} detect a power failure soonest, in ${seconds} s, with no clear winner; `) +
+        : `${listed(first)} detect a power failure soonest, in ${seconds} s, ` +
+          'with no clear winner; ') +
       `${rest.length === 1 ? `${rest[0]} takes` : 'the others take'} ${later} s.`,
     unclear: (seconds: string, runs: number) =>
       `The protocols detect a power failure in ${seconds} s, with no clear winner after ` +
