@@ -3,7 +3,7 @@ import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 
 /** Each run of all designs takes about 30 s of CPU time. */
-const RUNS = 5;
+const RUNS = 9;
 
 /** The runs of the table and the chart. */
 let results;

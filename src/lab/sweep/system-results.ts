@@ -1,6 +1,6 @@
 /** Summarizes the runs of a standard comparison for each design. */
 import { ln } from '../../core/logarithm.ts';
-import { confidence95, mean, median, sorted } from '../statistics.ts';
+import { confidence95, mean, median, quantile, sorted } from '../statistics.ts';
 import { middleOf, OBSERVED_MS, PARTITION_MS, SITUATION, WARM_UP_MS } from './compare-systems.ts';
 import type { Situation } from './compare-systems.ts';
 import type { SweepResults } from './sweep-results.ts';
@@ -126,13 +126,15 @@ export function fastest(
 }
 
 /**
- * True if the 95 % confidence intervals of the mean times don't overlap, which takes at least two
- * runs. Compares logarithms, because times are skewed. Unfinished runs never count as faster.
+ * True if neither the middle 80 % of the runs nor the 95 % confidence intervals of the means
+ * overlap, which takes at least two runs. Intervals alone are fooled by a few lucky seeds. Compares
+ * logarithms, because times are skewed. Unfinished runs never count as faster.
  */
 function isClearlyFaster(one: Sample, other: Sample): boolean {
   const [fast, slow] = [logarithms(one), logarithms(other)];
   const gap = mean(slow) - mean(fast);
-  return unfinishedRuns(one) === 0 && gap > confidence95(fast) + confidence95(slow);
+  const isApart = quantile(fast, 0.9) < quantile(slow, 0.1);
+  return unfinishedRuns(one) === 0 && isApart && gap > confidence95(fast) + confidence95(slow);
 }
 
 /** An unfinished run took at least as long as it was observed. */

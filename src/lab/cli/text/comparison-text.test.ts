@@ -26,11 +26,16 @@ function resultsOf(times: Times, change = (row: SweepRow): SweepRow => row): Swe
 }
 
 test.for<readonly [Times, RegExp]>([
-  [{ serf: [8, 7, 9] }, /^serf detects .* in 8\.0 s\.$/],
+  [{ serf: [8, 7, 9] }, /^With serf, .* in 8\.0 s\.$/],
   [{ serf: [8, 7, 9], akka: [28, 29, 30] }, /^serf .* soonest, in 8\.0 s; akka takes 29 s/],
   [{ serf: [8, 7, 9], akka: [null, null, null] }, /^serf .* soonest, .* akka takes >80 s/],
   // Lucky seeds: the ranges don't even overlap.
   [{ hearsay: [7.1, 7.2, 7.9], serf: [8, 8.2, 8.7] }, /7\.2 to 8\.2 s, with no clear winner/],
+  // The confidence intervals are apart, but the runs are not.
+  [
+    { serf: [7, 7, 7, 7, 7, 7, 7, 8, 8], hearsay: [7.5, 7.5, 9, 9, 9, 9, 9, 9, 9] },
+    /no clear winner after 9 runs/,
+  ],
   [{ hearsay: [7], akka: [29] }, /no clear winner after one run/],
   [{ hearsay: [1, 1, 1, null], akka: [70, 70, 70, 70] }, /no clear winner/],
   [

@@ -9,7 +9,7 @@ export const englishComparison = {
   to: ' to ',
   answer: {
     alone: (design: string, seconds: string) =>
-      `${design} detects a power failure in ${seconds} s.`,
+      `With ${design}, all nodes detect a power failure in ${seconds} s.`,
     leaders: (first: readonly string[], seconds: string, rest: readonly string[], later: string) =>
       (first.length === 1
         ? `${first[0]} detects a power failure soonest, in ${seconds} s; `
