@@ -1,6 +1,8 @@
 /** Results of a sweep, without the plan's scenarios. */
 import { ownMeasureNames, type MeasuredRun } from '../scenario/measure-scenario.ts';
+import { definedOnly } from '../../core/defined-only.ts';
 import type { Row } from '../../core/table.ts';
+import { comparisonEnding, type ComparisonEnding } from './comparison-ending.ts';
 import type { SweepParameter, SweepPlan, SweepRun, SweepValue } from './sweep-plan.ts';
 import { systemTitle } from '../systems/system-names.ts';
 
@@ -24,7 +26,7 @@ export function headOf({ id, parameters, runs }: SweepPlan): SweepHead {
 }
 
 /** The result of one run of a sweep. */
-export interface SweepRow {
+export interface SweepRow extends ComparisonEnding {
   /** Place in the plan. */
   readonly run: number;
   readonly seed: number;
@@ -41,7 +43,8 @@ export interface SweepRow {
   readonly traceHash: string;
 }
 
-export function sweepRow({ index, settings }: SweepRun, result: MeasuredRun): SweepRow {
+export function sweepRow(run: SweepRun, result: MeasuredRun): SweepRow {
+  const { index, settings } = run;
   const { checked = [], failure, measures, seed, traceHash, violations } = result;
   const count = violations.length + (failure === undefined ? 0 : 1);
   const [first] = violations;
@@ -57,12 +60,25 @@ export function sweepRow({ index, settings }: SweepRun, result: MeasuredRun): Sw
     violations: count,
     ...(violatedCheck !== undefined && { violatedCheck }),
     traceHash,
+    ...comparisonEnding(run, result),
   };
 }
 
 /** One line of the CSV file. */
 export function csvRow({ run, seed, settings, measures, violations, traceHash }: SweepRow): Row {
   return { run, ...settings, seed, ...measures, violations, traceHash };
+}
+
+/** The lines of the CSV file. Rows differ in their measures, and endings come after all of them. */
+export function csvRows(rows: readonly SweepRow[]): Row[] {
+  const lines = rows.map(csvRow);
+  const columns = new Set(lines.flatMap((line) => Object.keys(line)));
+  const blank = Object.fromEntries(Array.from(columns, (column) => [column, null]));
+  return rows.map(({ observedMs, finished, falseDeathViewsPerMinute }, i) => ({
+    ...blank,
+    ...lines[i],
+    ...definedOnly({ observedMs, finished, falseDeathViewsPerMinute }),
+  }));
 }
 
 /** Replaces the keys of designs by the names that tables and charts show. */

@@ -33,6 +33,19 @@ test('each run of the standard comparison names its situation', async () => {
   expect(situations).toEqual(['join', 'crash', 'power-off', 'overload', 'partition']);
 });
 
+test('the last CSV columns say how long each run observed, and whether it finished', async () => {
+  const slow = ['--design', 'heartbeat', '--nodes', '4', '--vary', 'cleanupTimeoutMs=200s'];
+  const lines = (await compare(...slow, '--csv', '-')).trim().split('\n');
+  expect(lines.map((line) => line.split(',').slice(-3).join())).toEqual([
+    'observedMs,finished,falseDeathViewsPerMinute',
+    '30000,true,',
+    '80000,false,',
+    '80000,false,',
+    '135000,true,0',
+    '180000,false,',
+  ]);
+});
+
 test.each([
   ['colour=1', /colour: .*no such option/],
   ['nodes=3', /nodes: .*4.*3/],

@@ -8,7 +8,7 @@ import { pick } from '../../runner/experiment.ts';
 import { readList } from '../../runner/parameter.ts';
 import { seedsOf } from '../../runner/plan.ts';
 import { planSweep, type SweepParameter, type SweepPlan } from '../../sweep/sweep-plan.ts';
-import { csvRow, headOf, sweepRow, withTitles } from '../../sweep/sweep-results.ts';
+import { csvRows, headOf, sweepRow, withTitles } from '../../sweep/sweep-results.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { mainMeasure, summarize } from '../../sweep/sweep-summary.ts';
 import { parseSweepValue } from '../../sweep/sweep-value.ts';
@@ -169,7 +169,7 @@ export async function printSweep(command: Command, results: SweepResults): Promi
   const missing = head.runs - rows.length;
   const noted = (): ResultReport =>
     missing > 0 ? withNote(report(), texts.sweep.missing(missing, head.runs)) : report();
-  if (rows.length > 0) await writeResultFiles(command, flags, rows.map(csvRow), noted);
+  if (rows.length > 0) await writeResultFiles(command, flags, csvRows(rows), noted);
 }
 
 /** Adds a note to the parts of a report that are read without its table. */
