@@ -123,12 +123,14 @@ test('the longest list is the x axis, and the others are lines and panels', asyn
   const labels = labelsOf((await sim(`${line} --chart -`)).out).join('|');
   for (const part of [
     '|1|2|3|4|5|6|7|8|9|10|fanout|',
-    '|0|0.1|0.2|loss|',
+    '|0 %|10 %|20 %|loss|',
     '|mode push-pull|',
     'nodes 20',
-    'Dotted',
+    'Hollow markers',
   ])
     expect(labels).toContain(part);
+  // The formula predicts a slope by cluster size, and none by fanout.
+  expect(labels).not.toContain('Dotted');
 });
 
 test.for([
