@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { EXAMPLES } from '../own/examples.ts';
-import type { GossipWorld, LabProgram } from '../own/gossip-program.ts';
+import type { GossipModule, GossipWorld, LabProgram } from '../own/gossip-program.ts';
 import { systemKey } from '../systems/system-names.ts';
 import { experiment } from './experiment.ts';
 import { simulate } from './own-protocols.ts';
@@ -19,7 +19,7 @@ const listing: LabProgram = (node) => {
   };
 };
 
-async function roundsOf(program: LabProgram, done: unknown, options: object = {}) {
+async function roundsOf(program: LabProgram, done: GossipModule['done'], options: object = {}) {
   const design = { default: program, done };
   const rows = await experiment('converge', { design, nodes: 4, runs: 1, ...options });
   return rows.map(({ rounds }) => rounds);

@@ -10,6 +10,7 @@ import { converge as simulate, estimateConverge } from '../membership/converge.t
 import type { ObservedConvergeResult } from '../membership/converge.ts';
 import { ROUNDS_MAX } from '../membership/converge-rounds.ts';
 import { GOALS, type Goal } from '../own/own-design.ts';
+import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
 import type { Lists, Results, Run } from '../runner/experiment.ts';
 import { choice, LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../runner/parameter.ts';
@@ -210,7 +211,11 @@ function run(setting: ConvergeSetting & { seed: number }, { own }: ExperimentHos
   const { observedMs, ...result } =
     setting.goal === 'done'
       ? own!.convergeUntilDone(
-          { ...options, untilMs: untilMs ?? doneRoundsMax(setting) * intervalMs },
+          {
+            ...options,
+            faults: plainTimeline(own!, {}),
+            untilMs: untilMs ?? doneRoundsMax(setting) * intervalMs,
+          },
           config,
         )
       : isOwn(design)

@@ -18,7 +18,7 @@ export interface GossipModule<State = any, Measures extends object = object> {
 export type GossipDone<State = any> = (world: GossipWorld<State>) => boolean;
 
 /** Any value, because older files may use the name for something else. */
-type UnrelatedExport = NonNullable<unknown> | null | undefined;
+type UnrelatedExport = object | string | number | bigint | boolean | symbol | null | undefined;
 
 /** What `measure`, `check` and `done` see once per round. It is read-only. */
 export interface GossipWorld<State = any> {

@@ -20,7 +20,6 @@ import { KEEP_STATE_INSIDE, ROUND_MS_DEFAULT } from './own-node.ts';
 import { Directory, ownProtocolDesign } from './own-protocol.ts';
 import { FINAL_CHECKS, isJudged, OwnRun, RUNNING_CHECKS, WRITE_COMMANDS } from './own-run.ts';
 import type { OwnOutcome, RoundTasks } from './own-run.ts';
-import { plainTimeline } from './own-scenarios.ts';
 
 /** What `converge` waits for: complete member lists, or the file's `done`. */
 export const GOALS = ['members', 'done'] as const;
@@ -134,7 +133,7 @@ export class OwnDesign implements ScenarioDesign {
       );
     }
     if (!hasState) throw new FileError(name, 'done(world) needs an agent that returns state()');
-    this.fingerprint += String(this.#file.done);
+    this.fingerprint += String(this.#file.done as GossipDone);
     return goals;
   }
 
@@ -285,7 +284,7 @@ export class OwnDesign implements ScenarioDesign {
 
   /** Runs like `sim run --rounds`, until the file's `done` returns true. */
   convergeUntilDone(
-    options: OwnConvergeOptions & { readonly untilMs: number },
+    options: OwnConvergeOptions & Pick<Scenario, 'faults' | 'untilMs'>,
     given: OwnOptions,
   ): ObservedConvergeResult {
     const { design, latency, loss, mode = null, nodes, peers, seed, untilMs } = options;
@@ -293,7 +292,7 @@ export class OwnDesign implements ScenarioDesign {
       ...parseScenario({ nodes, seed, network: definedOnly({ latency, loss }) }),
       topology: this.#topologyOf(options) ?? 'full',
       config: definedOnly({ peers, ...given }) as Scenario['config'],
-      faults: plainTimeline(this, {}),
+      faults: options.faults,
       checks: [],
       untilMs,
     };

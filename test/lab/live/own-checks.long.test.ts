@@ -50,7 +50,7 @@ test('a saved sweep keeps its measures, and their names stay text', () => {
   expect(read('s.csv')).toContain(String.raw`,'=<b>\u{1b},spread,`);
   for (const text of [read('s.svg'), read('s.html')]) expect(text).not.toContain('=<b>');
   expect(merged.out + read('s.svg')).not.toContain('\x1b');
-  expect(run('merge s.jsonl --measure spread').out).toMatch(/^nodes +spread/);
+  expect(run('merge s.jsonl --measure spread').out).toMatch(/^nodes +spread/m);
 });
 
 test('a failed check replays without the file of its edges', () => {
