@@ -15,7 +15,7 @@ export type Fault =
   | { readonly type: 'pause'; readonly node: string }
   /** Resumes a paused process. It handles queued messages first, then overdue timers. */
   | { readonly type: 'resume'; readonly node: string }
-  /** Starves the process of CPU: timers run, but incoming and outgoing messages are queued. */
+  /** Holds back incoming and outgoing messages. Unlike in a pause, timers keep running. */
   | { readonly type: 'starve'; readonly node: string }
   /** Ends `starve`: releases the queued messages in order. */
   | { readonly type: 'feed'; readonly node: string }

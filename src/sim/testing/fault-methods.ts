@@ -45,7 +45,7 @@ export abstract class FaultMethods {
     this.apply({ type: 'resume', node });
   }
 
-  /** Starves the process of CPU: timers run, but incoming and outgoing messages are queued. */
+  /** Holds back incoming and outgoing messages. Unlike in a pause, timers keep running. */
   starve(node: string): void {
     this.apply({ type: 'starve', node });
   }

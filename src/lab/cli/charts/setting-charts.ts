@@ -10,8 +10,6 @@ import { inPanels, pointsOf, withFittedSlopes, type Samples } from './setting-po
 import { unitsOf } from './setting-units.ts';
 import { barChart, heatMap } from './value-charts.ts';
 
-export { theoryKey } from './setting-points.ts';
-
 /** More lines than this are split into panels, if several settings make them. */
 const MIXED_LINES_MAX = 4;
 /** Pixels for a single plot, and for each of several that stand side by side. */

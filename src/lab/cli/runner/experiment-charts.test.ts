@@ -89,9 +89,7 @@ test('axes and legends show units', async () => {
 test('detect charts its time beside its false positives, unless a measure is chosen', async () => {
   const titlesOf = async (flags: string): Promise<string[]> => {
     const { texts } = await chartOf(`detect --nodes 4 ${flags}`);
-    return texts.flatMap(
-      (text) => /^(listed as dead|false \w+) (by all|\/)/.exec(text)?.[1] ?? [],
-    );
+    return texts.flatMap((text) => /^(listed as dead|false \w+) (by all|\/)/.exec(text)?.[1] ?? []);
   };
   const all = ['listed as dead', 'false suspicions', 'false deaths'];
   expect(await titlesOf('--loss 0,30% --suspect-after 1s,2s')).toEqual(all);

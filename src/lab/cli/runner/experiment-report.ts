@@ -3,7 +3,7 @@ import type { Language } from '../../../cli/text/language.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { pick, type Results } from '../../runner/experiment.ts';
 import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
-import { theoryKey } from '../charts/setting-charts.ts';
+import { theoryKey } from '../charts/setting-points.ts';
 import type { ResultReport } from '../html-report.ts';
 import { findingText } from '../text/finding.ts';
 import { measureTable } from '../text/measure-table.ts';
@@ -15,7 +15,7 @@ import { SIM_TEXTS } from '../text/texts.ts';
 import { endingText, unfinishedText } from './endings.ts';
 import { experimentCharts } from './experiment-charts.ts';
 import { curveSamples, firstRuns, formulas, label, labelled, measuresOf } from './shown.ts';
-import { samplesOf, type Shown } from './shown.ts';
+import { samplesOf, theoryLabel, type Shown } from './shown.ts';
 import type { View } from './view.ts';
 
 export function experimentReport(
@@ -32,7 +32,8 @@ export function experimentReport(
   const varied = [...new Set([...results.varied, ...(experiment.by ?? [])])];
   const measures = measuresOf(shown, [...new Set([measure ?? compared[0]!, ...compared])]);
   const samples = samplesOf(shown, varied);
-  const theory = { ...measures[0]!, key: theoryKey(measures[0]!.key), label: texts.columns.theory };
+  const main = measures[0]!;
+  const theory = { ...main, key: theoryKey(main.key), label: theoryLabel(shown, [main]) };
   const hasTheory = !view.columns && samples.some((one) => one.measures[theory.key] !== undefined);
   const inColumns = hasTheory ? measures.toSpliced(1, 0, theory) : measures;
   const inTable = [...new Set([...varied.filter((name) => !columns.includes(name)), ...columns])];
@@ -43,7 +44,7 @@ export function experimentReport(
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));
   const summary =
     (measure === undefined ? view.summary?.(results, lang) : undefined) ??
-    findingsOf(shown, samples, measures[0]!, measure === undefined ? view.tradeOff : []);
+    findingsOf(shown, samples, main, measure === undefined ? view.tradeOff : []);
   const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
     (one) => one || [],
   );
@@ -62,7 +63,7 @@ export function experimentReport(
     },
     table:
       `${wrapped(question)}${wrapped(summary)}\n${wrapped(fixed)}\n${table}` +
-      curvesText(samples, measures[0]!, texts) +
+      curvesText(samples, main, texts) +
       runLabel(seeds, texts) +
       notes.map((note) => wrapped(note || '')).join(''),
   };

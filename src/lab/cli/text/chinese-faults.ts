@@ -8,8 +8,8 @@ export const chineseFaults: FaultTexts = {
   'power-off': ({ node }) => `${node} 断电`,
   pause: ({ node }) => `${node} 暂停`,
   resume: ({ node }) => `${node} 恢复运行`,
-  starve: ({ node }) => `${node} CPU 不足`,
-  feed: ({ node }) => `${node} CPU 充足`,
+  starve: ({ node }) => `扣留 ${node} 的消息`,
+  feed: ({ node }) => `放行 ${node} 的消息`,
   restart: ({ address, node, saved }) => {
     const log = saved === 'wiped' ? '已清除' : '保留';
     return `${node} 重启，日志${log}${address === undefined ? '' : `，地址 ${address}`}`;

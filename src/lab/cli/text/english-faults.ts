@@ -8,8 +8,8 @@ export const englishFaults: FaultTexts = {
   'power-off': ({ node }) => `power-off ${node}`,
   pause: ({ node }) => `pause ${node}`,
   resume: ({ node }) => `resume ${node}`,
-  starve: ({ node }) => `${node} is short of CPU`,
-  feed: ({ node }) => `${node} has enough CPU`,
+  starve: ({ node }) => `hold back ${node}'s messages`,
+  feed: ({ node }) => `release ${node}'s messages`,
   restart: ({ address, node, saved = 'kept' }) =>
     `restart ${node}, log ${saved}${address === undefined ? '' : `, at ${address}`}`,
   command: ({ argument, command, node }) =>

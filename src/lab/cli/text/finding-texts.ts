@@ -40,7 +40,7 @@ export const englishFinding = {
     `As ${name.includes(' ') ? `"${name}"` : name} goes from ${from.settings} to ${to.settings}, ` +
     `${subject} ${isRising ? 'rises' : 'falls'} from ${from.value} to ${to.value}.`,
   tenfold: (effects: readonly string[], dependsOn: readonly string[]) =>
-    `Ten times as many agents ${listed(effects)}` +
+    `Ten times as many agents ${listed(effects).replaceAll(/(,| and) need /g, '$1 ')}` +
     (dependsOn.length > 0 ? `, depending on ${listed(dependsOn)}.` : '.'),
   /** These two are about rounds if they have no subject. */
   logarithmic: (amount: string, subject?: string) =>
