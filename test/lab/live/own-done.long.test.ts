@@ -17,6 +17,7 @@ test('topologies become rows and lines, and a saved plan merges without the file
   const { code, out } = run(`${line} --chart a.svg --out a.jsonl`);
   expect([code, out.match(/^(grid|full) +[49] /gm)?.length]).toEqual([0, 4]);
   expect(read('a.svg')).toMatch(/>grid<.*>full</s);
+  expect(out).not.toContain('every other node');
   expect(run('merge a.jsonl').out).toBe(out);
 });
 
@@ -43,6 +44,12 @@ test('a changed done does not resume the old results', () => {
   expect(run(`${line} --resume`).code).toBe(0);
   save('limit.mjs', `${IDLE}export const done = ({ round }) => round > 3;`);
   expect(run(`${line} --resume`).code).toBe(2);
+});
+
+test('each run gets a fresh done', () => {
+  save('calls.mjs', `${IDLE}let calls = 0;\nexport const done = () => ++calls > 3;`);
+  const rows = json('converge --design calls.mjs --nodes 2,3 --runs 1');
+  expect(rows).toMatchObject([{ rounds: 3 }, { rounds: 3 }]);
 });
 
 test('a run that never finishes names the flag for its limit', () => {

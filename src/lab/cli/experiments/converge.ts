@@ -46,6 +46,7 @@ const en = {
     'try more --peers, less --loss or a longer --suspect-after.',
   ownRemedy: '`hearsay sim search` with this file can tell why.',
   done: {
+    question: 'How many rounds does the protocol need to converge?',
     about: "A run ends in the first round in which the file's done(world) returns true.",
     instant: (where: string) =>
       `done() is true in round 0, before any message has arrived (${where}).`,
@@ -87,6 +88,7 @@ const zh: typeof en = {
     '可增大 --peers 或 --suspect-after，或减小 --loss。',
   ownRemedy: '`hearsay sim search` 可以找出原因。',
   done: {
+    question: '协议需要多少轮才能收敛？',
     about: '文件的 done(world) 第一次返回 true 时，运行即结束。',
     instant: (where) => `done() 在第 0 轮、任何消息到达之前就已为 true（${where}）。`,
     remedy: '`hearsay sim run --rounds N` 会按轮显示 measure()，可以看出离收敛还有多远。',
@@ -123,6 +125,10 @@ Examples:
   en,
   zh,
   columns: ['mode', 'nodes', 'fanout', 'engine'],
+  variant: ({ runs }) =>
+    runs.some(usesDone)
+      ? { en: { ...en, ...en.done }, zh: { ...zh, ...zh.done }, columns: ['nodes'] }
+      : undefined,
   compared({ runs }) {
     // Rounds of different lengths cannot be compared.
     const isByTime = new Set(runs.map(({ result }) => result.intervalMs)).size > 1;
@@ -161,7 +167,6 @@ Examples:
     const remedy = failed && isOwn(failed.result.design) ? texts.ownRemedy : texts.remedy;
     const { design, intervalMs, peers } = runs[0]!.result;
     return [
-      runs.some(usesDone) && texts.done.about,
       !given.design && !given.classic && SIM_TEXTS[lang].textbookProtocol,
       peers === null &&
         !given.topology &&

@@ -4,9 +4,10 @@ import { writeJson } from '../../../cli/output.ts';
 import { hashText } from '../../../core/index.ts';
 import type { OwnDesign } from '../../own/own-design.ts';
 import { cpuMs } from '../../pool/cpu-time.ts';
+import type { PoolWork } from '../../pool/run-all.ts';
 import { flatRows, type Run } from '../../runner/experiment.ts';
 import { refuse, type Parameter } from '../../runner/parameter.ts';
-import { planExperiment } from '../../runner/plan.ts';
+import { planExperiment, type PlannedRun } from '../../runner/plan.ts';
 import { experimentWork } from '../../runner/work.ts';
 import { listOption, measureOption, warn } from '../flags.ts';
 import type { ResultReport } from '../html-report.ts';
@@ -37,9 +38,8 @@ async function measure(command: Command, view: View): Promise<void> {
   const { experiment } = view;
   const flags = command.opts<PlanFlags & OwnFlags>();
   checkOutputFlags(command, flags);
-  const own = ownPathOf(command)
-    ? (await import('../own/loaded-design.ts')).ownDesign()
-    : undefined;
+  const loaded = ownPathOf(command) ? await import('../own/loaded-design.ts') : undefined;
+  const own = loaded?.ownDesign();
   const given = givenLists(command, Object.keys(experiment.parameters), own);
   const request = { name: command.name(), given, runs: flags.runs, seed: flags.seed };
   const isForPrograms = flags.json === true || flags.csv === '-';
@@ -59,7 +59,10 @@ async function measure(command: Command, view: View): Promise<void> {
     runs: runs.length,
     experiment: { ...request, varied },
   };
-  const work = experimentWork(experiment, runs, { own, cpuMs });
+  const work: PoolWork<PlannedRun, Run> = {
+    ...experimentWork(experiment, runs, { own, cpuMs }),
+    ...(loaded && { isolate: loaded.withFreshFile }),
+  };
   await printExperiment(command, view, head, await runPlan(command, head, work, (run) => run));
 }
 

@@ -19,11 +19,12 @@ import { samplesOf, theoryLabel, type Shown } from './shown.ts';
 import type { View } from './view.ts';
 
 export function experimentReport(
-  view: View,
+  standard: View,
   results: Results,
   { lang, measure }: { readonly lang: Language; readonly measure?: string },
   lastNote: string,
 ): ResultReport {
+  const view = { ...standard, ...standard.variant?.(results) };
   const { columns = [], experiment } = view;
   const compared = view.compared?.(results) ?? Object.keys(experiment.measures);
   const { about, question } = view[lang];

@@ -9,6 +9,8 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   readonly description: string;
   readonly help: string;
 
+  /** Replaces parts of this view, for results that answer another question. */
+  variant?(results: Results<S, R>): Partial<View<S, R>> | undefined;
   /** The measures that compare several settings. Default: all. */
   compared?(results: Results<S, R>): readonly string[] | undefined;
   /** Measures that the chart shows side by side, unless the user picks one. */
