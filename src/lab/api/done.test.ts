@@ -102,6 +102,14 @@ test('simulate warns when measure remembers an earlier run', async () => {
   expect(warnings()).toMatch(/measure\(\).*earlier run/);
 });
 
+test('a measure that collects its rounds gets no extra calls', async () => {
+  const rounds: number[] = [];
+  const measure = ({ round }: GossipWorld) => (rounds.push(round), { left: 2 - round });
+  for (const nodes of [2, 3])
+    await simulate({ design: { default: idle, measure }, nodes, rounds: 2 });
+  expect(rounds).toEqual([0, 1, 2, 0, 1, 2]);
+});
+
 test('simulate warns when state() shows a variable of the module', async () => {
   let started = 0;
   const { named, warnings } = watchWarnings('counting', () => {

@@ -1,46 +1,65 @@
 /**
- * Notices when a `measure` or `done` that can't be reloaded remembers an earlier run. Before each
- * new run, it gets the first round of its previous run again, and must give the same answer.
+ * Notices when a `measure` or `done` that can't be reloaded remembers an earlier run. If a run
+ * seems to start where the previous one ended, the function gets the previous run's first round
+ * again, and must give the same answer. Otherwise it gets no extra calls, which it could notice.
  */
 import type { GossipWorld } from './gossip-program.ts';
 
 type RoundFunction<R = unknown> = (world: GossipWorld) => R;
+/** The measures by name, or the result of `done` as 0 or 1. */
+type Answer = Readonly<Record<string, number>>;
 
 interface PreviousRun {
-  readonly first: GossipWorld;
-  /** The result for `first`, as JSON. */
-  readonly answer: string;
-  last: GossipWorld;
+  readonly firstWorld: GossipWorld;
+  readonly first: Answer;
+  last: Answer;
 }
 
 const previousRuns = new WeakMap<RoundFunction, PreviousRun>();
 
-/** Calls the function. In round 0, first calls `onMemory` if it depends on an earlier run. */
+/** Calls the function. In round 0, calls `onMemory` if it depends on an earlier run. */
 export function callWatched<R>(
   call: RoundFunction<R>,
   world: GossipWorld,
   onMemory: (problem: string) => void,
 ): R {
   const previous = previousRuns.get(call);
-  if (previous && world.round === 0 && (cachesValue(call) || answersDifferently(call, previous)))
-    onMemory('it remembers an earlier run: reset its variables in round 0');
   const result = call(world);
-  if (world.round === 0)
-    previousRuns.set(call, { first: world, answer: JSON.stringify(result), last: world });
-  else if (previous) previous.last = world;
+  const answer = answerOf(result);
+  if (world.round > 0) {
+    if (previous) previous.last = answer;
+    return result;
+  }
+  previousRuns.set(call, { firstWorld: world, first: answer, last: answer });
+  if (previous === undefined) return result;
+  if (
+    cachesValue(call) ||
+    (continues(previous, answer) && answersDifferently(call, previous, world))
+  )
+    onMemory('it remembers an earlier run: reset its variables in round 0');
   return result;
 }
 
-function answersDifferently(call: RoundFunction, { answer, first, last }: PreviousRun): boolean {
-  // The last round puts a variable such as "the previous states" back to what it was.
-  const [again] = [first, last].map((world) => {
-    try {
-      return JSON.stringify(call(world));
-    } catch {
-      return undefined;
-    }
+function answerOf(result: unknown): Answer {
+  return typeof result === 'boolean' ? { done: Number(result) } : { ...(result as Answer) };
+}
+
+/** True if a value starts at or beyond the point that it reached in the previous run. */
+function continues({ first, last }: PreviousRun, answer: Answer): boolean {
+  return Object.entries(last).some(([key, end]) => {
+    const direction = Math.sign(end - first[key]!);
+    return direction !== 0 && direction * (answer[key]! - end) >= 0;
   });
-  return again !== answer;
+}
+
+function answersDifferently(
+  call: RoundFunction,
+  { first, firstWorld }: PreviousRun,
+  world: GossipWorld,
+): boolean {
+  const again = answerOf(call(firstWorld));
+  call(world); // A function that resets itself in round 0 returns to the current run.
+  return JSON.stringify(again) !== JSON.stringify(first);
 }
 
 /**
