@@ -1,18 +1,26 @@
 /** Computes each measure of `detect` a second way, from a log of all events and messages. */
 import { expect, test } from 'vitest';
+import type { HearsaySimulation } from '../systems/hearsay-simulation.ts';
 import { detect, type DetectOptions } from './detect.ts';
-import { openTrial } from './trial.ts';
+import type { DesignEvent } from './status-change.ts';
+import { openTrial, type Trial } from './trial.ts';
+
+type Logged = NonNullable<DesignEvent['member']> & { type: string; viewer: string; atMs: number };
 
 function recordedRun(options: DetectOptions) {
-  const log = { events: [] as any[], sends: [] as any[], crashes: new Map<string, number>() };
-  let trial: any;
+  const log = {
+    events: [] as Logged[],
+    sends: [] as { bytes: number; atMs: number }[],
+    crashes: new Map<string, number>(),
+  };
+  let trial!: Trial;
   const result = detect({
     ...options,
     open(given) {
       trial = openTrial(given);
-      const { simulation } = trial;
-      simulation.on(({ name: viewer }: any, event: any) => {
-        if (event.type.startsWith('member-') && !event.again)
+      const { simulation } = trial as Trial & { simulation: HearsaySimulation };
+      simulation.on(({ name: viewer }, event: DesignEvent) => {
+        if (event.member && !event.again)
           log.events.push({ ...event.member, type: event.type, viewer, atMs: trial.elapsedMs });
       });
       simulation.observeMessages({
@@ -20,15 +28,16 @@ function recordedRun(options: DetectOptions) {
         handleReceipt() {},
       });
       const apply = trial.apply.bind(trial);
-      trial.apply = (fault: any) => {
-        log.crashes.set(fault.node, trial.elapsedMs);
+      trial.apply = (fault) => {
+        if (fault.type === 'crash' || fault.type === 'power-off')
+          log.crashes.set(fault.node, trial.elapsedMs);
         apply(fault);
       };
       return trial;
     },
   });
   const names = Array.from({ length: options.nodes }, (_, node): string => trial.nameOf(node));
-  return { ...log, names, endMs: trial.elapsedMs as number, result };
+  return { ...log, names, endMs: trial.elapsedMs, result };
 }
 
 type Run = ReturnType<typeof recordedRun>;
@@ -36,7 +45,7 @@ type Run = ReturnType<typeof recordedRun>;
 const STATUS_EVENT = /-(joined|rejoined|refuted|suspected|failed|left)$/;
 
 /** The longest over all crashes, or null if one is missing. */
-function slowest({ crashes, events }: Run, timeOf: (about: any[], atMs: number) => number) {
+function slowest({ crashes, events }: Run, timeOf: (about: Logged[], atMs: number) => number) {
   const delays = Array.from(crashes, ([victim, atMs]) => {
     const about = events.filter(({ name, type }) => name === victim && STATUS_EVENT.test(type));
     return timeOf(about, atMs) - atMs;
@@ -46,7 +55,7 @@ function slowest({ crashes, events }: Run, timeOf: (about: any[], atMs: number) 
 }
 
 function falseAlarms({ crashes, events }: Run, type: string) {
-  const idOf = (event: any) => `${event.name} ${event.start} ${event.counter}`;
+  const idOf = (event: Logged) => `${event.name} ${event.start} ${event.counter}`;
   const isUp = (name: string, atMs: number) => atMs < (crashes.get(name) ?? Infinity);
   const wrong = events.filter((event) => event.type === type && isUp(event.name, event.atMs));
   return { count: new Set(wrong.map(idOf)).size, views: wrong.length };
