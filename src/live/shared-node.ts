@@ -114,7 +114,7 @@ export class SharedNode {
     for (const [key, { setup, controller }] of this.#runs) {
       if (!controller.signal.aborted) continue;
       this.setUp(key, setup).catch((error: unknown) => {
-        this.node.warnOnce(`shareCluster: ${key} failed after a new join: ${describeError(error)}`);
+        this.node.warnOnce(`shareCluster: ${key} failed after rejoining: ${describeError(error)}`);
       });
     }
   }

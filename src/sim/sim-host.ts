@@ -90,7 +90,7 @@ export class SimHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     const node = this.#node;
     this.#engine.lifecycle.ensureStarted(node);
     if (node.state === NodeState.Paused) throwNotRunning(node.name, 'is paused');
-    if (node.state !== NodeState.Up) throwNotRunning(node.name, 'does not run');
+    if (node.state !== NodeState.Up) throwNotRunning(node.name, 'is not running');
     return this.#engine.handlers.command(node, command);
   }
 

@@ -266,7 +266,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
   /** Runs a function after a delay. */
   after(delayMs: number, run: () => void): void {
     if (!(delayMs >= 0 && delayMs < Infinity)) {
-      throw new UsageError('BAD_OPTION', `expected milliseconds from 0, not ${delayMs}`);
+      throw new UsageError('BAD_OPTION', `expected 0 or more milliseconds, not ${delayMs}`);
     }
     this.#world.runAfter(delayMs, run);
   }
@@ -306,7 +306,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
   #timeOf(atMs: number): number {
     const time = this.#world.startMs + atMs;
     if (!(time >= this.#world.now && time < Infinity)) {
-      throw new UsageError('BAD_OPTION', `${atMs} ms lies in the past`);
+      throw new UsageError('BAD_OPTION', `${atMs} ms is in the past`);
     }
     return time;
   }
@@ -314,7 +314,10 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
   #startRun(): void {
     if (this.#error !== undefined) throw this.#error;
     if (this.#running) {
-      throw new UsageError('BAD_OPTION', 'the simulation runs already: do not run it from inside');
+      throw new UsageError(
+        'BAD_OPTION',
+        'the simulation is already running: do not run it from a callback',
+      );
     }
     this.#running = true;
   }

@@ -129,7 +129,7 @@ test('a server that cannot join serves, and sends its updates later', async () =
   await using blocker = await joinCluster({ name: 'blocker', bind: '127.0.0.1:0' });
   const alone = await site.start('start', { HEARSAY_BIND: blocker.self.address });
   expect(await alone.text('/cluster')).toBe('not joined');
-  await alone.process.line(/does not share updated tags/);
+  await alone.process.line(/is not sharing tag updates/);
   await cacheAndChange('alone', [alone, b]);
   await alone.update({ tag: 'alone' });
   await expect.poll(async () => versions('alone', [alone]), PATIENT).toEqual([1]);

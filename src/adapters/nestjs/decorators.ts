@@ -105,11 +105,14 @@ export function labelOf({ type, name }: Mark): string {
 function marker(mark: Mark): (target: object, key: PropertyKey, how?: PropertyDescriptor) => void {
   return (target, key, descriptor) => {
     if (!isObject(target) || typeof descriptor?.value !== 'function') {
-      throw badArgument(labelOf(mark), 'put its decorator on a method that is not static');
+      throw badArgument(labelOf(mark), 'put its decorator on an instance method');
     }
     const others = marks.get(target) ?? [];
     if (others.some((other) => labelOf(other) === labelOf(mark))) {
-      throw new UsageError('HANDLER_TAKEN', `${labelOf(mark)} exists twice: choose another name`);
+      throw new UsageError(
+        'HANDLER_TAKEN',
+        `${labelOf(mark)} is defined twice: choose another name`,
+      );
     }
     if (others.length === 0) expectModule(target, labelOf(mark));
     marks.set(target, [...others, { ...mark, key }]);
@@ -126,5 +129,5 @@ type MethodMark = Mark & { key: PropertyKey };
 /** By prototype and not by function, because other decorators may replace the function. */
 const marks = new WeakMap<object, MethodMark[]>();
 const SCOPED =
-  'its class is transient or depends on a request: move it to a provider of the default scope';
+  'its class is transient or request-scoped: move it to a provider with the default scope';
 const TWICE = 'give each its own name, and list a provider in only one module';

@@ -52,4 +52,4 @@ type IoAdapterOptions = typeof IoAdapter extends new (app: never, options?: infe
   : unknown;
 
 const SAME_PATH =
-  'ClusterIoAdapter: two gateways with ports of their own have one path: give each its own `path`';
+  'ClusterIoAdapter: two gateways on separate ports have the same path: give each its own `path`';

@@ -115,4 +115,4 @@ export class Lifecycle implements OnApplicationBootstrap, OnModuleDestroy, OnApp
 }
 
 const UNFINISHED = 'return when its signal is aborted, or raise `leaveTimeoutMs`';
-const MISSED = ', which only others can have run: check what blocks its event loop';
+const MISSED = ', which only other processes could have run: check what blocks its event loop';

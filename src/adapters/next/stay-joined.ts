@@ -20,7 +20,7 @@ export async function stayJoined(
   function warn(problem: string): void {
     if (problem === lastProblem) return;
     lastProblem = problem;
-    logger.warn(`hearsay/next: this process does not share updated tags now: ${problem}`);
+    logger.warn(`hearsay/next: this process is not sharing tag updates: ${problem}`);
   }
 
   function retry(error: unknown): void {

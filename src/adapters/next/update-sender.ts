@@ -103,7 +103,9 @@ export class UpdateSender {
   #warn(error: unknown): void {
     const code = error instanceof HearsayError ? error.code : 'FAILED';
     if (!this.#reported.isFirst(code)) return;
-    this.#logger.warn(`hearsay/next: an updated tag waits until it can be sent: ${String(error)}`);
+    this.#logger.warn(
+      `hearsay/next: a tag update is queued until it can be sent: ${String(error)}`,
+    );
   }
 
   async #repeat(): Promise<void> {
@@ -135,7 +137,7 @@ export function checkRole(role: Role): void {
   const advice = `give it a role that may publish ${TOPIC} and write ${PREFIX}*`;
   throw new UsageError(
     'NOT_PERMITTED',
-    `createCacheHandler: this node may not send updated tags: ${advice}`,
+    `createCacheHandler: this node may not send tag updates: ${advice}`,
   );
 }
 

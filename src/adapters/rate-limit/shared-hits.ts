@@ -191,7 +191,7 @@ export class SharedHits {
     if (this.#windowMs === undefined || !this.#warnings.isFirst()) return;
     const { exact, name } = this.#options;
     const effect = exact ? 'mixes windows' : 'shares no counts with one member';
-    const problem = `${printable(from)} has the windowMs ${windowMs}, not ${this.#windowMs}`;
+    const problem = `${printable(from)} uses windowMs ${windowMs}, not ${this.#windowMs}`;
     const advice = 'give both the same window, or different names';
     const text = `store "${name}" ${effect}, because ${problem}: ${advice}`;
     process.emitWarning(`hearsay/rate-limit: ${text}`, { code: 'BAD_OPTION' });

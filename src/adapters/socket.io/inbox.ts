@@ -89,7 +89,7 @@ export class Inbox {
       this.#listener.handleMessage(server, message);
     } catch (error) {
       if (isCall(message)) throw error; // The reply tells the sender.
-      const text = `a message of the server "${server}" failed here: ${describeError(error)}`;
+      const text = `failed to handle a message from server "${server}": ${describeError(error)}`;
       this.#listener.report(new HearsayError('HANDLER_FAILED', text, { cause: error }));
     }
   }

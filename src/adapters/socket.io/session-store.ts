@@ -114,7 +114,7 @@ export class SessionStore {
   /** @throws Error if too much was handed over */
   adopt({ progress, sessions, ...excerpt }: HandedOver): void {
     const logs = new Set([...this.#sessions.values()].map(({ log }) => log));
-    if (logs.size > ADOPTED_LOGS_MAX) throw new Error('it holds the sessions of too many servers');
+    if (logs.size > ADOPTED_LOGS_MAX) throw new Error('it holds sessions for too many servers');
     const now = Date.now();
     const log = {
       ...excerpt,

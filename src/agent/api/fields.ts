@@ -13,12 +13,12 @@ export const json = z.custom<Json>();
 export const content = z.custom<Content>();
 
 export const tags = tagsSchema
-  .refine((tags) => !Object.hasOwn(tags, ''), 'a name is empty: give it a text')
+  .refine((tags) => !Object.hasOwn(tags, ''), 'a name is empty: use at least one character')
   .meta({ type: 'object', additionalProperties: { type: 'string' } });
 
 /** Parameter that is on if it is there: `?all` or `?all=true`. */
 export const flag = z
-  .stringbool({ truthy: ['', 'true', '1'], falsy: ['false', '0'], error: 'give true or false' })
+  .stringbool({ truthy: ['', 'true', '1'], falsy: ['false', '0'], error: 'expected true or false' })
   .default(false)
   .meta({ type: 'boolean' });
 

@@ -10,7 +10,7 @@ import { loadHttp } from './load-http.ts';
 export function errorResponse(error: Error, status = httpStatus(error)): Response {
   const isKnown = error instanceof HearsayError;
   const code: ErrorCode = isKnown ? error.code : 'FAILED';
-  const message = isKnown ? error.message : 'internal error: its reason is in the log of the agent';
+  const message = isKnown ? error.message : 'internal error: see the agent log for the cause';
   const title = loadHttp().STATUS_CODES[status];
   const problem = { type: 'about:blank', title, status, detail: message, code };
   const headers = {

@@ -81,7 +81,7 @@ function releasedQuery(req: ApiContext['req'], shape: z.ZodRawShape): Record<str
 function queryOf(req: ApiContext['req']): Record<string, string> {
   const repeated = Object.entries(req.queries()).find(([, values]) => values.length > 1);
   if (repeated === undefined) return req.query();
-  throw new UsageError('BAD_OPTION', `${repeated[0]}: is there more than once: give it once`);
+  throw new UsageError('BAD_OPTION', `${repeated[0]}: is repeated: pass it only once`);
 }
 
 /** Returns the response if the caller may not use the route. */

@@ -40,7 +40,7 @@ export class AgentConnection {
     // Another `fetch` can take other addresses, such as the path of a socket.
     const isCustom = fetch !== globalThis.fetch && url !== '.';
     if (!isAbsolute && !isRelative && !isCustom) {
-      const advice = 'give the address of an agent, such as http://127.0.0.1:8080';
+      const advice = 'expected an agent address, such as http://127.0.0.1:8080';
       throw new UsageError('BAD_OPTION', `url: ${advice}`);
     }
     // An address from a browser can end with a page of the agent.

@@ -217,7 +217,7 @@ export class HearsayClient {
       }
       onProgress?.({ step: notice.step, members: notice.members });
     }
-    throw new HearsayError('NO_AGENT', `the agent at ${this.url} has ended: rotate again`);
+    throw new HearsayError('NO_AGENT', `the agent at ${this.url} has stopped: rotate again`);
   }
 
   /** Returns the simulated network faults, or an empty object if there are none. */
@@ -380,6 +380,6 @@ function pathSegment(what: string, text: string): string {
 export function checkedName(what: string, text: string): string {
   if (!['', '.', '..'].includes(text)) return text;
   const why =
-    text === '' ? 'it is empty: give a name' : `"${text}" is not allowed: give another name`;
+    text === '' ? 'it is empty: pass a name' : `"${text}" is not allowed: use another name`;
   throw new UsageError('BAD_OPTION', `${what}: ${why}`);
 }

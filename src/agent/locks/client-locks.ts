@@ -138,7 +138,7 @@ export class ClientLock {
   #expireAfter(validForMs: number): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      const text = 'the lease was not renewed in time: renew it each second';
+      const text = 'the lease was not renewed in time: renew it every second';
       this.#lost.resolve(new HearsayError('LOCK_LOST', text));
       this.release();
     }, validForMs + STOP_MS).unref();

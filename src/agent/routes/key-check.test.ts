@@ -19,7 +19,7 @@ test('by HTTP, a key that other members lack is used only with force', async () 
   await expect(http.useKey(fresh!)).rejects.toThrow(withCode('BAD_KEY', /^b .*`force`$/));
   await b.client.addKey(second!);
   expect(await http.useKey(fresh!)).toEqual({ unconfirmed: [] });
-  await expect(http.removeKey(old!)).rejects.toThrow(withCode('BAD_KEY', / of b, .*`force`$/));
+  await expect(http.removeKey(old!)).rejects.toThrow(withCode('BAD_KEY', / from b, .*`force`$/));
   expect(agent.cluster.members.size).toBe(2);
   await client.removeKey(old!); // Clients of version 0.1.0 have checked the members themselves.
   expect(await http.keys()).toEqual([{ fingerprint: fresh, used: true }]);

@@ -22,7 +22,7 @@ export async function checkUse(parts: CheckedParts, fingerprint: string): Promis
   if (failed.length === 0) return unknown;
   throw new UsageError(
     'BAD_KEY',
-    `${listedNames(failed)} would reject the messages of this agent, for lack of the key ` +
+    `${listedNames(failed)} could not decrypt this agent's messages without the key ` +
       `${fingerprint}: add it there first, with \`hearsay keys add\` or, in a program, ` +
       'as another `secret`; or set `force`',
   );
@@ -42,7 +42,7 @@ export async function checkRemoval(parts: CheckedParts, fingerprint: string): Pr
   if (failed.length === 0) return unknown;
   throw new UsageError(
     'BAD_KEY',
-    `this agent would reject the messages of ${listedNames(failed)}, where the key ` +
+    `this agent would reject messages from ${listedNames(failed)}, where the key ` +
       `${fingerprint} is in use: use another key there first, with \`hearsay keys use\` or, in a ` +
       'program, as the first `secret`; or set `force`',
   );

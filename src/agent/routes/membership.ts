@@ -112,5 +112,5 @@ function listedMember({ history }: AgentParts, member: Member): ListedMember {
 export function memberOf(cluster: Cluster, name: string): Member {
   const member = cluster.members.get(name);
   if (member !== undefined) return member;
-  throw new HearsayError('NO_SUCH_MEMBER', `this node knows no member "${name}"`);
+  throw new HearsayError('NO_SUCH_MEMBER', `this node does not know a member named "${name}"`);
 }

@@ -33,7 +33,7 @@ export const nodeRoutes = [
   route('POST', '/v1/join', {
     role: 'admin',
     summary: 'Join through these seeds. Over HTTP, they are forgotten if the join fails',
-    body: fields({ seeds: z.array(seedSchema).min(1, 'give a seed') }),
+    body: fields({ seeds: z.array(seedSchema).min(1, 'specify a seed') }),
     answer: z.object({ members: z.int() }),
     handle: async ({ agent: { cluster }, body: { seeds }, context }) => {
       const { signal } = context.req.raw; // Aborted if the client disconnects.
@@ -51,13 +51,13 @@ export const nodeRoutes = [
   route('POST', '/v1/evict', {
     role: 'admin',
     summary: 'Remove a member and stop its process',
-    body: fields({ name: z.string().min(1, 'give the name of a member') }),
+    body: fields({ name: z.string().min(1, 'specify a member name') }),
     answer: z.object({ evicted: z.boolean() }),
     handle: ({ agent: { cluster }, body: { name }, context }) => {
       const evicted = cluster.evict(name);
       if (evicted || context.env.caller.isLocal) return { evicted };
       memberOf(cluster, name);
-      throw new UsageError('BAD_OPTION', 'an agent cannot evict itself: let it leave instead');
+      throw new UsageError('BAD_OPTION', 'an agent cannot evict itself: make it leave instead');
     },
   }),
   route('GET', '/v1/tags', {

@@ -16,7 +16,7 @@ export const topicRoutes = [
     summary: 'Publish an event: a value, or bytes in base64',
     body: fields({
       value: json.optional(),
-      base64: z.base64('give bytes in base64').optional(),
+      base64: z.base64('expected bytes in base64').optional(),
       key: z.string().optional(),
       trace: z.boolean().optional(),
     }).meta({ oneOf: [{ required: ['value'] }, { required: ['base64'] }] }),
@@ -24,7 +24,7 @@ export const topicRoutes = [
     handle: async ({ agent, body: { key, trace, ...encoded }, path }) => {
       const value = decodeContent(encoded);
       if (value === undefined || Object.values(encoded).length > 1) {
-        const text = 'an event has one content: give `value` or `base64`';
+        const text = 'set `value` or `base64`, not both';
         throw new UsageError('VALUE_UNUSABLE', text);
       }
       return agent.cluster.topic(path.topic).publish(value, { key, trace });

@@ -96,7 +96,7 @@ test('a file without a key keeps the encryption, and an empty one changes nothin
   expect(await reload()).toBe('warn reloaded: tags changed; restart the agent to change secret');
   writeFileSync(file, '# tags:\n');
   expect(await reload()).toBe(
-    'error not reloaded, nothing changed: FILE sets no option: ' +
+    'error not reloaded, nothing changed: FILE sets no options: ' +
       'restart the agent to use the defaults',
   );
   expect(await client.keys()).toEqual(keys);

@@ -74,7 +74,7 @@ export async function withAgentOptions<R>(
   const { ConfigFile } = await import('../../agent/options/config-file.ts');
   const file = new ConfigFile(flags.config);
   if (isReload && Object.keys(file.config).length === 0) {
-    const text = `${flags.config} sets no option: restart the agent to use the defaults`;
+    const text = `${flags.config} sets no options: restart the agent to use the defaults`;
     throw new UsageError('BAD_OPTION', text);
   }
   try {
@@ -166,7 +166,7 @@ function warnOfUnusedSources(
   for (const text of ignoredVariables(process.env, settingsOf(command))) logger.warn(text);
   for (const text of repeatedFlagWarnings(command)) logger.warn(text);
   if (flags.config !== undefined && Object.keys(file).length === 0) {
-    logger.warn(`${flags.config} sets no option: the defaults are used`);
+    logger.warn(`${flags.config} sets no options: using the defaults`);
   }
 }
 

@@ -52,7 +52,7 @@ test.each([
   ['tuning: { zoneRelays: 3 }', [], /^file:2:23: zoneRelays: zones are off/],
   ['tuning: { zoneRelays: 2 }', ['--zone', 'a'], /^zone a$/],
   ['tags: { role: db }', ['--zone', 'a'.repeat(600)], /^--zone: .* exceed 502 bytes/],
-  ['', ['--zone', 'a '], /^--zone: the zone has a space/],
+  ['', ['--zone', 'a '], /^--zone: the zone has a leading or trailing space/],
   ['tags: { zone: "a\\eb" }\ntuning: { zones: true }', [], /^file:2:15: tags.zone: .* control/],
 ])('file %j with flags: case %#', async (config, flags, expected) => {
   expect(await outcomeOf(config, flags)).toMatch(expected);

@@ -48,7 +48,7 @@ export function zoneOptions(
   }
   if (byOption !== undefined && isOn === false) {
     if (flags.zone === undefined) refuse('zone', 'tuning.zones is false: remove one of the two');
-    logger.warn(`${byOption.option} overrides tuning.zones of the file: zones are on`);
+    logger.warn(`${byOption.option} overrides tuning.zones in the file: zones are on`);
   }
   const chosen = byOption && byTag ? choose(byOption, byTag, logger) : (byOption ?? byTag);
   if (chosen === undefined)

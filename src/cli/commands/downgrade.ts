@@ -13,8 +13,8 @@ export function registerDowngrade(program: Command): void {
     .action(async (path: string, flags: { readonly json?: boolean }) => {
       const { changed, unsignedKeys } = await downgradeDataDir(path);
       const lines = changed
-        ? [`${path} has format 1 now`, ...adviceFor(unsignedKeys)]
-        : [`${path} has format 1 already`];
+        ? [`${path} is now in format 1`, ...adviceFor(unsignedKeys)]
+        : [`${path} is already in format 1`];
       print(flags, { path, format: 1, changed, unsignedKeys }, lines);
     });
 }
@@ -24,9 +24,9 @@ function adviceFor(unsignedKeys: number): string[] {
   return [
     'Start the previous release with the same identity and trust. It erases',
     `- ${unsigned}${unsignedKeys > 0 ? ', unless the role may write them' : ''}`,
-    '- map keys whose writer it does not trust. A start of this release counts them',
+    '- map keys whose writer it does not trust. Starting this release counts them',
     '  in the warning "stored map keys set aside". Then repeat this command.',
-    'A release without identities erases all.',
+    'A release without identities erases everything.',
   ];
 }
 

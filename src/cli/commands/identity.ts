@@ -92,9 +92,9 @@ function createAuthority(flags: AuthorityFlags): void {
   const isNew = !existsSync(trust);
   if (isNew) createFile(trust, Buffer.from(`authorities:\n${entry}\n`), PUBLIC_MODE);
   print(flags, { publicKey, files: isNew ? [authority, trust] : [authority] }, [
-    `created ${authority}: keep it secret, and away from the nodes`,
+    `created ${authority}: keep it secret, and do not copy it to the nodes`,
     ...(isNew
-      ? [`created ${trust}: give it to each node`]
+      ? [`created ${trust}: copy it to every node`]
       : [`add this to \`authorities\` in ${trust}:`, entry]),
   ]);
 }
@@ -124,7 +124,7 @@ function issue(name: string, flags: IssueFlags): void {
   const newKey = knownKey === undefined ? keyFiles.drawPrivateKey() : undefined;
   const publicKey = knownKey ?? publicKeyIn(newKey!);
   if (equalBytes(publicKey, ed25519.publicKeyOf(authority))) {
-    throw new UsageError('BAD_IDENTITY', 'this is the key of the authority: choose another name');
+    throw new UsageError('BAD_IDENTITY', "this is the authority's key: choose another name");
   }
   const period = { notBeforeMs: Date.now(), notAfterMs: Date.now() + flags.valid };
   const certificate = issueCertificate({ name, publicKey, role, ...period }, authority, ed25519);
@@ -145,7 +145,7 @@ function issue(name: string, flags: IssueFlags): void {
     writeError(`${text}: choose with --role`);
   }
   if (flags.publicKey && existsSync(keyFile) && !hasKey(keyFile, publicKey)) {
-    writeError(`${certFile} is now for another key than ${keyFile}: move that key away`);
+    writeError(`${certFile} no longer matches ${keyFile}: move that key elsewhere`);
   }
 }
 
@@ -160,7 +160,7 @@ function hasKey(keyFile: string, publicKey: Uint8Array): boolean {
 /** Warns if a renewal keeps outdated rights, or seems to take rights away. */
 function warnOfRights(before: Grant, now: Grant, roles: TrustFile['roles'], trust: string): void {
   if (![...roles.values()].some((role) => isDeepStrictEqual(role, now.role))) {
-    writeError(`the rights are kept, but no role in ${trust} has them: choose with --role`);
+    writeError(`the rights are unchanged, but match no role in ${trust}: pass --role`);
   } else if (
     equalBytes(now.publicKey, before.publicKey) &&
     !isDeepStrictEqual(before.role, now.role)
@@ -175,8 +175,8 @@ function existingKey(keyFile: string, certFile: string, before?: Grant): Uint8Ar
   if (!existsSync(keyFile)) return before?.publicKey;
   const publicKey = publicKeyIn(keyFile);
   if (before === undefined || equalBytes(publicKey, before.publicKey)) return publicKey;
-  const text = `${certFile} is for another key than ${keyFile}`;
-  throw new UsageError('BAD_IDENTITY', `${text}: move one away, or choose with --public-key`);
+  const text = `${certFile} does not match ${keyFile}`;
+  throw new UsageError('BAD_IDENTITY', `${text}: move one elsewhere, or pass --public-key`);
 }
 
 function show(file: string, flags: IdentityFlags): void {
@@ -215,7 +215,7 @@ function publicKeyIn(privateKey: string): Uint8Array {
 /** Keeps the file in the current folder, whatever the name contains. */
 function fileOf(name: string, extension: string): string {
   if (name === '' || name !== name.trim()) {
-    throw new UsageError('BAD_OPTION', 'give the name of the node, without spaces around it');
+    throw new UsageError('BAD_OPTION', 'expected a node name without surrounding spaces');
   }
   return `${name.replaceAll(/[%/\\\p{Cc}]/gu, encodeURIComponent)}.${extension}`;
 }

@@ -119,7 +119,7 @@ test('a key is not used before, and not removed after, all others have changed',
   expect(onA('use', fresh)).toMatchObject({ code: 0, error: '' });
   const used = onA('remove', old);
   expect(used).toMatchObject({ code: 2, out: '' });
-  expect(used.error).toMatch(/ of b, .*`hearsay keys use`.*--force$/m);
+  expect(used.error).toMatch(/ from b, .*`hearsay keys use`.*--force$/m);
   expect(onA('remove', old, '--force').code).toBe(0);
   expect(await a.client.keys()).toEqual([{ fingerprint: fresh, used: true }]);
 });
@@ -143,7 +143,7 @@ test('a program also reports its keys', async () => {
   await check([first, second], use);
   const remove = async () => client.removeKey(old, false);
   await expect(check([first, second], remove)).rejects.toThrow(
-    withCode('BAD_KEY', ' of program, '),
+    withCode('BAD_KEY', ' from program, '),
   );
   await check([second, first], remove);
 });

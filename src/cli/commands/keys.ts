@@ -84,7 +84,7 @@ Examples:
       const { unconfirmed } = await withAgent(flags, async (client) =>
         client.removeKey(fingerprint, flags.force === true),
       );
-      warnAbout(unconfirmed, `uses another key than ${fingerprint}`);
+      warnAbout(unconfirmed, `uses a key other than ${fingerprint}`);
       print(flags, { removed: fingerprint }, [`removed ${fingerprint}`]);
     });
 }
@@ -116,7 +116,7 @@ async function rotate(flags: RotateFlags): Promise<void> {
   };
   const options = { secret, force: flags.force, timeoutMs: flags.timeout * 1000, onProgress };
   const result = await withAgent(flags, async (client) => client.rotateKeys(options));
-  print(flags, result, [`${result.fingerprint} is the key of the cluster`]);
+  print(flags, result, [`${result.fingerprint} is now the cluster key`]);
   const warn = (names: readonly string[], what: string): void => {
     if (names.length === 0) return;
     writeError(`warning: ${listedNames(names)} ${what} the key: set it for the next start`);
@@ -149,7 +149,7 @@ function warnAbout(unconfirmed: readonly string[], what: string): void {
   if (unconfirmed.length === 0) return;
   writeError(
     `warning: ${listedNames(unconfirmed)} did not report any keys: check that each ${what}, ` +
-      'with `hearsay keys list` there, or in the option `secret` of a program',
+      "with `hearsay keys list` there, or in a program's `secret` option",
   );
 }
 

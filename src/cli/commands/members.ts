@@ -80,10 +80,7 @@ async function listMembers(
 function checkOnlyMember(flags: MembersFlags): void {
   const wrong = (['watch', 'tag', 'status'] as const).find((flag) => flags[flag] !== undefined);
   if (wrong === undefined) return;
-  throw new UsageError(
-    'BAD_OPTION',
-    `--${wrong}: leave out the name of the member, or this option`,
-  );
+  throw new UsageError('BAD_OPTION', `--${wrong}: omit either this option or the member name`);
 }
 
 async function showMember(client: HearsayClient, name: string, flags: MembersFlags): Promise<void> {

@@ -25,7 +25,11 @@ interface StatusFlags extends ControlFlags {
 export function registerStatus(program: Command): void {
   addClusterOptions(program.command('status'))
     .description('summarize what is wrong with the cluster, on one screen')
-    .option('--recent <time>', 'how long failures decide the verdict (default: 15m)', parseSeconds)
+    .option(
+      '--recent <time>',
+      'how long a failure affects the verdict (default: 15m)',
+      parseSeconds,
+    )
     .option('--watch', 'keep updating until Ctrl-C')
     .addOption(languageOption())
     .addHelpText('after', HELP)

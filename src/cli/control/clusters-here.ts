@@ -50,7 +50,7 @@ export function hiddenClustersText(): string | undefined {
   const hidden = [...new Set(all)].filter((name) => !shown.includes(name));
   if (hidden.length === 0) return undefined;
   const variable = process.env['HEARSAY_CLUSTER'] ? 'HEARSAY_CLUSTER' : 'NODE_ENV';
-  return `with ${variable}=${process.env[variable]}: unset it to look at ${hidden.join(' or ')}`;
+  return `with ${variable}=${process.env[variable]}: unset it to see ${hidden.join(' or ')}`;
 }
 
 /** Includes packages below this one, such as workspaces and the standalone server of Next.js. */

@@ -153,7 +153,7 @@ export async function withCluster<T>(
   const { cluster } = application.discovery.options;
   if (application.isStopped) writeError(`no process is running here: using the cluster ${cluster}`);
   return visitApplication(application, async (agent) => {
-    if (role === 'observer') writeError(`cluster ${cluster}, as a guest sees it`);
+    if (role === 'observer') writeError(`cluster ${cluster}, as seen by a guest`);
     return run(agent.client());
   }).catch(explain);
 }

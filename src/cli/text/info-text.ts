@@ -50,7 +50,7 @@ function nodeFields(info: AgentInfo): Field[] {
     ...(info.identity ? identityFields(info.identity) : []),
     ...(info.tls ? [['TLS certificate', expiryText(info.tls.expires)] as const] : []),
     ...(info.https ? [['HTTPS certificate', expiryText(info.https.expires)] as const] : []),
-    ['compression', info.compress ? 'on, with members that have it on, too' : 'off'],
+    ['compression', info.compress ? 'on, with members that also enable it' : 'off'],
     ...(dataDir === null ? [] : [['data', dataDirText(dataDir)] as const]),
     ...(impairments === null ? [] : [['impaired', impairmentsText(impairments)] as const]),
     ...(commands === NONE ? [] : [['commands', commands] as const]),
@@ -82,7 +82,7 @@ function protocolFields(counters: ProtocolCounters): Field[] {
     ['suspicions', countsText(suspicions)],
     ['declared dead', countsText(deaths)],
     ['declared later', countsText(held)],
-    ['refutations', refutations === 0 ? NONE : `${refutations}, of suspicions of this node`],
+    ['refutations', refutations === 0 ? NONE : `${refutations} (suspicions of this node)`],
     ['push-pulls', countsText(exchanges)],
   ];
 }

@@ -14,7 +14,7 @@ export function lockLines({ locks, ...status }: LockReport, columns: number): St
     paragraph(name.padEnd(LABEL_COLUMNS), text, columns),
   );
   if (locks === null) return head;
-  if (locks.length === 0) return [...head, [], [span('No lock is held.')]];
+  if (locks.length === 0) return [...head, [], [span('No locks are held.')]];
   const shown = shownLocks(locks, columns === Infinity ? Infinity : LOCKS_SHOWN);
   const more = locks.length - shown.length;
   const rest =

@@ -33,7 +33,7 @@ export function memberDetails(details: MemberDetails, now: number, columns: numb
     ...why.flatMap((text) => paragraph('  ', text, columns)),
     [],
     [span('History'.padEnd(28), 'strong'), span('instance', 'faint')],
-    ...(history.length === 0 ? [[span('  This agent has recorded nothing about it.')]] : []),
+    ...(history.length === 0 ? [[span('  This agent has no history for it.')]] : []),
     ...history.flatMap((entry) => {
       const lead = `  ${new Date(entry.at).toISOString()}  ${entry.life.slice(0, 8)}  `;
       return paragraph(lead, historyText(entry), columns);

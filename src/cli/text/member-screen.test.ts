@@ -27,11 +27,11 @@ test('the screen shows totals and as many members as fit', () => {
   expect(full[0]).toMatch(/^\d\d:\d\d:\d\d {2}4 members: 3 alive, 1 dead$/);
   expect(full.at(-1)).toMatch(/^✓ {2}d/);
   const cut = linesOf(6, 'no agent answers');
-  expect(cut[1]).toBe('out of date, trying again: no agent answers');
+  expect(cut[1]).toBe('out of date, retrying: no agent answers');
   expect(cut.slice(-3)).toEqual([
     expect.stringMatching(/^✗ {2}c/),
     expect.stringMatching(/^✓ {2}a/),
-    '… 2 more: select some with --tag or --status',
+    '… 2 more: filter with --tag or --status',
   ]);
 });
 

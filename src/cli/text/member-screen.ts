@@ -18,8 +18,7 @@ export interface MemberScreen {
 export function memberScreen(screen: MemberScreen): StyledLine[] {
   const { members, problem, now, rows, columns } = screen;
   const time = new Date(now).toLocaleTimeString('en-GB');
-  const notice =
-    problem === undefined ? [''] : wrap(`out of date, trying again: ${problem}`, columns);
+  const notice = problem === undefined ? [''] : wrap(`out of date, retrying: ${problem}`, columns);
   const head = [
     [span(`${time}  ${totalsText(members)}`, 'strong')],
     ...notice.map((text) => [span(text, 'bad')]),
@@ -29,8 +28,7 @@ export function memberScreen(screen: MemberScreen): StyledLine[] {
     members.length <= room ? members : members.toSorted(byUrgency).slice(0, Math.max(0, room - 1));
   const lines = [...head, ...memberTable(shown, now)];
   const hidden = members.length - shown.length;
-  if (hidden > 0)
-    lines.push([span(`… ${hidden} more: select some with --tag or --status`, 'faint')]);
+  if (hidden > 0) lines.push([span(`… ${hidden} more: filter with --tag or --status`, 'faint')]);
   return lines.map((line) => cutLine(line, columns));
 }
 

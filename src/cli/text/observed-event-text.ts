@@ -10,9 +10,9 @@ export type ListChange =
 export function observedEventText(event: ListChange): string {
   switch (event.type) {
     case 'unreachable':
-      return `no node answers: ${event.error.message}`;
+      return `no node is responding: ${event.error.message}`;
     case 'reachable':
-      return 'a node answers again';
+      return 'a node is responding again';
     case 'member-updated':
       return updateText(event.before, event.member);
     default:

@@ -6,7 +6,7 @@ import { paragraph, shortened } from './width.ts';
 
 /** Output of `hearsay services`: a row for each instance, and below it why it fails. */
 export function serviceLines(instances: readonly ServiceInstance[], columns: number): StyledLine[] {
-  if (instances.length === 0) return [[span('No instance is listed.')]];
+  if (instances.length === 0) return [[span('No instances are listed.')]];
   const rows = instances.map(({ service, isHealthy, address, member, weight, load, tags }) => [
     shortened(service, Math.floor(columns / 5)),
     isHealthy ? 'healthy' : 'FAILING',

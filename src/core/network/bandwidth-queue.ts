@@ -34,7 +34,7 @@ export class BandwidthQueue {
     if (queueBytesMax !== undefined && !(queueBytesMax >= 0)) {
       throw new UsageError(
         'BAD_OPTION',
-        `bandwidth: expected a queue in bytes, not ${queueBytesMax}`,
+        `bandwidth: expected a queue size in bytes, not ${queueBytesMax}`,
       );
     }
     this.#bytesPerMs = bitsPerSecond / 8_000;

@@ -30,7 +30,7 @@ export function latency(model: LatencyModel): Latency {
       return (random) => medianMs * exp(sigma * normal(random));
     }
     default:
-      throw new UsageError('BAD_OPTION', 'latency: give the type constant, uniform or lognormal');
+      throw new UsageError('BAD_OPTION', 'latency: set the type to constant, uniform or lognormal');
   }
 }
 

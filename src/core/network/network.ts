@@ -75,7 +75,7 @@ export class Network<Place> {
   /** Sets an additional latency for the traffic of one place. */
   setDelay(ms: number, place: Place): void {
     if (!(ms >= 0 && ms < Infinity)) {
-      throw new UsageError('BAD_OPTION', `delay: expected milliseconds from 0, not ${ms}`);
+      throw new UsageError('BAD_OPTION', `delay: expected 0 or more milliseconds, not ${ms}`);
     }
     if (ms === 0) this.#delayAt.delete(place);
     else this.#delayAt.set(place, ms);

@@ -28,7 +28,7 @@ export class PacketFilter<Place> {
   /** Sets the MTU of the whole network, or of the link of one place. 0: no limit. */
   setMtu(bytes: number, place?: Place): void {
     if (!(bytes >= 0 && bytes < Infinity)) {
-      throw new UsageError('BAD_OPTION', `mtu: expected bytes from 0, not ${bytes}`);
+      throw new UsageError('BAD_OPTION', `mtu: expected 0 or more bytes, not ${bytes}`);
     }
     if (bytes === 0) this.#mtuAt.delete(place);
     else this.#mtuAt.set(place, bytes);

@@ -28,7 +28,10 @@ export class PacketReordering<Place> {
   /** Sets the fraction of delayed packets. Each delay is a random time below `byMs`. */
   setReordering(fraction: number, byMs: number, place?: Place): void {
     if (!(byMs >= 0 && byMs < Infinity)) {
-      throw new UsageError('BAD_OPTION', `reordering: expected milliseconds from 0, not ${byMs}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `reordering: expected 0 or more milliseconds, not ${byMs}`,
+      );
     }
     this.#reordering.set(fraction, place);
     if (place === undefined) this.#heldMsMax = byMs;

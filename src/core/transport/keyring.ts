@@ -70,11 +70,11 @@ export class Keyring<K extends RingKey> {
     if (known !== undefined) {
       throw new UsageError(
         'BAD_KEY',
-        `key ${key.fingerprint} has the same id as key ${known.fingerprint}: make another key`,
+        `key ${key.fingerprint} has the same id as key ${known.fingerprint}: generate a new key`,
       );
     }
     if (this.#keys.length >= KEYS_MAX) {
-      throw new UsageError('BAD_KEY', `the keyring has ${KEYS_MAX} keys already: remove one first`);
+      throw new UsageError('BAD_KEY', `the keyring already has ${KEYS_MAX} keys: remove one first`);
     }
     this.#keys = [...this.#keys, key];
     return true;

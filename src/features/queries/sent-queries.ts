@@ -251,7 +251,7 @@ function checkQuerySpec(spec: QuerySpec): void {
     throw new UsageError('BAD_OPTION', text);
   }
   if (!isWithinRange(answersMax, Infinity)) {
-    throw new UsageError('BAD_OPTION', 'query: the limit of answers must be 1 or more');
+    throw new UsageError('BAD_OPTION', 'query: the answer limit must be at least 1');
   }
   checkTags(where, TAGS_BYTES_MAX, 'where'); // Each copy contains them.
 }

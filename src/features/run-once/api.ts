@@ -151,9 +151,9 @@ export function sortedVoters(voters: readonly string[]): string[] {
   if (names.length < 1 || names.length > VOTERS_MAX) {
     throw badArgument(what, `expected a list of 1 to ${VOTERS_MAX} member names`);
   }
-  if (new Set(names).size < names.length) throw badArgument(what, 'name each member once');
+  if (new Set(names).size < names.length) throw badArgument(what, 'list each member only once');
   if (textBytes(names.join('')) > VOTERS_BYTES_MAX) {
-    throw badArgument(what, `the names exceed ${VOTERS_BYTES_MAX} bytes together: use fewer`);
+    throw badArgument(what, `the names exceed ${VOTERS_BYTES_MAX} bytes in total: use fewer`);
   }
   return names.sort();
 }

@@ -126,7 +126,7 @@ export class SendApi {
       throw new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
     }
     if (outcome === 'no-handler' && equalBytes(value, FORBIDDEN)) {
-      const text = `send "${name}" to ${to}: it gives this node a role that does not allow this`;
+      const text = `send "${name}" to ${to}: the role it assigns to this node does not allow this`;
       throw new HearsayError('NOT_PERMITTED', `${text}: compare the trust files`);
     }
     const unknown = 'the handler may have run';

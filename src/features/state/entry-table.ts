@@ -128,9 +128,9 @@ export class EntryTable {
     // After a limit was lowered, the keys beyond it can still change.
     const keys = addedKeys === 0 ? 0 : liveKeys(keySpace) + 1;
     if (entry.type === 'map') {
-      return keys > mapEntriesMax ? `${mapEntriesMax} keys of the map` : undefined;
+      return keys > mapEntriesMax ? `${mapEntriesMax} keys in the map` : undefined;
     }
-    if (keys > stateEntriesMax) return `${stateEntriesMax} keys of one node's state`;
+    if (keys > stateEntriesMax) return `${stateEntriesMax} keys in one node's state`;
     const isFull = (keySpace?.bytes ?? 0) + addedBytes > stateBytesMax;
     return isFull ? `${stateBytesMax} bytes of one node's state` : undefined;
   }

@@ -406,7 +406,7 @@ export class StateFeature implements Feature {
     const { bytes, kind } = value;
     const { valueBytesMax, valuesBytesMax } = this.#view.config;
     if (bytes.length > valueBytesMax) {
-      const text = `value: ${bytes.length} B exceed ${valueBytesMax} B (tuning.valueBytesMax)`;
+      const text = `value: ${bytes.length} B exceeds ${valueBytesMax} B (tuning.valueBytesMax)`;
       throw new UsageError('VALUE_TOO_LARGE', text);
     }
     if (bytes.length <= INLINE_BYTES_MAX) return value;
@@ -421,7 +421,7 @@ export class StateFeature implements Feature {
       replica.makeRoom(env, content.reference);
     }
     if (!this.#largeValues.put(env, content, isOwnState)) {
-      const text = `large values have no room for ${bytes.length} B: at most ${valuesBytesMax} B`;
+      const text = `no room for a ${bytes.length} B large value: the limit is ${valuesBytesMax} B`;
       throw new UsageError('DATA_FULL', `${text} (tuning.valuesBytesMax), so ${key} was not set`);
     }
     return large;

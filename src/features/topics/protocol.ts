@@ -401,7 +401,7 @@ export class TopicFeature implements Feature {
       if (channels.statusOf(peer).hasChannels !== false) continue;
       throw new UsageError(
         'EVENT_TOO_LARGE',
-        `an event of ${bytes} bytes exceeds the ${bytesMax} that member ${name} can take: ` +
+        `an event of ${bytes} bytes exceeds the ${bytesMax} that member ${name} can accept: ` +
           'leave `tuning.channels` on',
       );
     }

@@ -25,7 +25,7 @@ export function refusalText(error: unknown, folder: string): string | undefined 
   return resource
     ? `node --permission forbids ${resource}: create ${folder}, and pass it to --allow-fs-read ` +
         'and --allow-fs-write'
-    : 'node --permission forbids a call that it needs: run without that flag';
+    : 'node --permission forbids a required call: run without that flag';
 }
 
 /** Names another user who owns the path, or the nearest visible folder above it. */

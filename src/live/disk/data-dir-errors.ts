@@ -46,7 +46,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   EPERM: 'give this user read and write access',
   EROFS: 'the disk is read-only; mount it read-write or choose another',
   ENOSPC: 'the disk is full; free some space',
-  EDQUOT: 'the disk quota is used up; free some space',
+  EDQUOT: 'the disk quota is exceeded; free some space',
   EISDIR: 'it contains a directory in place of a file; choose another path',
   ENOTDIR: 'this is not a directory; choose another path',
   EIO: 'the disk has failed; replace it',

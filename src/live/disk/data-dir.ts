@@ -141,7 +141,7 @@ export class DataDir {
   /** Resolves when all records so far are on disk. Rejects with DATA_DIR_UNUSABLE. */
   async sync(): Promise<void> {
     if (this.#isBlocked || this.#isClosed) {
-      throw unusableError(this.path, new Error('it does not accept writes at present'));
+      throw unusableError(this.path, new Error('it is not accepting writes'));
     }
     return new Promise((resolve, reject) => {
       this.#syncs.push({ before: this.#pending.length, resolve, reject });
@@ -170,7 +170,7 @@ export class DataDir {
     this.#pending.push(item);
     if (!isContent(item)) this.#pendingBytes += item.length;
     if (this.#pendingBytes > PENDING_BYTES_MAX && this.#task !== undefined) {
-      this.#handleWriteError(new Error(`${PENDING_BYTES_MAX / 2 ** 20} MB wait for it`));
+      this.#handleWriteError(new Error(`${PENDING_BYTES_MAX / 2 ** 20} MB of writes are pending`));
     }
   }
 

@@ -43,6 +43,6 @@ export async function downgradeDataDir(given: string): Promise<Downgrade> {
 }
 
 function noLogError(path: string): HearsayError {
-  const text = `data directory ${path} has no readable log: give the --data-dir of a node`;
+  const text = `data directory ${path} has no readable log: pass a node's --data-dir`;
   return new HearsayError('DATA_DIR_UNUSABLE', text);
 }

@@ -146,7 +146,7 @@ export class LogFile {
       const copied = this.#bytes;
       file.add(this.#readFrom(start));
       await file.flush();
-      if (this.#isClosed) throw new Error('the log was closed meanwhile');
+      if (this.#isClosed) throw new Error('the log has been closed');
       file.add(this.#readFrom(copied));
       this.#commit(file);
     } catch (error) {

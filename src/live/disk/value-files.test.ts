@@ -194,7 +194,7 @@ test('records that wait for a value have a limit', async () => {
   for (let i = 0; i < 1024; i++) dir.append(record, false);
   expect(blocked).toEqual([]);
   dir.append(record, false);
-  expect(blocked).toEqual([expect.stringMatching(/64 MB wait for it/)]);
+  expect(blocked).toEqual([expect.stringMatching(/64 MB of writes are pending/)]);
   stalled.mockRestore();
   answers[0]!();
   await vi.waitFor(() => expect(blocked.at(-1)).toBe('again'), { timeout: 30_000 });

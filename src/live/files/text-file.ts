@@ -171,7 +171,7 @@ function undecodableText(bytes: Uint8Array, encoding: string): string {
 
 function tooLargeError(path: string, bytesMax: number): UsageError {
   const limit = bytesMax < 2 ** 20 ? `${bytesMax >> 10} kB` : `${bytesMax >> 20} MB`;
-  return new UsageError('BAD_OPTION', `${path} is larger than ${limit}: give a smaller file`);
+  return new UsageError('BAD_OPTION', `${path} is larger than ${limit}: use a smaller file`);
 }
 
 function unreadableError(path: string, error: Error): UsageError {

@@ -44,10 +44,10 @@ export class YamlFile {
       if (error.code === 'BAD_ALIAS' && text.slice(...error.pos) === '*') {
         throw this.errorAt(error.pos[0], 'YAML reads * as an alias: write "*", with the quotes');
       }
-      if (text.startsWith('```')) throw this.errorAt(0, 'remove the lines with ``` of Markdown');
+      if (text.startsWith('```')) throw this.errorAt(0, 'remove the Markdown ``` lines');
       const space = text.indexOf(NO_BREAK_SPACE);
       if (space < 0) throw this.errorAt(error.pos[0], syntaxAdvice(error));
-      throw this.errorAt(space, 'replace this no-break space by a normal space');
+      throw this.errorAt(space, 'replace this no-break space with a normal space');
     }
     if (contents !== null && !this.#yaml.isMap(contents)) {
       throw this.errorAt(contents.range?.[0] ?? 0, 'expected options, each as `name: value`');
@@ -124,7 +124,7 @@ function syntaxAdvice({ code, message }: { code: ErrorCode; message: string }): 
 }
 
 const SYNTAX_ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
-  BAD_DQ_ESCAPE: 'write a backslash twice between double quotes',
+  BAD_DQ_ESCAPE: 'write a backslash as \\\\ inside double quotes',
   BAD_INDENT: 'indent this line like the others of its list or object',
   BAD_SCALAR_START: 'put this value in quotes',
   BLOCK_AS_IMPLICIT_KEY:
@@ -133,7 +133,7 @@ const SYNTAX_ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
   DUPLICATE_KEY: 'this name is given twice: keys must be unique',
   MULTILINE_IMPLICIT_KEY:
     'write `name: value`, with a space after the colon; comments begin with #',
-  MULTIPLE_DOCS: 'a second document begins here: give only one',
+  MULTIPLE_DOCS: 'a second document begins here: keep only one',
   TAB_AS_INDENT: 'indent with spaces, not with tabs',
 };
 

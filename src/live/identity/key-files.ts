@@ -47,7 +47,7 @@ export function publicKeyText(publicKey: Uint8Array): string {
   return `ed25519:${Buffer.from(publicKey).toString('base64url')}`;
 }
 
-export const PUBLIC_KEY_ADVICE = 'give a public key as `hearsay identity show` prints it';
+export const PUBLIC_KEY_ADVICE = 'expected a public key as printed by `hearsay identity show`';
 
 export function parsePublicKey(text: string): Uint8Array | undefined {
   const base64 = /^ed25519:([\w-]{43})$/.exec(text.trim())?.[1];
@@ -55,6 +55,6 @@ export function parsePublicKey(text: string): Uint8Array | undefined {
 }
 
 function wrongFileError(given: string, what: string, command: string): UsageError {
-  const advice = `give the file that \`hearsay identity ${command}\` has written`;
+  const advice = `use the file written by \`hearsay identity ${command}\``;
   return new UsageError('BAD_IDENTITY', `${placeOf(given)} is not ${what}: ${advice}`);
 }

@@ -32,7 +32,7 @@ export function contentOf(given: string): string {
   if (bytes[0] === 0x30 && bytes.includes(0x06)) {
     const advice =
       'convert it to PEM with `openssl x509 -inform der` or `openssl pkey -inform der`';
-    throw new UsageError('BAD_OPTION', `${given} is in the binary format DER: ${advice}`);
+    throw new UsageError('BAD_OPTION', `${given} is in binary DER format: ${advice}`);
   }
   return plainLines(decodeText(bytes, given));
 }
@@ -42,6 +42,6 @@ export function readPem(given: string, wanted: PemKind): string {
   const text = contentOf(given);
   const found = PEM_KINDS[wanted].test(text) ? undefined : pemKindOf(text);
   if (found === undefined) return text.replaceAll(/^\s+|[^\S\n]+$/gm, '');
-  const advice = 'give the right file; two options may be swapped';
+  const advice = 'check the path; two options may be swapped';
   throw new UsageError('BAD_OPTION', `${placeOf(given)} is ${found}, not ${wanted}: ${advice}`);
 }

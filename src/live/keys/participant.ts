@@ -116,7 +116,8 @@ export class RotationParticipant {
     this.#session = undefined;
     const text = `${printable(session.leader)} rotated the key to ${parseKey(secret).fingerprint}`;
     if (session.isSaved) logger?.info(text);
-    else logger?.warn(`${text}, but it is not saved: give it to this node before its next start`);
+    else
+      logger?.warn(`${text}, but it is not saved: configure it on this node before its next start`);
   }
 
   /** Saves first, so that a restart finds each key that this node has confirmed. */

@@ -35,7 +35,7 @@ export async function rotateKeys(
   const { secret } = options;
   if (secret !== undefined) parseSecret(typeof secret === 'string' ? secret : '');
   if (credentials.grant?.role.evict === false) {
-    const text = 'the role of this node may not rotate the keys: use a node that may evict';
+    const text = "this node's role may not rotate keys: use a node with the evict right";
     throw new UsageError('NOT_PERMITTED', text);
   }
   if (leaders.has(cluster)) {
@@ -116,7 +116,7 @@ class Rotation {
   async #advance(step: Step, isIncluded: (member: Member) => boolean): Promise<void> {
     for (;;) {
       if (this.#cluster.phase !== 'running') {
-        throw new HearsayError('NOT_RUNNING', 'this node is not running: rotate at another one');
+        throw new HearsayError('NOT_RUNNING', 'this node is not running: rotate from another one');
       }
       if (this.#options.force !== true) {
         for (const name of this.#failedMembers()) this.#failures.set(name, HAS_FAILED);
@@ -184,7 +184,10 @@ class Rotation {
     const { secret = drawSecretBeside(known) } = this.#options;
     const { id, fingerprint } = parseSecret(secret);
     if (!known.some((key) => key.id === id && key.fingerprint !== fingerprint)) return secret;
-    throw new UsageError('BAD_KEY', 'the new key has the same id as an old key: make another key');
+    throw new UsageError(
+      'BAD_KEY',
+      'the new key has the same id as an old key: generate a new key',
+    );
   }
 
   #failedMembers(): string[] {
@@ -230,7 +233,7 @@ const HAS_FAILED = 'failed, and would be locked out';
 const ADVICE: ReadonlyMap<string, string> = new Map([
   [NO_ANSWER, 'resume, upgrade or evict such members, or renew their certificates'],
   [HAS_FAILED, 'restart or evict such members, renew their certificates, or set `force`'],
-  [BUSY, `wait for its end, or ${LEASE_MS / 1000} s if it has stopped`],
+  [BUSY, `wait for it to finish, or ${LEASE_MS / 1000} s if it has stopped`],
   [CANNOT_SAVE, 'give such members a writable secret file, or supply a key that you keep'],
 ]);
 
@@ -244,7 +247,7 @@ function stoppedError(
     const names = [...failures.keys()].filter((name) => failures.get(name) === reason);
     return `${listedNames(names.sort())}: ${reason}`;
   });
-  const where = step === 'prepare' ? 'before any change' : `at the step "${step}"`;
+  const where = step === 'prepare' ? 'before any change' : `at step "${step}"`;
   const advice = [...ADVICE]
     .filter(([start]) => reasons.some((reason) => reason.startsWith(start)))
     .map(([, text]) => text)

@@ -50,7 +50,7 @@ function periodFault(certificate: X509Certificate, depth: number): string | unde
   const subject = (certificate.subject as string | undefined) ?? ''; // Node.js omits an empty name.
   const what =
     depth === 0 ? 'the certificate' : `the authority "${subject.replaceAll('\n', ', ')}"`;
-  const advice = 'give a valid one, or correct the clock';
+  const advice = 'use a valid one, or correct the clock';
   if (Date.now() > endOf(certificate)) return `${what} expired on ${validTo}: ${advice}`;
   if (Date.now() >= Date.parse(validFrom)) return undefined;
   return `${what} is not valid before ${validFrom}: ${advice}`;

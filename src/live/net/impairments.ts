@@ -148,7 +148,7 @@ export class Impairments {
 
 function checkDelay(name: string, ms: number): void {
   if (ms >= 0 && ms <= DELAY_MS_MAX) return;
-  throw new UsageError('BAD_OPTION', `${name}: give milliseconds, 0 to ${DELAY_MS_MAX}, not ${ms}`);
+  throw new UsageError('BAD_OPTION', `${name}: expected 0 to ${DELAY_MS_MAX} ms, not ${ms}`);
 }
 
 /** Returns a canonical address or IP. */
@@ -157,5 +157,5 @@ function parseCutTarget(text: string): string {
   if (address !== undefined) return address;
   const ipOnly = formatAddress(text, 1);
   if (ipOnly !== undefined) return ipOf(ipOnly);
-  throw new UsageError('BAD_OPTION', `cut: give ip:port or an IP address, not ${text}`);
+  throw new UsageError('BAD_OPTION', `cut: expected ip:port or an IP address, not ${text}`);
 }

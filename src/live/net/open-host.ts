@@ -137,7 +137,7 @@ function checkHostOptions(
   }
   const families = new Set(binds.map(({ ip }) => isIP(ipv4Of(ip))));
   if (binds.length === 0 || families.size < binds.length) {
-    throw new UsageError('BAD_OPTION', 'bind: give one address, or one for each IP family');
+    throw new UsageError('BAD_OPTION', 'bind: pass one address, or one per IP family');
   }
 }
 

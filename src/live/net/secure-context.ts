@@ -15,11 +15,15 @@ interface PemOptions extends Tls.SecureContextOptions {
 /** Throws an error that names the wrong part, also for faults that Node.js ignores. */
 export function checkedSecureContext(options: PemOptions): Tls.SecureContext {
   const { ca, cert, key } = options;
-  parse(ca, (text) => new X509Certificate(text), 'the authority is not a PEM certificate');
-  const own = parse(cert, (text) => new X509Certificate(text), 'the certificate is not in PEM');
+  parse(ca, (text) => new X509Certificate(text), 'the CA is not a PEM certificate');
+  const own = parse(
+    cert,
+    (text) => new X509Certificate(text),
+    'the certificate is not in PEM format',
+  );
   const ownKey = parse(key, createPrivateKey, 'the key is not a PEM key without a passphrase');
   if (own && ownKey && !own.checkPrivateKey(ownKey)) {
-    throw new Error('the key belongs to another certificate');
+    throw new Error('the key does not match the certificate');
   }
   return nodeTls().createSecureContext(options);
 }

@@ -17,18 +17,15 @@ export const trialHandshake = {
   faultOf(options: SecureContextOptions): string | undefined {
     const { code = '', message } = verdictOf(options) ?? warnOfNoVerdict();
     if (message === undefined) return undefined;
-    const advice = ADVICE.find(([codes]) => codes.test(code))?.[1] ?? 'issue it again';
-    return `OpenSSL refuses the certificate: ${message} (${code}): ${advice}`;
+    const advice = ADVICE.find(([codes]) => codes.test(code))?.[1] ?? 'reissue it';
+    return `OpenSSL rejects the certificate: ${message} (${code}): ${advice}`;
   },
 };
 
 const ADVICE: readonly (readonly [codes: RegExp, advice: string])[] = [
-  [
-    /ISSUER|SELF_SIGNED|LEAF/,
-    'give its root authority, and append intermediates to the certificate',
-  ],
-  [/PURPOSE/, 'issue it with serverAuth and clientAuth, by an authority that may do so'],
-  [/PATH_LENGTH/, 'use fewer intermediates, or an authority that allows them'],
+  [/ISSUER|SELF_SIGNED|LEAF/, 'supply its root CA, and append intermediates to the certificate'],
+  [/PURPOSE/, 'issue it with serverAuth and clientAuth, from a CA that allows both'],
+  [/PATH_LENGTH/, 'use fewer intermediates, or a CA that allows them'],
 ];
 
 /** Undefined if the thread cannot run, for example under `node --permission`. */
@@ -58,7 +55,8 @@ function verdictOf(options: SecureContextOptions): Verdict | undefined {
 }
 
 function warnOfNoVerdict(): Verdict {
-  const text = 'tls: no worker thread runs, so only handshakes with members check the certificate';
+  const text =
+    'tls: no worker thread is available, so the certificate is checked only in handshakes';
   process.emitWarning(text, 'HearsayWarning');
   return {};
 }

@@ -59,7 +59,7 @@ export class Table {
   constructor({ query, dropIfReadOnly, ignoredSchema }: Connection, use: Use, name: string) {
     const [, plain, quoted, table] = (typeof name === 'string' && TABLE_NAME.exec(name)) || [];
     if (table === undefined) {
-      const advice = 'give table or schema.table, each of up to 63 characters a-z, 0-9 and _';
+      const advice = 'expected table or schema.table, each up to 63 characters from a-z, 0-9 and _';
       throw badArgument(`${USES[use].caller}: table`, advice);
     }
     this.#query = query;
@@ -130,7 +130,7 @@ export class Table {
     const [twin] = this.#twins(facts, schema);
     const warning = twin
       ? `the search_path leads to ${table}, but the schema ${twin.sqlName} has ` +
-        'such a table too, whose processes can hold the same locks at the same time: ' +
+        'a table of the same name, whose processes can hold the same locks at the same time: ' +
         this.#twinAdvice(schema, twin)
       : this.#ignoredSchemaText(schema);
     this.#warning = warning && printable(`${this.#use}: ${warning}`);
@@ -155,7 +155,7 @@ export class Table {
     }
     throw misuse(
       `the search_path has no schema that the role ${role} may use`,
-      `run GRANT USAGE ON SCHEMA public TO ${role}, or give schema.table as \`table\``,
+      `run GRANT USAGE ON SCHEMA public TO ${role}, or set \`table\` to schema.table`,
       this.#ignoredSchemaText(undefined),
     );
   }
@@ -168,11 +168,11 @@ export class Table {
     // Released seeds have always created a second table, so they only warn.
     if (twin !== undefined && this.#use === 'referee' && this.#schema === undefined) {
       throw misuse(
-        `the table is in the schema ${twin.sqlName}, which the search_path does not reach`,
+        `the table is in the schema ${twin.sqlName}, which is not on the search_path`,
         this.#twinAdvice(schema, twin),
       );
     }
-    let error: unknown = 'it is missing afterwards';
+    let error: unknown = 'it still does not exist';
     try {
       await this.#query(create, []);
     } catch (cause) {

@@ -227,7 +227,7 @@ function tombstoneOptions(
       (each) => each !== undefined && each !== defaults[name],
     );
     if (Object.is(value, other)) return value;
-    const conflict = `its old name ${oldName} has another value (${other}, not ${value})`;
+    const conflict = `its old name ${oldName} has a different value (${other}, not ${value})`;
     throw new UsageError('BAD_OPTION', `${name}: ${conflict}: set only ${name}`);
   };
   const tombstoneMs = valueOf('tombstoneMs', 'certificateMs');
@@ -272,9 +272,9 @@ export function checkZone({ zones }: Pick<HearsayConfig, 'zones'>, tags: Tags): 
 export function zoneProblem(tags: Tags): string | undefined {
   const zone = zoneOf({ tags });
   if (zone === '')
-    return 'the option zones is on, but there is no zone: add a tag such as zone=eu-1';
+    return 'the zones option is on, but there is no zone: add a tag such as zone=eu-1';
   if (/^\s|\s$|[\p{Cc}\p{Cf}\u2028\u2029]/u.test(zone)) {
-    return 'the zone has a space at one end, or a control character: remove it';
+    return 'the zone has a leading or trailing space, or a control character: remove it';
   }
   if (zoneOf({ tags: inlineTags(tags, 'unsound') }) === zone) return undefined;
   return 'the zone and all shorter tags exceed 502 bytes: shorten them';
@@ -283,5 +283,5 @@ export function zoneProblem(tags: Tags): string | undefined {
 /** Refuses half a surrogate pair, because UTF-8 cannot encode it. */
 function checkText(option: string, text: string): void {
   if (!/\p{Surrogate}/u.test(text)) return;
-  throw new UsageError('BAD_OPTION', `${option}: contains half a surrogate pair: give valid text`);
+  throw new UsageError('BAD_OPTION', `${option}: contains a lone surrogate: use valid Unicode`);
 }

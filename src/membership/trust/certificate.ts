@@ -80,7 +80,8 @@ export function issueCertificate(
 ): Certificate {
   const { notBeforeMs: from, notAfterMs: to } = grant;
   if (![from, to].every(Number.isInteger) || from < 0 || to <= from || to > NO_EXPIRY_MS) {
-    const text = 'certificate: give a period that ends after its start, and before the year 10000';
+    const text =
+      'certificate: the validity period must end after it starts, and before the year 10000';
     throw new UsageError('BAD_IDENTITY', text);
   }
   const certificate = { ...grant, signature: scheme.sign(signedPart(grant), authorityPrivateKey) };
@@ -88,8 +89,8 @@ export function issueCertificate(
   if (decodeCertificate(bytes) !== undefined) return certificate;
   const advice =
     bytes.length > CERTIFICATE_BYTES_MAX
-      ? `${bytes.length} bytes exceed ${CERTIFICATE_BYTES_MAX}: give fewer or shorter patterns`
-      : `give a name of 1 to ${NAME_BYTES_MAX} bytes and a key of ${SIGNING_KEY_BYTES}`;
+      ? `${bytes.length} bytes exceed ${CERTIFICATE_BYTES_MAX}: use fewer or shorter patterns`
+      : `expected a name of 1 to ${NAME_BYTES_MAX} bytes and a key of ${SIGNING_KEY_BYTES}`;
   throw new UsageError('BAD_IDENTITY', `certificate: ${advice}`);
 }
 

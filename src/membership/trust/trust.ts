@@ -104,8 +104,8 @@ export function checkIdentity(identity: Identity, name: string, wallMs?: number)
   }
   const grant = grantOf(presented, identity);
   if (grant === 'untrusted' && identity.certificate === undefined) {
-    const text = `no certificate is given, and the allow list has no ${JSON.stringify(name)}`;
-    throw new UsageError('BAD_IDENTITY', `identity.cert: ${text}: give one, or list this node`);
+    const text = `no certificate is set, and the allow list has no ${JSON.stringify(name)}`;
+    throw new UsageError('BAD_IDENTITY', `identity.cert: ${text}: set one, or list this node`);
   }
   if (typeof grant === 'string') throw identityError(grant);
   const fault = wallMs === undefined ? undefined : periodFault(grant, wallMs);
@@ -127,7 +127,7 @@ const ALL_OR_NONE = 'give all nodes an identity, or none';
 const ADVICE: Partial<Record<IdentityFault, string>> = {
   missing: ALL_OR_NONE,
   unexpected: ALL_OR_NONE,
-  revoked: 'use another key, or a certificate of another authority',
+  revoked: 'use another key, or a certificate from another authority',
   expired: 'renew it, or correct the clock',
   retired: 'change `until`, or use another key or authority',
   'not-yet-valid': 'wait, or correct the clock',

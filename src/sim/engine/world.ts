@@ -95,7 +95,7 @@ export class SimWorld<P, E> {
 
   addNode(name: string, config: unknown, place: SimNodeOptions): SimNode<P, E> {
     if (this.#byName.has(name)) {
-      throw new UsageError('BAD_OPTION', `there is a node named "${name}" already`);
+      throw new UsageError('BAD_OPTION', `a node named "${name}" already exists`);
     }
     const node = new SimNode<P, E>(this.nodes.length, name, config, place, this.seed);
     this.nodes.push(node);
@@ -113,7 +113,7 @@ export class SimWorld<P, E> {
   assertAddressFree(address: Address, node?: SimNode<P, E>): void {
     const occupant = this.nodeAt(address);
     if (occupant === undefined || occupant === node || !occupant.isAlive) return;
-    throw new UsageError('BAD_OPTION', `"${occupant.name}" runs at ${address}`);
+    throw new UsageError('BAD_OPTION', `"${occupant.name}" is running at ${address}`);
   }
 
   /** Makes the current instance reachable at the node's address and by its route. */

@@ -103,7 +103,7 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
   add(fault: ScenarioFault): void {
     const { elapsedMs } = this.#simulation;
     if (this.#hasStarted && fault.atMs <= elapsedMs) {
-      const text = `atMs: give a time after ${elapsedMs} ms, which the run has reached`;
+      const text = `atMs: the run has reached ${elapsedMs} ms: pass a later time`;
       throw new UsageError('BAD_OPTION', text);
     }
     this.#schedule(fault.atMs, this.#taskOf(fault));

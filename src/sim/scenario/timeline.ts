@@ -47,7 +47,7 @@ function expandEntry(
       ? [{}]
       : names.select(node, [...path, 'node']).map((name) => ({ node: name }));
   if (targets.length * (times ?? 1) > countMax) {
-    throw new FieldError([...path, 'times'], `give at most ${FAULTS_MAX} faults in all`);
+    throw new FieldError([...path, 'times'], `use at most ${FAULTS_MAX} faults in total`);
   }
   return Array.from({ length: times ?? 1 }, (_, repetition) =>
     targets.map((target, step) => ({
@@ -85,7 +85,7 @@ function allPairs(
   path: FieldPath,
 ): (readonly [string, string])[] {
   if (names.length * others.length > PAIRS_MAX) {
-    throw new FieldError(path, `give at most ${PAIRS_MAX} pairs, or use a partition`);
+    throw new FieldError(path, `list at most ${PAIRS_MAX} pairs, or use a partition`);
   }
   return names.flatMap((name) => others.map((other) => [name, other] as const));
 }

@@ -157,7 +157,10 @@ const NOT_REPEATABLE =
 function* seedsOf(seeds: number | readonly number[]): Iterable<number> {
   if (typeof seeds === 'object') return yield* seeds;
   if (!(Number.isFinite(seeds) && seeds >= 1)) {
-    throw new UsageError('BAD_OPTION', `seeds: give a list or a number from 1, not ${seeds}`);
+    throw new UsageError(
+      'BAD_OPTION',
+      `seeds: expected a list or a count of at least 1, not ${seeds}`,
+    );
   }
   for (let seed = 1; seed <= seeds; seed++) yield seed;
 }

@@ -104,7 +104,7 @@ export class Machine {
     const taken = this.#slots.filter(({ host }) => host.isUp).map(({ host }) => host.address);
     const address = this.#addressAt(port === 0 ? this.#ephemeralPort() : port);
     if (taken.includes(address)) {
-      throw new HearsayError('PORT_IN_USE', `bind: another node listens on ${address}`);
+      throw new HearsayError('PORT_IN_USE', `bind: another node is listening on ${address}`);
     }
     if (advertise === undefined) return address;
     const advertisedPort = advertise.port || portOf(address);
@@ -124,7 +124,7 @@ export class Machine {
     if (dataDir === undefined) return undefined;
     const own = this.#slots.find((slot) => slot.dataDir === dataDir);
     if (own?.host.isUp === true) {
-      throw new HearsayError('DATA_DIR_TAKEN', `dataDir: another node uses ${dataDir}`);
+      throw new HearsayError('DATA_DIR_TAKEN', `dataDir: another node is using ${dataDir}`);
     }
     if (own !== undefined && own.owner !== ownerOf({ name, cluster })) {
       throw new HearsayError('DATA_DIR_FOREIGN', `dataDir: ${dataDir} belongs to ${own.owner}`);

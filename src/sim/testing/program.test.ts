@@ -240,7 +240,7 @@ test('a program that throws fails the test, with seed and process', async () => 
   });
   const error = await rejection(world.run(5_000));
   expect(error).toMatchObject({ name: 'WorldError', seed: 11, cause: expect.any(TypeError) });
-  expect(error.message).toContain('the program of "a" has thrown: of all things');
+  expect(error.message).toContain('the program of "a" threw: of all things');
   expect(error.message).toContain('at 1.500 s with seed 11');
   expect(error.message).toContain('about to fall');
 });
@@ -283,7 +283,7 @@ test('a scheduled function that throws fails the test', async () => {
   world.at(10, () => {
     throw new Error('not so');
   });
-  expect((await rejection(world.run(20))).message).toContain('has thrown: not so');
+  expect((await rejection(world.run(20))).message).toContain('threw: not so');
 });
 
 test('closing a world aborts the signals of its programs', async () => {

@@ -143,7 +143,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     for (const { wallMs } of [missing, created, refused, await client.read()]) {
       if (wallMs === undefined) continue;
       const isClose = typeof wallMs === 'number' && Math.abs(wallMs - now()) < CLOCK_ERROR_MS;
-      demand(isClose, `gave the ${typeof wallMs} ${wallMs} as wallMs at ${now()}`);
+      demand(isClose, `returned the ${typeof wallMs} ${wallMs} as wallMs at ${now()}`);
     }
   },
 };
@@ -249,10 +249,13 @@ class Client {
 }
 
 function checked(answer: RefereeAnswer): RefereeAnswer {
-  demand(isObject(answer), 'gave an answer that is no object');
+  demand(isObject(answer), 'returned a non-object');
   const { record } = answer;
   const isRecord = typeof record?.text === 'string' && typeof record.version === 'string';
-  demand(isRecord || record === undefined, 'gave a record without strings as text and version');
+  demand(
+    isRecord || record === undefined,
+    'returned a record whose text or version is not a string',
+  );
   return answer;
 }
 

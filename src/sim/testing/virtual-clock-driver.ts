@@ -52,7 +52,7 @@ export class VirtualClockDriver {
   /** Runs until a condition holds. Returns false after `maxMs`. */
   async run(holds: () => boolean, maxMs: number): Promise<boolean> {
     if (!(Number.isFinite(maxMs) && maxMs >= 0)) {
-      const text = `give a number of milliseconds from 0, not the ${typeof maxMs} ${maxMs}`;
+      const text = `expected 0 or more milliseconds, not the ${typeof maxMs} ${maxMs}`;
       throw new UsageError('BAD_OPTION', text);
     }
     if (this.#isRunning) {
@@ -107,7 +107,7 @@ export class VirtualClockDriver {
 
 function timeStandsStillError(): HearsayError {
   const text =
-    'a promise of a simulated world was awaited, but the world is not running: ' +
+    'a promise from a simulated world was awaited, but the world is not running: ' +
     'use `await world.until(promise)`, or call `await world.run(ms)` first';
   return new HearsayError('TIME_STANDS_STILL', text);
 }

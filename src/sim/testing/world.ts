@@ -174,7 +174,7 @@ export class World extends FaultMethods {
       registry: this.#registry,
       findHost: (host) => this.#processes.get(host)?.ip,
       onError: (what, error) => {
-        this.#failure ??= this.#worldError(`${what} has thrown`, error);
+        this.#failure ??= this.#worldError(`${what} threw`, error);
       },
       onExit: (by, restartAfterMs) => {
         this.crash(by);
@@ -223,7 +223,7 @@ export class World extends FaultMethods {
     const settled = this.#advance(() => isSettled, maxMs);
     what.then(settle, settle);
     if (await settled) return what;
-    throw this.#worldError(`the promise has not settled within ${maxMs / 1000} s`);
+    throw this.#worldError(`the promise did not settle within ${maxMs / 1000} s`);
   }
 
   /** Calls a function `atMs` milliseconds after the start of the world. */
@@ -233,10 +233,7 @@ export class World extends FaultMethods {
       try {
         run();
       } catch (error) {
-        this.#failure ??= this.#worldError(
-          `the function scheduled for ${atMs} ms has thrown`,
-          error,
-        );
+        this.#failure ??= this.#worldError(`the function scheduled for ${atMs} ms threw`, error);
       }
     });
   }

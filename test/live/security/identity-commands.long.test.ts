@@ -29,7 +29,7 @@ test('a renewal keeps a key that is on another machine', () => {
   expect(JSON.parse(run('identity issue p --json').out)).toMatchObject({ publicKey });
   expect(existsSync(join(cwd, 'p.key'))).toBe(false);
   run('identity key p');
-  expect(run('identity issue p').error).toMatch(/p.cert is for another key than p.key: move/);
+  expect(run('identity issue p').error).toMatch(/p.cert does not match p.key: move/);
   expect(run('identity show p.cert').out).toContain(publicKey);
 });
 
@@ -42,12 +42,12 @@ test('issue warns if rights or key may not be the intended ones', () => {
   expect(run('identity issue w').error).toBe('');
   expect(run('identity show w.cert').out).toMatch(/db\/\*; any send, query, jobs, rings, adapters/);
   setRole('web/*');
-  expect(run('identity issue w').error).toMatch(/no role in trust.yaml has them/);
+  expect(run('identity issue w').error).toMatch(/match no role in trust.yaml/);
   expect(run('identity issue w --role web').error).toMatch(/earlier certificate stays valid/);
   rmSync(join(cwd, 'w.cert'));
   expect(run('identity issue w').error).toMatch(/no earlier w.cert, so its role is member/);
   const other = run(`identity issue w --public-key ${listed(drawPrivateKey())}`);
-  expect(other).toMatchObject({ code: 0, error: expect.stringMatching(/another key than w.key/) });
+  expect(other).toMatchObject({ code: 0, error: expect.stringMatching(/no longer matches w.key/) });
   writeFileSync(join(cwd, 'w.key'), 'no key');
   expect(run(`identity issue w --public-key ${listed(drawPrivateKey())}`).code).toBe(0);
 });
@@ -78,7 +78,7 @@ test('a message about a wrong file names the option, the file and the remedy', (
     [signed('d.key', 'd.cert', 'd.key'), /--identity-trust: d.key is a private key, not a trust/],
     [signed('d.key', 'x', 'trust.yaml'), /--identity-cert: x cannot be read: .*check the path/],
     [signed('d.cert', 'd.key', 'trust.yaml'), /--identity-key: d.cert is a hearsay cert.*swapped/],
-    [signed('d.key', '', 'trust.yaml'), /--identity-cert: no certificate is given/],
+    [signed('d.key', '', 'trust.yaml'), /--identity-cert: no certificate is set/],
     [signed('d.key', 'd.cert', 'star.yaml'), /--identity-trust: star.yaml:1:27: .*write "\*"/],
     [tls('c.der', 'd.key'), /--tls-cert: c.der is .*convert it to PEM/],
     [tls('d.key', 'c.pem'), /--tls-cert: d.key is a private key, not a TLS certificate.*swapped/],

@@ -80,7 +80,7 @@ test.each(['prepare', 'install', 'use'])(
       if (step === last) fs.chmodSync(file, 0o400);
     };
     await expect(rotateKeys(a, { onProgress })).rejects.toThrow(
-      withCode('HANDLER_FAILED', /at the step .*b: .*save/),
+      withCode('HANDLER_FAILED', /at step .*b: .*save/),
     );
     expect(keysIn(file)).toEqual(keysOf(b));
     fs.chmodSync(file, 0o600);
@@ -134,7 +134,9 @@ test('the command stops for a paused or failed agent, and can be run again', asy
   expect(stopped.code).toBe(1);
   expect(stopped.error).toMatch(/^hearsay: the rotation stopped before any change \(b: .*\n$/);
   await eventually(() => expect(members()).not.toMatch(/dead|suspect/));
-  expect(rotate().out).toMatch(/^1\/4 checked 2 members\n2.*\n3.*\n4.*\n\w{8} is the key/);
+  expect(rotate().out).toMatch(
+    /^1\/4 checked 2 members\n2.*\n3.*\n4.*\n\w{8} is now the cluster key/,
+  );
   expect(keysIn(fileB)).toEqual(keysIn(fileA));
   b.child.kill('SIGKILL');
   await eventually(() => expect(members()).toContain('dead'));

@@ -25,7 +25,7 @@ test('start and reload refuse a certificate that the own authority refuses', asy
   const a = await nodes.join('a', { tls, transport: 'tcp' });
   const chained = new TlsAuthority(nodes.folder, authority).issue();
   for (const [{ cert, key }, text] of [
-    [new TlsAuthority(nodes.folder).issue(), /OpenSSL refuses .* give its root authority/],
+    [new TlsAuthority(nodes.folder).issue(), /OpenSSL rejects .* supply its root CA/],
     [{ ...chained, cert: new X509Certificate(chained.cert).toString() }, /append intermediates/],
     [new TlsAuthority(nodes.folder, authority, [-3, -1]).issue(), /authority "CN=.*" expired on/],
     [authority.issue(-1, 1, 'serverAuth'), /INVALID_PURPOSE/],

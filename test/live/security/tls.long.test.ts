@@ -98,8 +98,8 @@ test('a node does not start with unusable files', async () => {
   for (const [tls, text] of [
     [authority.issue(-3, -1), 'the certificate expired on'],
     [authority.issue(1, 3), 'the certificate is not valid before'],
-    [{ ...valid, key: authority.issue().key }, 'the key belongs to another certificate'],
-    [{ ...valid, ca: 'no\ncertificate' }, 'the authority is not a PEM certificate'],
+    [{ ...valid, key: authority.issue().key }, 'the key does not match the certificate'],
+    [{ ...valid, ca: 'no\ncertificate' }, 'the CA is not a PEM certificate'],
   ] as const) {
     await expect(nodes.join('a', { tls })).rejects.toThrow(withCode('BAD_OPTION', `tls: ${text}`));
   }

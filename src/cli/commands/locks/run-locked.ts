@@ -31,7 +31,7 @@ export async function runLocked(
     if (interrupted.signal.aborted) return exitCodeAfter(interrupted.signal.reason);
     for (const other of OTHER_SIGNALS) process.on(other, onSignal);
     // A paused process could not stop the command in time.
-    process.on('SIGTSTP', () => writeError('Ctrl-Z would lose the lock: end the command instead'));
+    process.on('SIGTSTP', () => writeError('Ctrl-Z would lose the lock: stop the command instead'));
     command = new LockedCommand(words, {
       HEARSAY_LOCK: name,
       HEARSAY_LOCK_TOKEN: String(token),

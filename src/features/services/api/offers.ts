@@ -224,7 +224,7 @@ export function checkOffer(
   if (others.length >= OFFERS_MAX) {
     throw new UsageError(
       'DATA_FULL',
-      `${what}: a member offers at most ${OFFERS_MAX} instances: use more members`,
+      `${what}: a member can offer at most ${OFFERS_MAX} instances: use more members`,
     );
   }
   return entry;
