@@ -5,9 +5,11 @@ import { STOP_RULES } from '../../systems/rumor/stop-rule.ts';
 import * as convergence from '../membership/converge.ts';
 import * as detection from '../membership/detect.ts';
 import type { DesignName } from '../membership/trial.ts';
+import { isExample } from '../own/examples.ts';
 import type { LabProgram } from '../own/gossip-program.ts';
 import * as rumors from '../rumor/rumor.ts';
-import { choice, LOSS, readOption, time, whole, type Parameter } from '../runner/parameter.ts';
+import { choice, LOSS, readOption, refuse, time, whole } from '../runner/parameter.ts';
+import type { Parameter } from '../runner/parameter.ts';
 import { DESIGN } from '../systems/common-settings.ts';
 import { designOf, unknownOptions, warnOnce } from './options.ts';
 
@@ -84,6 +86,9 @@ function checked<D extends object>(given: object, defaults: D, others: string): 
   const known = [...Object.keys(defaults), ...others.split(' ')];
   for (const warning of unknownOptions(given, known)) warnOnce(warning);
   const options = { ...defaults, ...definedOnly(given) } as Record<string, unknown>;
+  const design = known.includes('design') && options['design'];
+  if (!('open' in options) && (isExample(design) || (design && typeof design === 'object')))
+    refuse('design: pass an agent function here, or use experiment() for a module or an example');
   for (const name of known) {
     const [rule, value] = [RULES[name], options[name] ?? undefined];
     const isCustom = name === 'design' && (typeof value === 'function' || 'open' in options);

@@ -10,7 +10,7 @@ export interface TrendPoint {
   readonly confidence: number;
 }
 
-/** What multiplying `x` by ten does: it adds `amount`, or multiplies by it. */
+/** What multiplying `x` by a factor does: it adds `amount`, or multiplies by it. */
 export interface Growth {
   readonly type: 'logarithmic' | 'power';
   readonly amount: number;
@@ -39,16 +39,17 @@ export function directionOf(points: readonly TrendPoint[]): number {
   return isSupported ? sign : 0;
 }
 
-/** Needs at least three points that span a factor of ten. A level series grows by about 0. */
-export function growthOf(points: readonly TrendPoint[]): Growth | undefined {
-  if (points.length < 3 || points.at(-1)!.x < 10 * points[0]!.x) return undefined;
+/** Needs at least three points that span the factor. A level series grows by about 0. */
+export function growthOf(points: readonly TrendPoint[], factor: number): Growth | undefined {
+  if (points.length < 3 || points.at(-1)!.x < factor * points[0]!.x) return undefined;
   if (directionOf(points) === -1 || points[0]!.mean <= 0) return undefined;
   const logarithmic = fit(points, Number, Number);
   const power = fit(points, ln, exp);
+  const decades = ln(factor) / ln(10);
   // Slow growth fits both, and the logarithm is what gossip theory predicts.
   if (power.miss <= 1 && (logarithmic.miss > 1 || exp(power.slope) > 3))
-    return { type: 'power', amount: exp(power.slope) };
-  const amount = Math.max(0, logarithmic.slope);
+    return { type: 'power', amount: exp(decades * power.slope) };
+  const amount = Math.max(0, decades * logarithmic.slope);
   return logarithmic.miss <= 1 ? { type: 'logarithmic', amount } : undefined;
 }
 

@@ -84,13 +84,19 @@ const OPTION_NAMES: Readonly<Record<string, OptionNames>> = {
   rumor: { mode: 'mode', fanout: 'fanout', interval: 'intervalMs' },
 };
 
+/** The names that the shipped examples use. */
+const OWN_OPTION_NAMES: OptionNames = {
+  ...OPTION_NAMES['rumor'],
+  suspectAfter: 'suspectMs',
+  deadAfter: 'deadMs',
+};
+
 export function isOwn(design: string): boolean {
   return !Object.hasOwn(OPTION_NAMES, design);
 }
 
 export function optionNames(design: string): OptionNames {
-  // A user's file gets the same three options as `rumor`.
-  return OPTION_NAMES[isOwn(design) ? 'rumor' : design]!;
+  return isOwn(design) ? OWN_OPTION_NAMES : OPTION_NAMES[design]!;
 }
 
 /** Translates a setting into the options of its design. Drops a mode or fanout that it lacks. */
@@ -100,7 +106,7 @@ export function designConfig(setting: CommonSetting, base: Row = {}): Row {
   const lacking = Object.keys(TIMES).find((name) => name in setting && !(name in names));
   if (lacking !== undefined) {
     const remedy = isOwn(design)
-      ? 'use --set, as in --set deadMs=5s'
+      ? 'use --set, as in --set heartbeatMs=2s'
       : `\`hearsay sim designs ${design}\` lists the options for \`hearsay sim sweep --vary\``;
     refuse(`${lacking}: ${design} has no such setting: ${remedy}`);
   }

@@ -175,6 +175,17 @@ test.for([{ nodes: 2.5 }, { nodes: [] }, { loss: 5 }, { design: 'raft' }, { mode
   },
 );
 
+test('a single run points to experiment() for a module or an example', () => {
+  for (const design of ['swim', Object.assign(Object.create(null), { default: agent })])
+    expect(() => converge({ design })).toThrow(withCode('BAD_OPTION', 'experiment()'));
+});
+
+test('the suspicion timeout reaches an example', async () => {
+  const options = { design: 'swim', nodes: 5, suspectAfter: [1000, 4000] } as const;
+  const [short, long] = await experiment('detect', options);
+  expect(long!.allDeadMs! - short!.allDeadMs!).toBeGreaterThan(2000);
+});
+
 test('an unknown option warns in a released function, and throws in a new one', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
   onTestFinished(() => warn.mockRestore());

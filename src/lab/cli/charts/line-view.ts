@@ -145,7 +145,7 @@ function missingLayers(points: readonly Point[], encoding: object, marker: objec
 function xEncoding(xs: readonly number[], { suffix, title }: Unit, type: Scale): object {
   const values = xs.toSorted((a, b) => a - b);
   // On a linear axis, values such as 10, 100 and 1000 are too close together to be its ticks.
-  const isCrowded = type !== xScaleOf(values);
+  const isCrowded = type === 'linear' && xScaleOf(values) === 'log';
   const hasOwnTicks = values.length <= MARKERS_MAX && !isCrowded;
   return {
     field: 'x',

@@ -17,6 +17,11 @@ test.each([[[10, 30, 100]], [[5, 10, 20, 50, 100]], [[10, 100, 1000]]])(
   },
 );
 
+test('lines that are far apart get logarithmic axes, even over a small range of sizes', () => {
+  expect(scales([16, 36, 64], Math.log2, (n) => n * n)).toBe('log-log');
+  expect(scales([16, 36, 64], Math.log2, (n) => n)).toBe('linear-linear');
+});
+
 test('linear growth on top of a large constant gets linear axes', () => {
   expect(scales([10, 100, 1000], (n) => 300 + n)).toBe('linear-linear');
 });

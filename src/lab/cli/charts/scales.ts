@@ -21,6 +21,9 @@ const SAG_MAX = 0.1;
 export function scalesOf(xs: readonly number[], lines: readonly Line[]): Scales {
   const ys = lines.flatMap((line) => line.map(({ y }) => y));
   const usual: Scales = { x: xScaleOf(xs), y: yScaleOf(ys) };
+  // On a linear axis, the lowest of lines that are far apart would look like 0.
+  const highest = lines.map((line) => Math.max(...line.map(({ y }) => y)));
+  if (spans(ys, 1) && spans(highest, 20) && spans(xs, 4)) return { x: 'log', y: 'log' };
   if (usual.x === 'linear' || usual.y !== 'linear') return usual;
   const both: Scales[] = spans(ys, 1) ? [{ x: 'log', y: 'log' }] : [];
   const isStraight = (scales: Scales): boolean =>

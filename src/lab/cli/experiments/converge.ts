@@ -14,7 +14,8 @@ import { pick, type Run } from '../../runner/experiment.ts';
 import { isOwn } from '../../systems/common-settings.ts';
 import { ownPathOf, type OwnFlags } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
-import { flagsText, sections } from '../text/settings-table.ts';
+import { whereText } from '../runner/endings.ts';
+import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
 const en = {
@@ -50,7 +51,7 @@ const en = {
     about: "A run ends in the first round in which the file's done(world) returns true.",
     instant: (where: string) =>
       `done() is true in round 0, before any message has arrived (${where}).`,
-    remedy: '`hearsay sim run --rounds N` shows measure() by round, and so how close a run gets.',
+    remedy: 'To see how close a run gets, export measure() and use `hearsay sim run --rounds N`.',
     mixed: 'Only your file is measured with done(). The others wait for complete member lists.',
   },
 };
@@ -91,7 +92,7 @@ const zh: typeof en = {
     question: '协议需要多少轮才能收敛？',
     about: '文件的 done(world) 第一次返回 true 时，运行即结束。',
     instant: (where) => `done() 在第 0 轮、任何消息到达之前就已为 true（${where}）。`,
-    remedy: '`hearsay sim run --rounds N` 会按轮显示 measure()，可以看出离收敛还有多远。',
+    remedy: '要了解离收敛还有多远，可导出 measure() 并使用 `hearsay sim run --rounds N`。',
     mixed: '只有你的文件按 done() 计算，其他协议仍以成员列表完整为准。',
   },
 };
@@ -180,6 +181,7 @@ Examples:
   },
   caveats({ runs, varied }, lang) {
     const texts = { en, zh }[lang];
+    const where = (some: readonly Run[]): string => whereText(some, ['nodes', ...varied], lang);
     const modelled = runs.filter(({ result }) => result.engine === 'model');
     const late = modelled.filter(({ result }) => result.couldTimeOut);
     const isSeeded = modelled.some(({ result }) => result.peers === null && result.mode !== 'push');
@@ -187,14 +189,14 @@ Examples:
       (run) => usesDone(run) && run.result.rounds === 0 && run.result.nodes > 1,
     );
     return [
-      instant.length > 0 && texts.done.instant(where(instant, varied)),
+      instant.length > 0 && texts.done.instant(where(instant)),
       runs.some(usesDone) && !runs.every(({ result }) => isOwn(result.design)) && texts.done.mixed,
       modelled.length > 0 &&
         modelled.length < runs.length &&
         !varied.includes('engine') &&
         texts.mixed,
       isSeeded && texts.optimistic,
-      late.length > 0 && texts.timeouts(where(late, varied)),
+      late.length > 0 && texts.timeouts(where(late)),
     ];
   },
 };
@@ -224,12 +226,4 @@ async function prepareFile(command: Command): Promise<void> {
   const nodes = sizeOf(own.topology);
   if (nodes && command.getOptionValueSource('nodes') !== 'cli')
     command.setOptionValueWithSource('nodes', [nodes], 'cli');
-}
-
-/** Names the first setting of these runs, and counts the others. */
-function where(runs: readonly Run[], varied: readonly string[]): string {
-  const [first, ...others] = new Set(
-    runs.map(({ settings }) => flagsText(pick(settings, ['nodes', ...varied]))),
-  );
-  return first + (others.length > 0 ? `; +${others.length}` : '');
 }

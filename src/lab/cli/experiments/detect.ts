@@ -1,8 +1,18 @@
 import type { ViewOf } from '../runner/view.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { detect } from '../../experiments/detect.ts';
+import { isOwn } from '../../systems/common-settings.ts';
 import { detectReasons } from '../text/reasons.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
+
+const OWN_COUNTS = {
+  en:
+    'For a custom protocol, a false positive counts once for each node that believes it. ' +
+    'To compare it with a built-in one, use --measure falseSuspicionViews.',
+  zh:
+    '对于自定义协议，每个相信误报的节点都单独计数。' +
+    '与内置协议比较时，请用 --measure falseSuspicionViews。',
+};
 
 export const view: ViewOf<typeof detect> = {
   experiment: detect,
@@ -13,8 +23,8 @@ A node that already lists the victim as dead counts as knowing of the crash.
 
 A run starts 30 s before the crash, and ends 30 s after all know of it, or at
 the time limit. Each false suspicion or death in that time counts once. Compare
-their rates per node-hour, because runs differ in length. "nodes that believed
-them" is the total number of nodes that accepted them.
+their rates per node-hour, because runs differ in length. The "believed" rows
+count each node that accepted them, as do all rows for a custom protocol.
 
 Traffic is what a node sends in the 30 s before the crash. Bytes include each
 message's 40-byte envelope, but no IP, UDP or TCP headers.
@@ -39,6 +49,9 @@ Examples:
     const reasons = Array.from(groups.values(), (same) => detectReasons(same, SIM_TEXTS[lang]));
     return [!given.design && SIM_TEXTS[lang].textbookProtocol, ...new Set(reasons)];
   },
+  caveats: ({ runs }, lang) => [
+    runs.some(({ settings }) => isOwn(settings.design)) && OWN_COUNTS[lang],
+  ],
   en: {
     question: 'How soon is a crash detected?',
     about:
@@ -50,9 +63,9 @@ Examples:
       firstDeadMs: 'first declared dead, ms',
       allDeadMs: 'listed as dead by all, ms',
       falseSuspicions: 'false suspicions',
-      falseSuspicionViews: 'nodes that believed them',
+      falseSuspicionViews: 'false suspicions believed',
       falseDeaths: 'false deaths',
-      falseDeathViews: 'nodes that believed them',
+      falseDeathViews: 'false deaths believed',
       messagesPerNodePerSecond: 'messages/node/s',
       bytesPerNodePerSecond: 'bytes/node/s',
       observedMs: 'observed, ms',

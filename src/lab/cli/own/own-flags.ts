@@ -80,7 +80,8 @@ export function addOwnDesign(command: Command, ...more: readonly Option[]): Comm
       const { check, lang } = command.opts<{ check?: boolean; lang: Language }>();
       const [options, topology] = [ownOptionsOf(command), await ownTopologyOf(command)];
       for (const [name, value] of Object.entries(options))
-        if (/^[\d.]+(,[\d.]+)+$/.test(String(value))) writeError(OWN_TEXTS[lang].listed(name));
+        if (/^[\d.]+(m?s)?(,[\d.]+(m?s)?)+$/.test(String(value)))
+          writeError(OWN_TEXTS[lang].listed(name));
       design = await loadDesign({ path, options, topology, check });
       for (const name of design.ignoredExports) writeError(OWN_TEXTS[lang].ignored(name));
     })

@@ -10,6 +10,7 @@ import { plainTimeline, RATE, ROUNDS, withOwnSettings } from '../../own/own-scen
 import { sizeOf } from '../../own/topology.ts';
 import { readOption, refuse } from '../../runner/parameter.ts';
 import { withSettings } from '../../sweep/sweep-plan.ts';
+import { optionNames } from '../../systems/common-settings.ts';
 import { listOption } from '../flags.ts';
 
 export const OWN_SETTINGS = ['topology', 'rounds', 'rate'];
@@ -51,6 +52,15 @@ export function settingsApplier(command: Command, own?: OwnDesign): typeof withS
       ...(nodes && { nodes }),
       ...((rounds ?? rate) && { timeline: plainTimeline(own, chosen) }),
     };
-    return withOwnSettings(own, withSettings({ ...data, ...defaults }, part(false)), chosen);
+    const options = withTimeoutNames(own, part(false));
+    return withOwnSettings(own, withSettings({ ...data, ...defaults }, options), chosen);
   };
+}
+
+/** Names the timeouts as `sim detect` does, unless the file reads them under the flags' names. */
+function withTimeoutNames(own: OwnDesign, settings: Row): Row {
+  if ((settings['design'] ?? own.name) !== own.name) return settings;
+  const rename = (name: string): string =>
+    name.endsWith('After') && !own.readsOption(name) ? (optionNames(own.name)[name] ?? name) : name;
+  return Object.fromEntries(Object.entries(settings).map(([name, value]) => [rename(name), value]));
 }

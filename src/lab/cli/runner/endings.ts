@@ -1,4 +1,5 @@
 /** Says how long the runs of an experiment observed, and which of them didn't finish. */
+import type { Language } from '../../../cli/text/language.ts';
 import { chineseUnits, counted, durationText } from '../../../cli/text/quantities.ts';
 import { pick, type Ending, type Run } from '../../runner/experiment.ts';
 import { sorted } from '../../statistics.ts';
@@ -15,6 +16,7 @@ const en = {
   unfinished: (count: number, runs: number, where: string) =>
     (runs === 1 ? 'The run' : `${count} of ${runs} runs`) +
     ` did not finish${where && ` (${where})`}.`,
+  none: 'No run finished within its time limit.',
   others: (count: number) => ` and ${counted(count, 'other setting')}`,
   remedy: (flags: readonly string[]) => `Raise ${flags.join(' or ')} to wait longer.`,
 };
@@ -26,6 +28,7 @@ const zh: typeof en = {
   finished: (runs) => (runs === 1 ? '运行已完成。' : '全部完成。'),
   unfinished: (count, runs, where) =>
     `${runs} 次运行中有 ${count} 次未完成${where && `（${where}）`}。`,
+  none: '没有一次运行在时限内完成。',
   others: (count) => ` 及另外 ${count} 种设置`,
   remedy: (flags) => `调大 ${flags.join(' 或 ')} 可以等待更久。`,
 };
@@ -48,19 +51,26 @@ export function endingText(shown: Shown): string {
     .join(lang === 'zh' ? '' : ' ');
 }
 
+/** Empty if some run finished. */
+export function noneFinishedText(shown: Shown): string {
+  return unfinishedRuns(shown).length === shown.runs.length ? { en, zh }[shown.lang].none : '';
+}
+
+function unfinishedRuns({ runs, view: { experiment } }: Shown): Run[] {
+  return runs.filter((run) => experiment.ending?.(run.result, run.settings).finished === false);
+}
+
 /** Empty if all runs finished. With `hasDetails`, it also says which ones, and what to do. */
-export function unfinishedText({ lang, runs, varied, view }: Shown, hasDetails = false): string {
-  const { experiment } = view;
+export function unfinishedText(shown: Shown, hasDetails = false): string {
+  const { lang, runs, varied, view } = shown;
   const texts = { en, zh }[lang];
-  const late = runs.filter(
-    (run) => experiment.ending?.(run.result, run.settings).finished === false,
-  );
+  const late = unfinishedRuns(shown);
   if (late.length === 0) return '';
   if (!hasDetails) return texts.unfinished(late.length, runs.length, '');
   const flags = Object.entries(LIMIT_FLAGS).flatMap(([name, flag]) =>
-    name in experiment.parameters ? flag : [],
+    name in view.experiment.parameters ? flag : [],
   );
-  const count = texts.unfinished(late.length, runs.length, whereText(late, varied, texts));
+  const count = texts.unfinished(late.length, runs.length, whereText(late, varied, lang));
   return flags.length > 0 ? `${count} ${texts.remedy(flags)}` : count;
 }
 
@@ -74,7 +84,7 @@ function periodText(endings: readonly Ending[], texts: typeof en): string {
 }
 
 /** Names the first setting of these runs, and counts the others. */
-function whereText(runs: readonly Run[], varied: readonly string[], texts: typeof en): string {
+export function whereText(runs: readonly Run[], varied: readonly string[], lang: Language): string {
   const [first, ...others] = new Set(runs.map(({ settings }) => flagsText(pick(settings, varied))));
-  return first + (others.length > 0 ? texts.others(others.length) : '');
+  return first + (others.length > 0 ? { en, zh }[lang].others(others.length) : '');
 }

@@ -1,5 +1,5 @@
 /** The standard charts of an experiment. */
-import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
+import { summarize, xAxisOf, type SettingResult } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 import { barRows } from '../charts/row-charts.ts';
 import { lineChart, settingCharts } from '../charts/setting-charts.ts';
@@ -27,7 +27,8 @@ export function experimentCharts(
   const [first, ...others] = chartsOf(shown, samples, measures, together, isChosen);
   const drawn = first!.hasTheory ? formulas(shown, measures.slice(0, 1)) : [];
   const footnote = [...drawn, ...caveats, fixed].join('\n');
-  const title = shown.view[shown.lang].question;
+  // The question may not fit a measure that the user picked.
+  const title = isChosen && xAxisOf(samples) ? first!.title : shown.view[shown.lang].question;
   return [{ ...first!, title, subtitle: finding, footnote }, ...others];
 }
 

@@ -9,6 +9,7 @@ import { flatRows, type Run } from '../../runner/experiment.ts';
 import { refuse, type Parameter } from '../../runner/parameter.ts';
 import { planExperiment, type PlannedRun } from '../../runner/plan.ts';
 import { experimentWork } from '../../runner/work.ts';
+import { optionNames } from '../../systems/common-settings.ts';
 import { listOption, measureOption, warn } from '../flags.ts';
 import type { ResultReport } from '../html-report.ts';
 import { addOwnDesign, ownPathOf, type OwnFlags } from '../own/own-flags.ts';
@@ -48,7 +49,8 @@ async function measure(command: Command, view: View): Promise<void> {
   // `--set` wins over a setting, so its column would be wrong.
   const columns = [...varied, ...(view.columns ?? []).filter((name) => name in given)];
   const { set = {} } = flags;
-  const clash = columns.find((name) => name in set || `${name}Ms` in set);
+  const options = own ? optionNames(own.name) : {};
+  const clash = columns.find((name) => (options[name] ?? name) in set);
   if (clash !== undefined) refuse(`set: use --${clash} here`);
   for (const warning of warnings) warn(warning);
   const id = hashText(JSON.stringify([request, own?.fingerprint]), 0) >>> 0;

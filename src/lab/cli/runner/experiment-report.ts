@@ -12,7 +12,7 @@ import { runLabel, wrapped } from '../text/results.ts';
 import { curvesText, settingsTable } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { endingText, unfinishedText } from './endings.ts';
+import { endingText, noneFinishedText, unfinishedText } from './endings.ts';
 import { experimentCharts } from './experiment-charts.ts';
 import { curveSamples, firstRuns, formulas, label, labelled, measuresOf } from './shown.ts';
 import { samplesOf, theoryLabel, type Shown } from './shown.ts';
@@ -59,7 +59,8 @@ export function experimentReport(
     title: question,
     summary: [summary, unfinishedText(shown), lastNote].filter(Boolean).join(' '),
     get charts() {
-      const about = { finding: summary, fixed, caveats };
+      const settings = [fixed, runLabel(seeds, texts).trim()].filter(Boolean).join(', ');
+      const about = { finding: summary, fixed: settings, caveats };
       return experimentCharts(shown, samples, measures, measure !== undefined, about);
     },
     table:
@@ -80,9 +81,10 @@ function findingsOf(
   const prices = tradeOff.filter(
     (key) => key !== main.key && samples.some(({ measures }) => measures[key]),
   );
-  return [main, ...measuresOf(shown, prices.slice(0, 1))]
-    .map((measure) => findingText(summarize(samples, measure.key), measure, shown.texts))
-    .join(' ');
+  const findingOf = (measure: ShownMeasure): string =>
+    (samples.every(({ measures }) => measures[measure.key] === null) && noneFinishedText(shown)) ||
+    findingText(summarize(samples, measure.key), measure, shown.texts);
+  return [main, ...measuresOf(shown, prices.slice(0, 1))].map(findingOf).join(' ');
 }
 
 /** The settings that all rows share, or that follow from others. */

@@ -37,6 +37,9 @@ export const chineseComparison: typeof englishComparison = {
   traffic: '平静的 n 节点集群中，每个节点每秒为成员协议发送的字节数',
   unmeasured: '未测得：节点已停止，或运行缺失、出错',
   rate: (design, deaths) => `${design}：每分钟误判 ${deaths} 次。`,
+  formed: (times) => `新集群形成所需秒数：${times.join('，')}。`,
+  models: '其他系统均为 hearsay 实现的模型，使用默认设置；与真实集群的对照见 docs/lab/systems.md。',
+  realSerf: '真实的 Serf 合并得更快，暂停其进程也不会造成误判。',
   stopped: (design, nodes) => `${design}：分区期间有 ${nodes} 个节点停止运行。`,
   unfinished: (design, column, count, runs) =>
     `${design}（${column}）：${runs} 次运行中有 ${count} 次未完成。`,

@@ -13,7 +13,7 @@ type Column = keyof SimTexts['comparison']['meanings'];
 
 /** The result, then medians and ranges for each protocol, and what the columns mean. */
 export function comparisonText(results: SweepResults, texts: SimTexts): string {
-  const { columns, head, ranges, size } = texts.comparison;
+  const { columns, formed, head, models, ranges, realSerf, size } = texts.comparison;
   const sizes = sizesOf(results);
   const systems = systemSamples(results);
   const runs = seedCount(results);
@@ -28,6 +28,10 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
     ...Object.fromEntries(sizes.map((nodes, i) => [size(nodes), roundedBytes(system.bytes[i]!)])),
   }));
   const spreads = systems.map((system) => rowOf(system, rangeText));
+  const starts = systems.map(
+    ({ design, startMs }) => `${design} ${medianText(startMs, SECONDS) ?? '-'}`,
+  );
+  const hasSerf = designsOf(systems).includes(texts.system('serf'));
   const missing = results.head.runs - results.rows.length;
   return [
     wrapped(comparisonAnswer(results, texts)),
@@ -37,10 +41,12 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
     legendText(medians, texts),
     wrapped(
       sentences(texts, [
+        formed(starts),
         ...comparisonNotes(results, texts),
         ...(missing > 0 ? [texts.sweep.missing(missing, results.head.runs)] : []),
       ]),
     ),
+    wrapped(sentences(texts, [models, hasSerf ? realSerf : ''])),
   ]
     .filter((part) => part !== '')
     .join('\n');

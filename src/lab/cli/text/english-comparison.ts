@@ -49,6 +49,11 @@ export const englishComparison = {
   traffic: 'membership bytes per second that a node sends in a calm cluster of n nodes',
   unmeasured: 'not measured: nodes stopped, or the runs are missing or failed',
   rate: (design: string, deaths: number) => `${design}: ${deaths} false deaths per minute.`,
+  formed: (times: readonly string[]) => `Seconds until a new cluster forms: ${times.join(', ')}.`,
+  models:
+    "The other systems are hearsay's models of them, with default settings: " +
+    'docs/lab/systems.md checks them against real clusters.',
+  realSerf: 'Real Serf agents merge sooner, and pausing them causes no false deaths.',
   stopped: (design: string, nodes: number) => `${design}: ${nodes} nodes stop in the partition.`,
   unfinished: (design: string, column: string, count: number, runs: number) =>
     `${design}, ${column}: ${count} of ${runs} runs didn't finish.`,

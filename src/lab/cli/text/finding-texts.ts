@@ -39,8 +39,9 @@ export const englishFinding = {
   direction: (subject: string, isRising: boolean, name: string, from: Point, to: Point) =>
     `As ${name.includes(' ') ? `"${name}"` : name} goes from ${from.settings} to ${to.settings}, ` +
     `${subject} ${isRising ? 'rises' : 'falls'} from ${from.value} to ${to.value}.`,
-  tenfold: (effects: readonly string[], dependsOn: readonly string[]) =>
-    `Ten times as many agents ${listed(effects).replaceAll(/(,| and) need /g, '$1 ')}` +
+  growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
+    `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
+    listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
     (dependsOn.length > 0 ? `, depending on ${listed(dependsOn)}.` : '.'),
   /** These two are about rounds if they have no subject. */
   logarithmic: (amount: string, subject?: string) =>
@@ -84,8 +85,8 @@ export const chineseFinding: typeof englishFinding = {
   direction: (subject, isRising, name, from, to) =>
     `${name}从 ${from.settings} 增加到 ${to.settings} 时，` +
     `${subject}从 ${from.value} ${isRising ? '升' : '降'}到 ${to.value}。`,
-  tenfold: (effects, dependsOn) =>
-    `节点数增加到十倍，${effects.join('，')}` +
+  growth: (factor, effects, dependsOn) =>
+    `节点数增加到${factor === 2 ? '两' : '十'}倍，${effects.join('，')}` +
     (dependsOn.length > 0 ? `，具体取决于${dependsOn.join('、')}。` : '。'),
   logarithmic: (amount, subject) =>
     subject === undefined ? `大约多用 ${amount} 轮` : `${subject}大约增加 ${amount}`,

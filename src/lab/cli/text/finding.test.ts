@@ -50,6 +50,11 @@ test('linear growth is a factor, and each kind of growth is named', () => {
   expect(finding('rounds', rows)).toMatch(/10 times .* topology grid .* 2 more .* topology full/);
 });
 
+test('sizes that span less than a factor of ten give the effect of doubling', () => {
+  const rows = [16, 36, 64].map((nodes): Row => [{ nodes }, nodes ** 2, nodes ** 2 + 1]);
+  expect(finding('rounds', rows)).toBe('Twice as many agents need about 4 times as many rounds.');
+});
+
 test('a rise that fits neither law is only called a rise', () => {
   const rows = bySize((nodes) => (nodes < 1000 ? 2 : 20));
   expect(finding('rounds', rows)).toContain('rises from 2.0 to 20.0');
@@ -116,5 +121,5 @@ test.for([1, 3, 5])('noise with %i runs per setting rarely passes for a trend', 
       ]),
     ),
   );
-  expect(texts.filter((text) => /Ten times|rises|falls/.test(text)).length).toBeLessThan(30);
+  expect(texts.filter((text) => /as many|rises|falls/.test(text)).length).toBeLessThan(30);
 });

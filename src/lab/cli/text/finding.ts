@@ -25,7 +25,7 @@ interface Series {
 }
 
 /** More series than this are summed up as a range, instead of being named one by one. */
-const NAMED_SERIES_MAX = 3;
+const NAMED_SERIES_MAX = 4;
 
 /**
  * Compares the settings, and says how many runs that leaves out. It claims a trend only if no run
@@ -77,14 +77,16 @@ function trendText(data: Data): string | undefined {
   return (isSize ? growthText(data, series, others) : undefined) ?? directionText(data, series, x);
 }
 
-/** Says what ten times as many nodes change, if each series follows a logarithm or a power. */
+/** Says what a larger cluster changes, if each series follows a logarithm or a power. */
 function growthText(
   data: Data,
   series: readonly Series[],
   others: readonly string[],
 ): string | undefined {
   const { finding } = data.texts;
-  const growths = series.flatMap(({ points }) => growthOf(points) ?? []);
+  // A claim about ten times as many needs sizes that are as far apart.
+  const factor = series.every(({ points }) => points.at(-1)!.x >= 10 * points[0]!.x) ? 10 : 2;
+  const growths = series.flatMap(({ points }) => growthOf(points, factor) ?? []);
   const isRising = series.some(({ points }) => directionOf(points) === 1);
   if (!isRising || growths.length < series.length) return undefined;
   const subject = data.measure.key === 'rounds' ? undefined : subjectOf(data);
@@ -99,14 +101,15 @@ function growthText(
   };
   if (growths.every(({ type }) => type === growths[0]!.type)) {
     const isSame = growths.every((growth) => effect([growth]) === effect([growths[0]!]));
-    return finding.tenfold(
+    return finding.growth(
+      factor,
       [effect(growths)],
       isSame ? [] : others.map((name) => data.units(name).title),
     );
   }
   if (series.length > NAMED_SERIES_MAX) return undefined;
   const effects = growths.map((growth, i) => finding.given(effect([growth]), series[i]!.name));
-  return finding.tenfold(effects, []);
+  return finding.growth(factor, effects, []);
 }
 
 /** Says that the measure rises or falls, if all series agree. */
