@@ -2,30 +2,23 @@
 import { figures, linesOf, namedFigures } from './bench-results.mjs';
 import { measuredWorks, ownResult } from './brokers.mjs';
 import { fleetFigures, wasBusy } from './fleets.mjs';
+import { table } from './table.mjs';
 
 const WINNERS_CHANGED = 'the winners have changed: rewrite the headline';
 
 export function headline(language) {
   const write = { en: english, zh: chinese }[language];
-  return write(serfFigures(), redisFigures(language)).join('\n');
+  return write(fleetSetting(), redisFigures(language)).join('\n');
 }
 
 const link = (text, anchor) => `[${text}](docs/reference/performance.md#${anchor})`;
 
 function english(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
-  const versus = (name, unit) => `${fleet[name].own} ${unit} versus ${fleet[name].serf} ${unit}`;
   const machine = fleet.wasBusy ? 'one busy machine' : 'one machine';
   return [
     `Compared with ${link('Serf', 'fleets')}, using ${fleet.size} encrypted agents on ${machine}:`,
     '',
-    `- **Failures:** All agents detect a crash in ${versus('crash', 's')}, and a frozen process`,
-    `  in ${versus('freeze', 's')}.`,
-    `- **Partitions:** Both sides settle in ${versus('partition', 's')}, and merge again in`,
-    `  ${versus('merge', 's')}.`,
-    `- **Idle traffic:** Each agent sends ${versus('traffic', 'B/s')}.`,
-    `- **Memory and CPU:** Serf wins. A hearsay agent needs ${versus('memory', 'MB')}. Starting`,
-    `  all agents takes ${versus('startCpu', 's')} of CPU time, and a partition takes`,
-    `  ${versus('partitionCpu', 's')}.`,
+    serfTable('en'),
     '',
     'Compared with Redis, using four processes on one machine:',
     '',
@@ -42,20 +35,11 @@ function english(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
 
 /** Each item is one line, because a line break would show as a space between the characters. */
 function chinese(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
-  const versus = (name, unit) =>
-    `${fleet[name].own} ${unit}（Serf 为 ${fleet[name].serf} ${unit}）`;
   const machine = fleet.wasBusy ? '一台繁忙的机器' : '一台机器';
   return [
     `与 ${link('Serf', 'fleets')} 相比（在${machine}上运行 ${fleet.size} 个启用加密的 agent）：`,
     '',
-    `- **故障**：所有 agent 发现进程崩溃需要 ${versus('crash', '秒')}，` +
-      `发现进程卡死需要 ${versus('freeze', '秒')}。`,
-    `- **网络分区**：两侧的成员列表稳定下来需要 ${versus('partition', '秒')}，` +
-      `网络恢复后重新合并需要 ${versus('merge', '秒')}。`,
-    `- **空闲流量**：每个 agent 发送 ${versus('traffic', 'B/s')}。`,
-    `- **内存和 CPU**：Serf 更省。每个 hearsay agent 占用 ${versus('memory', 'MB')}；` +
-      `启动全部 agent 消耗 CPU 时间 ${versus('startCpu', '秒')}，` +
-      `经历一次分区消耗 ${versus('partitionCpu', '秒')}。`,
+    serfTable('zh'),
     '',
     '与 Redis 相比（单机四个进程）：',
     '',
@@ -70,24 +54,29 @@ function chinese(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
   ];
 }
 
-function serfFigures() {
-  const costs = {
-    memory: fleetFigures(/^idle: memory/),
-    startCpu: fleetFigures(/^start: CPU/),
-    partitionCpu: fleetFigures(/^partition: CPU/),
-  };
-  if (Object.values(costs).some(({ own, serf }) => own <= serf)) throw new Error(WINNERS_CHANGED);
-  const durations = ['crash', 'freeze', 'partition', 'merge'].map((phase) => [
-    phase,
-    fleetFigures(new RegExp(`^${phase}: until`)),
-  ]);
-  return {
-    ...costs,
-    ...Object.fromEntries(durations),
-    traffic: fleetFigures(/^idle: traffic/),
-    size: Number.parseInt(linesOf('fleet')[0].on, 10),
-    wasBusy: wasBusy('fleet'),
-  };
+/** A line of the fleet benchmark, its unit, and its name in each language. */
+const SERF_ROWS = [
+  [/^crash: until/, 's', { en: 'all detect a crash', zh: '全部发现进程崩溃' }],
+  [/^freeze: until/, 's', { en: 'all detect a frozen process', zh: '全部发现进程卡死' }],
+  [/^partition: until/, 's', { en: 'both sides of a partition settle', zh: '分区两侧稳定下来' }],
+  [/^merge: until/, 's', { en: 'the sides merge again', zh: '两侧重新合并' }],
+  [/^start: until/, 's', { en: 'all start and know each other', zh: '全部启动并互相认识' }],
+  [/^start: CPU/, 's', { en: 'CPU time for that start', zh: '启动消耗的 CPU 时间' }],
+  [/^idle: traffic/, 'B/s', { en: 'idle traffic per agent', zh: '每个 agent 的空闲流量' }],
+  [/^idle: memory/, 'MB', { en: 'memory per agent', zh: '每个 agent 的内存' }],
+];
+
+function serfTable(language) {
+  const rows = SERF_ROWS.map(([line, unit, names]) => {
+    const { own, serf } = fleetFigures(line);
+    return [names[language], `${own} ${unit}`, `${serf} ${unit}`];
+  });
+  const head = [{ en: 'Lower is better', zh: '越小越好' }[language], 'hearsay', 'Serf'];
+  return table(head, rows, { right: [false, true, true] });
+}
+
+function fleetSetting() {
+  return { size: Number.parseInt(linesOf('fleet')[0].on, 10), wasBusy: wasBusy('fleet') };
 }
 
 function redisFigures(language) {
