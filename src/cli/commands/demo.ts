@@ -16,10 +16,14 @@ interface DemoFlags {
 /** Each node is a process of about 50 MB. */
 export const NODES_MAX = 40;
 
-/** @param runDesign runs instead if the caller has added `--design`, and it is given */
+/**
+ * @param runDesign runs instead if the caller has added `--design`, and it is given
+ * @param epilogue returns the text that follows the story
+ */
 export function registerDemo(
   program: Command,
   runDesign?: (command: Command) => Promise<void>,
+  epilogue?: (language: Language) => Promise<string>,
 ): Command {
   const command = program.command('demo');
   return command
@@ -72,6 +76,6 @@ Examples:
       if (once && flags.port !== undefined)
         exitWithUsageError(command, '--port', '--once has no dashboard');
       const { runDemo } = await import('../demo/run.ts');
-      await runDemo({ nodes, loss, once, json, language, port: flags.port });
+      await runDemo({ nodes, loss, once, json, language, port: flags.port, epilogue });
     });
 }

@@ -26,6 +26,7 @@ export const chinese: DemoTexts = {
   legend: { alive: '在线', suspect: '被怀疑', dead: '已死亡', unknown: '还不认识' },
   history: '发生了什么',
   dashboard: (url) => `仪表板：${url}  按 Ctrl-C 结束。`,
+  running: (count) => `还有 ${count} 个进程在运行。可以在这里杀死、重启它们或切断网络：`,
   more: (rows) => `……另有 ${rows} 个`,
   gone: '未运行',
   starting: '正在启动',

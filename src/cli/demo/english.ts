@@ -29,6 +29,8 @@ export const english = {
   legend: { alive: 'alive', suspect: 'suspect', dead: 'dead', unknown: 'unknown' },
   history: 'History',
   dashboard: (url: string) => `Dashboard: ${url}  Ctrl-C stops the demo.`,
+  running: (count: number) =>
+    `${count} processes are still running. Kill, restart or partition them here:`,
   more: (rows: number) => `… and ${rows} more`,
   gone: 'not running',
   starting: 'starting',

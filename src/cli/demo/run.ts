@@ -23,6 +23,8 @@ export interface DemoOptions {
   readonly once: boolean;
   readonly json: boolean;
   readonly language: Language;
+  /** Returns the text that follows the story. */
+  readonly epilogue?: ((language: Language) => Promise<string>) | undefined;
 }
 
 /** Runs the demo, with `once` to the end of the script, otherwise until Ctrl-C. */
@@ -45,6 +47,8 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   });
   const draw = (rows: number, columns: number) => renderDemo(script, texts, rows, columns);
   const screen = onScreen ? new Screen(stdout, process.env, draw) : undefined;
+  /** Printed last. The full screen has no room for it while the demo runs. */
+  let epilogue = '';
   // Restores the screen and removes processes and files, also after an error.
   process.once('exit', () => {
     screen?.close();
@@ -54,7 +58,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.once(signal, () => {
       screen?.close();
-      if (!options.once) stdout.write(summary(script, texts));
+      if (!options.once) stdout.write(summary(script, texts) + (onScreen ? epilogue : ''));
       process.exit(options.once ? ExitCode.Failed : ExitCode.Ok);
     });
   }
@@ -68,7 +72,15 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       if (!onScreen) stdout.write(`${texts.dashboard(url)}\n`);
     }
     await script.play();
-    if (!options.once) await new Promise(() => {}); // Until a signal.
+    if (!options.json) epilogue = (await options.epilogue?.(options.language)) ?? '';
+    if (!options.once) {
+      const { cluster, url = '' } = script;
+      if (!onScreen)
+        stdout.write(
+          `${epilogue}\n${texts.running(cluster.running.length)}\n${texts.dashboard(url)}\n`,
+        );
+      await new Promise(() => {}); // Until a signal.
+    }
   } catch (error) {
     if (!(error instanceof StepError || error instanceof StartError)) throw error;
     screen?.close();
@@ -80,7 +92,9 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     screen?.close();
     script.cluster.killAll();
   }
-  stdout.write(options.json ? `${JSON.stringify(script.result)}\n` : summary(script, texts));
+  stdout.write(
+    options.json ? `${JSON.stringify(script.result)}\n` : summary(script, texts) + epilogue,
+  );
 }
 
 const MEASURE_MS = 1000;

@@ -1,0 +1,40 @@
+/** The end of the demo: how the simulator says that gossip scales beyond a few processes. */
+import type { Language } from '../../../cli/text/language.ts';
+import { estimateConverge } from '../../membership/converge.ts';
+import { seedsOf } from '../../runner/plan.ts';
+import { mean } from '../../statistics.ts';
+import { alignedTable } from '../text/results.ts';
+
+const SIZES = [10, 100, 1000, 10_000];
+/** The classic experiment, in the model. All runs together take a second or two. */
+const SETTING = { mode: 'push', fanout: 3, peers: 2, loss: 0 } as const;
+const SEEDS = seedsOf(1, 5);
+const COMMAND = `hearsay sim converge --classic --nodes ${SIZES.join()}`;
+
+const TEXTS = {
+  en: {
+    head: 'Gossip also scales. Simulated rounds until all agents know each other:',
+    agents: 'agents',
+    rounds: 'rounds',
+    next: 'Try next:',
+  },
+  zh: {
+    head: 'gossip 也适用于大规模集群。模拟中，所有节点互相认识所需的轮数：',
+    agents: '节点数',
+    rounds: '轮数',
+    next: '接下来可以试试：',
+  },
+};
+
+export function roundsText(language: Language): string {
+  const { agents, head, next, rounds } = TEXTS[language];
+  const rows = SIZES.map((nodes) => {
+    const runs = SEEDS.flatMap(
+      (seed) => estimateConverge({ ...SETTING, nodes, seed }).rounds ?? [],
+    );
+    return { [agents]: nodes.toLocaleString('en'), [rounds]: mean(runs).toFixed(1) };
+  });
+  const commands = [COMMAND, 'hearsay playground --open'].map((line) => `  ${line}\n`);
+  const text = `${head}\n\n${alignedTable(rows)}\n${next}\n${commands.join('')}`;
+  return `\n${text.replaceAll(/^(?=.)/gm, '  ')}`;
+}
