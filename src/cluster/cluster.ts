@@ -511,8 +511,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Acquires a distributed lock and holds it until `release()` or the end of an `await using`
-   * block. It has the same options and errors as `lock`, but can't detect a caller deadlocking on a
-   * lock it already holds.
+   * block. It has the same options and errors as `lock`, but while you hold the handle, another
+   * call for the same lock waits for it instead of rejecting with LOCK_NESTED.
    *
    * @example
    * await using lock = await cluster.acquire('migrations');

@@ -128,7 +128,10 @@ export class HearsayClient {
     return this.#connection.request('PATCH', '/v1/tags', { tags, remove });
   }
 
-  /** Evicts a member. Resolves to false if the member is unknown. */
+  /**
+   * Evicts a member. Rejects with NO_SUCH_MEMBER if it's unknown, or BAD_OPTION if it's the agent
+   * itself. Over the control socket, both cases resolve to false instead.
+   */
   async evict(name: string): Promise<boolean> {
     return (await this.#connection.request<{ evicted: boolean }>('POST', '/v1/evict', { name }))
       .evicted;

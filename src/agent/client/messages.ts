@@ -21,7 +21,7 @@ export interface ListedMember extends Omit<Member, 'rttMs'> {
   readonly rttMs: number | null;
   /** Time of the last status change, in ms since 1970; null if no longer recorded. */
   readonly since: number | null;
-  /** When it became unsound. Absent if the member is sound, or the time wasn't recorded. */
+  /** When it became unsound. Absent unless it's live and unsound, and the time was recorded. */
   readonly unsoundSince?: number;
 }
 

@@ -39,7 +39,7 @@ export function dynamoConfig(given: GivenOptions<DynamoConfig>): DynamoConfig {
   const config = checkConfig({ ...DYNAMO_DEFAULTS, ...given }, RANGES);
   const { reads, replicas, writes } = config;
   if (Math.max(reads, writes) > replicas)
-    throw new UsageError('BAD_OPTION', `reads and writes: give at most ${replicas} (replicas)`);
+    throw new UsageError('BAD_OPTION', `reads and writes: must be at most ${replicas} (replicas)`);
   return config;
 }
 

@@ -70,7 +70,7 @@ function checkOptions(given: ObserveOptions): CheckedObserveOptions {
   const options = parseOptions(schema, given);
   const { system, nodes = [], key = [], cluster, advertise, timeoutMs = 5000 } = options;
   if (system === undefined) {
-    throw new UsageError('BAD_OPTION', `system: give one of ${OBSERVED_SYSTEMS.join(', ')}`);
+    throw new UsageError('BAD_OPTION', `system: expected one of ${OBSERVED_SYSTEMS.join(', ')}`);
   }
   for (const [option, systems] of Object.entries(SYSTEM_OPTIONS)) {
     const isGiven = options[option as keyof typeof SYSTEM_OPTIONS] !== undefined;
@@ -79,11 +79,11 @@ function checkOptions(given: ObserveOptions): CheckedObserveOptions {
   }
   const places = nodes.flatMap((text) => parseHostPort(text, PORTS[system]) ?? []);
   if (places.length === 0) {
-    throw new UsageError('BAD_OPTION', 'nodes: give a node of the cluster, such as 10.0.0.4');
+    throw new UsageError('BAD_OPTION', 'nodes: specify a cluster node, such as 10.0.0.4');
   }
   const { username, password, intervalMs } = options;
   if (username !== undefined && password === undefined) {
-    throw new UsageError('BAD_OPTION', 'password: give the password of `username`');
+    throw new UsageError('BAD_OPTION', 'password: required when `username` is set');
   }
   const tls = options.tls && tlsConnectionOptions(options.tls);
   const login = { username, password, tls };
@@ -107,7 +107,7 @@ const schema = settingsObject({
   key: keysSetting,
   cluster: textSetting,
   username: textSetting,
-  password: z.string('give a text').optional(), // Never prints the value.
+  password: z.string('expected a string').optional(), // Never prints the value.
   tls: tlsSetting,
   advertise: checkedTextSetting(isIpAddress, 'an IP address, such as 10.0.0.4 or 10.0.0.4:7100'),
   intervalMs: durationSetting(100, DAY_MS),

@@ -6,7 +6,7 @@ import { parseSwitch } from '../../core/setting-text.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import type { ObserveTls } from './observe-options.ts';
 
-const PEM = 'give the text of a PEM file, which contains -----BEGIN';
+const PEM = 'expected the contents of a PEM file, which contains -----BEGIN';
 /** Never prints the value, because it can be a private key. */
 const pemSetting = z.string(PEM).includes('-----BEGIN ', PEM).optional();
 
@@ -32,7 +32,7 @@ export const tlsSetting = z.preprocess((given) => {
 export function tlsConnectionOptions(tls: z.infer<typeof tlsGroup>): ConnectionOptions {
   const { servername, ca, cert, key } = tls;
   if ((cert === undefined) !== (key === undefined)) {
-    throw new UsageError('BAD_OPTION', 'tls: give `cert` and `key` together');
+    throw new UsageError('BAD_OPTION', 'tls: set `cert` and `key` together');
   }
   try {
     const secureContext = checkedSecureContext({ ca, cert, key });

@@ -175,7 +175,7 @@ function tlsFailure(place: string, cause: unknown): HearsayError | undefined {
   const code = codeOf(cause);
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = namesOf((cause as { readonly cert?: PeerCertificate }).cert);
-    const advice = 'give this name as `tls.servername`';
+    const advice = 'pass this name as `tls.servername`';
     const text = `the certificate of ${place} is for ${names}: ${advice}`;
     return new HearsayError('WRONG_KEY', text, { cause });
   }
@@ -185,11 +185,11 @@ function tlsFailure(place: string, cause: unknown): HearsayError | undefined {
     return new HearsayError('WRONG_KEY', text, { cause });
   }
   if (code.endsWith('UNRECOGNIZED_NAME')) {
-    const text = `${place} does not serve this name: give the right one as \`tls.servername\``;
+    const text = `${place} does not serve this name: pass the right one as \`tls.servername\``;
     return new HearsayError('WRONG_KEY', text, { cause });
   }
   if (/^ERR_SSL_.*ALERT/.test(code)) {
-    const advice = 'give a certificate of its authority as `tls.cert`, and its key as `tls.key`';
+    const advice = 'pass a certificate from its CA as `tls.cert`, and its key as `tls.key`';
     return new HearsayError('WRONG_KEY', `${place} refuses this client: ${advice}`, { cause });
   }
   if (code.startsWith('ERR_SSL_')) {
@@ -197,7 +197,7 @@ function tlsFailure(place: string, cause: unknown): HearsayError | undefined {
     return new HearsayError('BAD_ANSWER', `${place} sends no valid TLS: ${advice}`, { cause });
   }
   if (/CERT|SIGNATURE/.test(code)) {
-    const advice = 'give its authority as `tls.ca`';
+    const advice = 'pass its CA as `tls.ca`';
     const text = `the certificate of ${place} is not trusted (${code}): ${advice}`;
     return new HearsayError('WRONG_KEY', text, { cause });
   }

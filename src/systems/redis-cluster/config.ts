@@ -35,9 +35,9 @@ export function redisClusterConfig(given: GivenOptions<RedisClusterConfig>): Red
   const ranges = { nodeTimeoutMs: [100, 3_600_000] } as const;
   const config = checkConfig({ ...REDIS_CLUSTER_DEFAULTS, ...given }, ranges);
   const { replicaOf, name } = config;
-  if (replicaOf === name) throw new UsageError('BAD_OPTION', 'replicaOf: give another node');
+  if (replicaOf === name) throw new UsageError('BAD_OPTION', 'replicaOf: must be a different node');
   if (replicaOf !== '' && config.slots !== '')
-    throw new UsageError('BAD_OPTION', 'slots: a replica has those of its master');
+    throw new UsageError('BAD_OPTION', 'slots: cannot be set on a replica');
   parseSlots(config.slots);
   const own = replicaOf === '' ? String(keySlot(name)) : '';
   return { ...config, slots: config.slots === '' ? own : config.slots };

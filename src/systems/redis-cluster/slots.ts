@@ -40,7 +40,10 @@ export function parseSlots(text: string): SlotSet {
   for (const part of text.split(',').filter((range) => range.trim() !== '')) {
     const [, first, last = first] = /^\s*(\d+)\s*(?:-\s*(\d+)\s*)?$/.exec(part) ?? [];
     if (first === undefined || Number(last) >= SLOTS || Number(first) > Number(last))
-      throw new UsageError('BAD_OPTION', `slots: give ranges up to 16383, such as 0-5460: ${part}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `slots: expected ranges up to 16383, such as 0-5460: ${part}`,
+      );
     for (let slot = Number(first); slot <= Number(last); slot++)
       slots[slot >> 3]! |= 1 << (slot & 7);
   }

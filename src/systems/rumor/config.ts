@@ -69,7 +69,7 @@ export function rumorConfig(given: GivenOptions<RumorConfig>): RumorConfig {
   stopRule(config.stop, config.k);
   for (const option of ['key', 'value', 'newValue'] as const) {
     if (textBytes(config[option] ?? '') > TEXT_BYTES_MAX)
-      throw new UsageError('BAD_OPTION', `${option}: give at most ${TEXT_BYTES_MAX} bytes`);
+      throw new UsageError('BAD_OPTION', `${option}: must be at most ${TEXT_BYTES_MAX} bytes`);
   }
   return config;
 }

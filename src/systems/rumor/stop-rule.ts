@@ -67,7 +67,7 @@ export function stopRule(name: StopRuleName, k?: number): StopRule {
     return { name, k: null, needsFeedback, afterRound: () => COOLED };
   }
   if (k === undefined || !Number.isInteger(k) || k < 1 || k > K_MAX) {
-    throw new UsageError('BAD_OPTION', `k: give ${name} a whole number from 1 to ${K_MAX}`);
+    throw new UsageError('BAD_OPTION', `k: ${name} needs a whole number from 1 to ${K_MAX}`);
   }
   return { name, k, needsFeedback, afterRound: AFTER_ROUND[name](k) };
 }

@@ -131,7 +131,7 @@ tls-key-file ${keyFile}\ntls-ca-cert-file ${certFile}\n`;
   const withoutTls = { nodes: node!.address, timeoutMs: 100 };
   expect(await errorOf({ ...withoutTls, tls })).toContain('leave out `tls`');
   expect(await errorOf({ nodes, tls: true })).toContain('`tls.ca`');
-  expect(await errorOf({ nodes, tls: { ca: cert } })).toContain('give a certificate');
+  expect(await errorOf({ nodes, tls: { ca: cert } })).toContain('pass a certificate');
   const otherName = { ...tls, servername: 'other' };
   expect(await errorOf({ nodes, tls: otherName })).toContain('is for IP Address:127.0.0.1');
   const { members } = await observe({ nodes, tls });

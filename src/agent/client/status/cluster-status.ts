@@ -56,7 +56,7 @@ export interface MemberGroup {
   readonly count: number;
   /** Up to three names, most recent first. */
   readonly names: readonly string[];
-  /** Time since it happened to the first of them, in ms; null if any time is unknown. */
+  /** Time since the group's first member was affected, in ms; null if any time is unknown. */
   readonly firstAgoMs: number | null;
   /** The same for the last of them. */
   readonly lastAgoMs: number | null;

@@ -4,7 +4,7 @@ const en = {
   unread: (file: string, option: string): string =>
     `${file} never reads the option ${option}, so it had no effect`,
   rounds: (ms: number): string =>
-    `Rounds of ${ms} ms are counted. If yours differ, give --interval.`,
+    `A round is ${ms} ms. If your protocol uses another period, pass --interval.`,
   onlyRounds: (file: string): string =>
     `${file} never reads intervalMs, so --interval only sets how rounds are counted`,
   skipped: (check: string): string => `the check ${check} could not be made with this file and run`,

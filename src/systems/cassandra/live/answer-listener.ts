@@ -90,6 +90,6 @@ export class AnswerListener extends EventEmitter<{
 const CONNECTIONS_MAX = 8;
 
 function certificateError(cause: Error): HearsayError {
-  const advice = 'give a certificate that the nodes trust as `tls.cert`, and its key as `tls.key`';
+  const advice = 'pass a certificate that the nodes trust as `tls.cert`, and its key as `tls.key`';
   return new HearsayError('WRONG_KEY', `no TLS connection for the answer: ${advice}`, { cause });
 }

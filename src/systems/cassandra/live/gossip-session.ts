@@ -161,11 +161,11 @@ export class GossipSession {
     }
     if (this.#hasEcho) {
       const text = `${this.#place} runs, but does not answer for the cluster "${this.#cluster}"`;
-      const advice = 'give its `cluster_name` as `cluster`, or wait until it has started';
+      const advice = 'pass its `cluster_name` as `cluster`, or wait until it has started';
       return new HearsayError('WRONG_CLUSTER', `${text}: ${advice}`);
     }
     const text = `${this.#place} did not connect to ${this.#listener.address} to answer`;
-    const advice = 'give an address that it can reach as `advertise`';
+    const advice = 'pass an address that it can reach as `advertise`';
     return new HearsayError('NO_ANSWER', `${text}: ${advice}`);
   }
 }
@@ -175,7 +175,7 @@ async function checkAccept(exchange: TcpExchange, place: string): Promise<void> 
   const start = await exchange.read(4); // Cassandra 3 sends no more.
   const versionMax = start.readUInt32BE();
   if (versionMax > 0xff) {
-    const text = `${place} does not speak the protocol of Cassandra: give its \`storage_port\``;
+    const text = `${place} does not speak Cassandra's protocol: use its \`storage_port\``;
     throw new HearsayError('BAD_ANSWER', text);
   }
   if (versionMax < MESSAGING_VERSION) {

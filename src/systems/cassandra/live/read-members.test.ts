@@ -189,7 +189,7 @@ test('a node of another cluster, or with unreadable answers, is named as such', 
   const other = await FakeNode.start('OtherPartitioner');
   await expect(observe(other, 300)).rejects.toMatchObject({
     code: 'WRONG_CLUSTER',
-    message: expect.stringContaining('"Test Cluster": give its `cluster_name`'),
+    message: expect.stringContaining('"Test Cluster": pass its `cluster_name`'),
   });
   const broken = await FakeNode.start();
   broken.change = (frame) => frame.fill(0, 8);

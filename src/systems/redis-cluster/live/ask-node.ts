@@ -95,7 +95,7 @@ function refusalOf(place: string, reply: string): HearsayError | undefined {
 const WRONG_LOGIN = 'refuses this `username` or `password`';
 
 const REFUSALS: readonly (readonly [pattern: RegExp, code: ErrorCode, text: string])[] = [
-  [/^NOAUTH /, 'WRONG_KEY', 'needs a password: give `password`, and `username` if it has users'],
+  [/^NOAUTH /, 'WRONG_KEY', 'needs a password: set `password`, and `username` if it has users'],
   [/^WRONGPASS /, 'WRONG_KEY', WRONG_LOGIN],
   [/^ERR invalid password/, 'WRONG_KEY', WRONG_LOGIN], // Redis 5 and older.
   [
@@ -118,12 +118,12 @@ const REFUSALS: readonly (readonly [pattern: RegExp, code: ErrorCode, text: stri
   [
     /^ERR unknown command .cluster/i,
     'BAD_ANSWER',
-    'has no command CLUSTER: give a node of the cluster, and no Sentinel or proxy',
+    'has no CLUSTER command: use a cluster node, not a Sentinel or proxy',
   ],
   [/^ERR max number of clients/, 'NO_ANSWER', 'has too many clients: raise its `maxclients`'],
   [
     /^ERR This instance has cluster support disabled/,
     'BAD_ANSWER',
-    'is a single Redis without a cluster: give a node that runs with `cluster-enabled yes`',
+    'is a standalone Redis: use a node that runs with `cluster-enabled yes`',
   ],
 ];

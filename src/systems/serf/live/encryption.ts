@@ -14,7 +14,7 @@ const VERSION = 1;
 export const ENCRYPTION_BYTES = 1 + NONCE_BYTES + TAG_BYTES;
 
 /** Does not repeat the wrong text, which is probably a key with quotes around it. */
-const ADVICE = 'give a key in base64, without quotes';
+const ADVICE = 'expected a key in base64, without quotes';
 export const keysSetting = listSetting(z.string(ADVICE).regex(/^[\w+/-]+=*$/, ADVICE));
 
 export function isKeyLength(bytes: number): boolean {
@@ -28,7 +28,7 @@ export function parseKeys(texts: readonly string[]): Buffer[] {
     if (isKeyLength(key.length)) return key;
     throw new UsageError(
       'BAD_SECRET',
-      `key: has ${key.length} bytes: give the 16, 24 or 32 bytes of the cluster's key in base64`,
+      `key: has ${key.length} bytes: pass the 16, 24 or 32 bytes of the cluster's key in base64`,
     );
   });
 }

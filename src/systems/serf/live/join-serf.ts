@@ -52,7 +52,7 @@ export async function joinSerf(given: JoinSerfOptions): Promise<SerfNode> {
 function checkOptions(given: JoinSerfOptions): CheckedSerfOptions {
   const data = parseOptions(schema, given);
   const seeds = (data.seeds ?? []).flatMap((seed) => parseHostPort(seed, PORT) ?? []);
-  if (seeds.length === 0) throw new UsageError('BAD_OPTION', 'seeds: give a member to join');
+  if (seeds.length === 0) throw new UsageError('BAD_OPTION', 'seeds: specify a member to join');
   return {
     name: data.name,
     seeds,

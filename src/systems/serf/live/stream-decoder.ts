@@ -153,7 +153,7 @@ export class StreamDecoder {
   #decrypt(): boolean {
     const { keys, label } = this.#secrets;
     if (keys.length === 0)
-      throw new HearsayError('WRONG_KEY', 'the cluster is encrypted: give its key');
+      throw new HearsayError('WRONG_KEY', 'the cluster is encrypted: pass its key');
     const { buffer, byteOffset, length: total } = this.#data.subarray(this.#offset);
     const data = Buffer.from(buffer, byteOffset, total);
     if (data.length < 5) return false;
@@ -249,8 +249,8 @@ const TLS_ALERT = 21;
 function otherProtocolError(firstByte: number): HearsayError {
   const text =
     firstByte === TLS_ALERT
-      ? 'the port uses TLS: give its port for gossip, and `tls` if that uses TLS'
-      : 'the port does not speak memberlist: give the port for gossip, such as 8301 of Consul';
+      ? 'the port uses TLS: use its gossip port, and `tls` if that uses TLS'
+      : 'the port does not speak memberlist: use the gossip port, such as 8301 for Consul';
   return new HearsayError('BAD_ANSWER', text);
 }
 
