@@ -95,5 +95,6 @@ test('detect charts its time beside its false positives, unless a measure is cho
   expect(await titlesOf('--loss 0,30% --suspect-after 1s,2s')).toEqual(all);
   expect(await titlesOf('--loss 0,30%')).toEqual(all);
   expect(await titlesOf('--loss 0,30% --crash 0')).toEqual(all.slice(1));
-  expect(await titlesOf('--loss 0,30% --measure falseDeathsPerNodeHour')).toEqual(all.slice(2));
+  // A chosen measure names the chart as well as the y axis.
+  expect(await titlesOf('--loss 0,30% --measure falseDeathsPerNodeHour')).toEqual([all[2], all[2]]);
 });

@@ -39,9 +39,9 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
     alignedTable(medians),
     ...(runs > 1 ? [wrapped(ranges), alignedTable(spreads)] : []),
     legendText(medians, texts),
+    wrapped(formed(starts)),
     wrapped(
       sentences(texts, [
-        formed(starts),
         ...comparisonNotes(results, texts),
         ...(missing > 0 ? [texts.sweep.missing(missing, results.head.runs)] : []),
       ]),

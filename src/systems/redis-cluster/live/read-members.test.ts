@@ -50,7 +50,7 @@ test.each([
   ['-DENIED Redis is running in protected mode\r\n', 'WRONG_KEY', 'set a password on each node'],
   ['-ERR max number of clients reached\r\n', 'NO_ANSWER', 'raise its `maxclients`'],
   ['-BUSY Redis is busy running a script\r\n', 'NO_ANSWER', 'busy with a script'],
-  ["-ERR unknown command 'CLUSTER'\r\n", 'BAD_ANSWER', 'no Sentinel'],
+  ["-ERR unknown command 'CLUSTER'\r\n", 'BAD_ANSWER', 'not a Sentinel'],
   ['-ERR unknown command\r\n', 'BAD_ANSWER', 'is this its port for clients, without TLS?'],
   ['HTTP/1.1 400 Bad Request\r\n\r\n', 'BAD_ANSWER', 'is this its port for clients'],
   ['$100\r\n07c37dfeb235213a872192d90877d0cd55635b91', 'NO_ANSWER', 'closed the connection'],
