@@ -152,7 +152,7 @@ test('the demo completes one round, with JSON and with Chinese output', async ()
   });
   const story = /fir 被杀死[^]*fir 已死[^]*fir 重新启动[^]*ash、elm \| fir[^]*网络恢复/;
   expect(chinese).toMatch(story);
-  expect(chinese).toMatch(/^ +10,000 +\d+\.\d$[^]*hearsay sim converge/m);
+  expect(chinese).toMatch(/^ +10,000 +\d+$[^]*hearsay sim converge/m);
   expect(chinese).toMatch(/fir 拿到了锁[^]*传遍[^]*加载了 1 次[^]*避开[^]*(ash|elm) 接手了锁/);
 });
 

@@ -1,14 +1,11 @@
 /** The end of the demo: how the simulator says that gossip scales beyond a few processes. */
 import type { Language } from '../../../cli/text/language.ts';
 import { estimateConverge } from '../../membership/converge.ts';
-import { seedsOf } from '../../runner/plan.ts';
-import { mean } from '../../statistics.ts';
 import { alignedTable } from '../text/results.ts';
 
 const SIZES = [10, 100, 1000, 10_000];
-/** The classic experiment, in the model. All runs together take a second or two. */
-const SETTING = { mode: 'push', fanout: 3, peers: 2, loss: 0 } as const;
-const SEEDS = seedsOf(1, 5);
+/** The classic experiment, in the model. The runs take about a second together. */
+const SETTING = { mode: 'push', fanout: 3, peers: 2, loss: 0, seed: 1 } as const;
 const COMMAND = `hearsay sim converge --classic --nodes ${SIZES.join()}`;
 
 const TEXTS = {
@@ -28,12 +25,10 @@ const TEXTS = {
 
 export function roundsText(language: Language): string {
   const { agents, head, next, rounds } = TEXTS[language];
-  const rows = SIZES.map((nodes) => {
-    const runs = SEEDS.flatMap(
-      (seed) => estimateConverge({ ...SETTING, nodes, seed }).rounds ?? [],
-    );
-    return { [agents]: nodes.toLocaleString('en'), [rounds]: mean(runs).toFixed(1) };
-  });
+  const rows = SIZES.map((nodes) => ({
+    [agents]: nodes.toLocaleString('en'),
+    [rounds]: estimateConverge({ ...SETTING, nodes }).rounds,
+  }));
   const commands = [COMMAND, 'hearsay playground --open'].map((line) => `  ${line}\n`);
   const text = `${head}\n\n${alignedTable(rows)}\n${next}\n${commands.join('')}`;
   return `\n${text.replaceAll(/^(?=.)/gm, '  ')}`;
