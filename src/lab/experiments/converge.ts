@@ -9,7 +9,7 @@ import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { converge as simulate, estimateConverge } from '../membership/converge.ts';
 import type { ObservedConvergeResult } from '../membership/converge.ts';
 import { ROUNDS_MAX } from '../membership/converge-rounds.ts';
-import { GOALS, type Goal } from '../own/own-design.ts';
+import { GOALS, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
 import type { Lists, Results, Run } from '../runner/experiment.ts';

@@ -12,18 +12,14 @@ import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 import { TOPOLOGIES, type Topology } from '../../sim/scenario/topology.ts';
 import { milliseconds } from '../statistics.ts';
 import { readFaults, type FaultName } from './fault-episodes.ts';
-import type { GossipDone, GossipWorld } from './gossip-program.ts';
-import { kindOf } from './json-text.ts';
+import { readsWorld, type Goal } from './goal.ts';
+import type { GossipDone } from './gossip-program.ts';
 import { configsOf, type OwnOptions } from './own-config.ts';
 import { FileError, ResultError, type OwnFile } from './own-file.ts';
 import { KEEP_STATE_INSIDE, ROUND_MS_DEFAULT } from './own-node.ts';
 import { Directory, ownProtocolDesign } from './own-protocol.ts';
 import { FINAL_CHECKS, isJudged, OwnRun, RUNNING_CHECKS, WRITE_COMMANDS } from './own-run.ts';
 import type { OwnOutcome, RoundTasks } from './own-run.ts';
-
-/** What `converge` waits for: complete member lists, or the file's `done`. */
-export const GOALS = ['members', 'done'] as const;
-export type Goal = (typeof GOALS)[number];
 
 type OwnConvergeOptions = ConvergeOptions & {
   /** A built-in topology, or one from `addTopology`. */
@@ -375,33 +371,4 @@ export class OwnDesign implements ScenarioDesign {
     for (const name of Object.keys(options)) this.#givenOptions.add(name);
     return new Proxy(options, this.#optionReader);
   }
-}
-
-const WORLD_FIELDS: readonly (keyof GossipWorld)[] = [
-  'states',
-  'round',
-  'now',
-  'writes',
-  'isFinal',
-];
-
-/** Interrupts `done` when it first reads the world, so that it can't remember anything. */
-function readsWorld(file: OwnFile): boolean {
-  const done = file.done as GossipDone;
-  if (kindOf(done) === 'AsyncFunction') return false;
-  let hasRead = false;
-  const get = (): never => {
-    hasRead = true;
-    throw new Error('this call only finds out whether done() reads the world');
-  };
-  const world = Object.defineProperties(
-    {},
-    Object.fromEntries(WORLD_FIELDS.map((name) => [name, { get }])),
-  );
-  try {
-    file.guard({ name: 'done()', now: 0, round: 0 }, () => done(world as GossipWorld));
-  } catch {
-    // A helper may throw too, because it expects other arguments.
-  }
-  return hasRead;
 }

@@ -8,7 +8,7 @@ import {
   converge,
   SPARSE_ROUNDS_MAX,
 } from '../../experiments/converge.ts';
-import type { Goal } from '../../own/own-design.ts';
+import type { Goal } from '../../own/goal.ts';
 import { sizeOf } from '../../own/topology.ts';
 import { pick, type Run } from '../../runner/experiment.ts';
 import { isOwn } from '../../systems/common-settings.ts';
