@@ -46,7 +46,7 @@ test('converge takes lists, peers and times, and counts runs that do not converg
   expect(sum('push-pull', 'rounds')).toBeLessThan(sum('pull', 'rounds'));
   // With one peer each, nodes often form islands.
   const text = await run('--nodes 20 --peers 1 --runs 9 --loss 5%');
-  expect(text).toMatch(/\([1-8] of 9\)[^]*did not converge/);
+  expect(text).toMatch(/\([1-8] of 9\)[^]*did not finish/);
   expect(Math.max(...text.split('\n').map((line) => line.length))).toBeLessThanOrEqual(80);
 });
 
@@ -54,7 +54,7 @@ test('the sentence of converge agrees with its table if a run does not converge'
   const { out } = await hearsay(...'sim converge --nodes 5,10 --peers 1 --mode pull'.split(' '));
   const [, rounds] = / 10 +3 +packets +([\d.]+) .*\(4 of 5\)/.exec(out)!;
   expect(out.replaceAll('\n', ' ')).toContain(`to ${rounds} (nodes 10)`);
-  expect(out).toContain('1 of 10 runs did not converge');
+  expect(out).toContain('1 of 10 runs did not finish');
 });
 
 test('--classic writes one row for each size and fanout, with the means of its runs', async () => {
