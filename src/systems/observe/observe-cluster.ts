@@ -83,7 +83,7 @@ function checkOptions(given: ObserveOptions): CheckedObserveOptions {
   }
   const { username, password, intervalMs } = options;
   if (username !== undefined && password === undefined) {
-    throw new UsageError('BAD_OPTION', 'password: required when `username` is set');
+    throw new UsageError('BAD_OPTION', 'password: required if you set `username`');
   }
   const tls = options.tls && tlsConnectionOptions(options.tls);
   const login = { username, password, tls };
