@@ -56,18 +56,33 @@ function chinese(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
 
 /** A line of the fleet benchmark, its unit, and its name in each language. */
 const SERF_ROWS = [
-  [/^crash: until/, 's', { en: 'all detect a crash', zh: '全部发现进程崩溃' }],
-  [/^freeze: until/, 's', { en: 'all detect a frozen process', zh: '全部发现进程卡死' }],
-  [/^partition: until/, 's', { en: 'both sides of a partition settle', zh: '分区两侧稳定下来' }],
-  [/^merge: until/, 's', { en: 'the sides merge again', zh: '两侧重新合并' }],
-  [/^start: until/, 's', { en: 'all start and know each other', zh: '全部启动并互相认识' }],
-  [/^start: CPU/, 's', { en: 'CPU time for that start', zh: '启动消耗的 CPU 时间' }],
-  [/^idle: traffic/, 'B/s', { en: 'idle traffic per agent', zh: '每个 agent 的空闲流量' }],
-  [/^idle: memory/, 'MB', { en: 'memory per agent', zh: '每个 agent 的内存' }],
+  { line: /^crash: until/, unit: 's', en: 'all detect a crash', zh: '全部发现进程崩溃' },
+  { line: /^freeze: until/, unit: 's', en: 'all detect a frozen process', zh: '全部发现进程卡死' },
+  {
+    line: /^partition: until/,
+    unit: 's',
+    en: 'both sides of a partition settle',
+    zh: '分区两侧稳定下来',
+  },
+  { line: /^merge: until/, unit: 's', en: 'the sides merge again', zh: '两侧重新合并' },
+  {
+    line: /^start: until/,
+    unit: 's',
+    en: 'all start and know each other',
+    zh: '全部启动并互相认识',
+  },
+  { line: /^start: CPU/, unit: 's', en: 'CPU time for that start', zh: '启动消耗的 CPU 时间' },
+  {
+    line: /^idle: traffic/,
+    unit: 'B/s',
+    en: 'idle traffic per agent',
+    zh: '每个 agent 的空闲流量',
+  },
+  { line: /^idle: memory/, unit: 'MB', en: 'memory per agent', zh: '每个 agent 的内存' },
 ];
 
 function serfTable(language) {
-  const rows = SERF_ROWS.map(([line, unit, names]) => {
+  const rows = SERF_ROWS.map(({ line, unit, ...names }) => {
     const { own, serf } = fleetFigures(line);
     return [names[language], `${own} ${unit}`, `${serf} ${unit}`];
   });
