@@ -1,78 +1,12 @@
 /** `npm run bench`: measures what the documentation claims, beside its targets. */
 import { cpus, loadavg } from 'node:os';
-import { parseArgs } from 'node:util';
-import { application, largerApplication } from './application/application.ts';
-import { rest } from './application/rest.ts';
-import { crowdCosts } from './crowd/crowd.ts';
-import { fleetEvents } from './fleet/events.ts';
-import { fleet, packedFleet } from './fleet/fleet.ts';
-import { stateHealing } from './state/state.ts';
-import { detection } from './membership/detect.ts';
-import { eventHealing } from './topics/events-healing.ts';
-import { brokers } from './load/brokers.ts';
+import { inspect, parseArgs } from 'node:util';
+import { CHECKS, PUBLISHED } from './groups.ts';
 import { LOAD_FLAGS, LOAD_USAGE, loadOptions } from './load/options.ts';
-import { soak } from './load/soak.ts';
-import { restarts } from './membership/mass-restart.ts';
-import type { Bench, BenchOptions, Measurement } from './support/measurement.ts';
-import { closedPorts } from './membership/closed-ports.ts';
-import { locks } from './cluster/locks.ts';
-import { lockFaults } from './cluster/lock-faults.ts';
-import { lockRecovery } from './cluster/lock-recovery.ts';
-import { growth } from './membership/growth.ts';
-import { identities } from './membership/identities.ts';
-import { caches } from './cache/cache.ts';
-import { exactLimits } from './adapters/exact-limit.ts';
-import { queries } from './queries/queries.ts';
-import { released } from './released/released.ts';
+import type { BenchOptions, Measurement } from './support/measurement.ts';
 import { BenchResults } from './results.ts';
-import { falseAlarms } from './membership/false-alarms.ts';
-import { flagship } from './lab/flagship.ts';
-import { reality } from './lab/reality.ts';
-import { speed } from './sim/speed.ts';
-import { starvation } from './membership/starvation.ts';
-import { crashes } from './live/crash.ts';
-import { importCost } from './live/import-cost.ts';
-import { live } from './live/live.ts';
-import { scale } from './membership/scale.ts';
-import { STORMS } from './cluster/storms.ts';
-import { systems } from './systems/systems.ts';
 
-const GROUPS: Readonly<Record<string, Bench>> = {
-  fleet,
-  'fleet-packed': packedFleet,
-  'fleet-events': fleetEvents,
-  crowd: crowdCosts,
-  application,
-  'application-12': largerApplication,
-  rest,
-  detect: detection,
-  quiet: falseAlarms,
-  ports: closedPorts,
-  starve: starvation,
-  scale,
-  growth,
-  'mass-restart': restarts,
-  queries,
-  ...STORMS,
-  data: stateHealing,
-  'events-healing': eventHealing,
-  brokers,
-  soak,
-  speed,
-  released,
-  flagship,
-  reality,
-  systems,
-  live,
-  crash: crashes,
-  import: importCost,
-  locks,
-  cache: caches,
-  'lock-faults': lockFaults,
-  'lock-recovery': lockRecovery,
-  'exact-limit': exactLimits,
-  identities,
-};
+const GROUPS = { ...PUBLISHED, ...CHECKS };
 
 /** A measurement and its duration. */
 interface TimedMeasurement extends Measurement {
@@ -81,8 +15,10 @@ interface TimedMeasurement extends Measurement {
 }
 
 const USAGE = `npm run bench -- [--only NAME[,NAME…]] [--quick] [--json] [--save]
-names: ${Object.keys(GROUPS).join(', ')}
-The results are written to bench/results.json, which the documentation shows.
+By default, measures the manual's figures and saves them in bench/results.json:
+  ${Object.keys(PUBLISHED).join(', ')}
+These groups only run with --only, and their results aren't saved:
+  ${Object.keys(CHECKS).join(', ')}
 --quick does a tenth of the runs and writes nothing: its results are rough
 ${LOAD_USAGE}`;
 
@@ -106,7 +42,7 @@ function readCommand(): Command | undefined {
         ...LOAD_FLAGS,
       },
     });
-    const names = values.only?.flatMap((text) => text.split(',')) ?? Object.keys(GROUPS);
+    const names = values.only?.flatMap((text) => text.split(',')) ?? Object.keys(PUBLISHED);
     const unknown = names.find((name) => !Object.hasOwn(GROUPS, name));
     if (unknown !== undefined) throw new Error(`--only: there is no group ${unknown}`);
     const { quick, json: isJson, save, help } = values;
@@ -128,11 +64,15 @@ async function main({ names, options, isJson, isSaved }: Command): Promise<void>
   if (!isJson) process.stdout.write(`${machine}${quick ? ', QUICK' : ''}\n`);
   const lines: TimedMeasurement[] = [];
   for (const name of names) {
-    const measured = await measure(name, options, results, isJson);
-    lines.push(...measured);
-    if (isSaved) {
+    try {
+      const measured = await measure(name, options, results, isJson);
+      lines.push(...measured);
       const saved = measured.map(({ group: _group, seconds: _seconds, ...line }) => line);
-      results.save(name, machine, saved, secondsOf(measured));
+      if (isSaved && name in PUBLISHED) results.save(name, machine, saved, secondsOf(measured));
+    } catch (error) {
+      // One missing program shouldn't cost the results of all later groups.
+      process.stderr.write(`${name} failed: ${inspect(error)}\n`);
+      process.exitCode = 1;
     }
   }
   if (isJson) {

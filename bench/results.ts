@@ -1,12 +1,15 @@
 /**
- * Newest results of each benchmark group: `bench/results.json`. The documentation shows them, and a
+ * Newest results of each published group: `bench/results.json`. The documentation shows them, and a
  * new run prints the previous ones beside its own.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { version } from '../src/live/version.ts';
 import type { Measurement } from './support/measurement.ts';
 
 interface GroupResults {
+  /** `npm run docs` refuses results from another version. */
+  readonly version: string;
   /** Commit that was measured; a final `+` means uncommitted changes. */
   readonly commit: string;
   readonly date: string;
@@ -27,7 +30,7 @@ export class BenchResults {
 
   save(group: string, machine: string, lines: readonly Measurement[], seconds: number): void {
     const date = new Date().toISOString().slice(0, 10);
-    const results = { commit: commit(), date, machine, seconds, lines };
+    const results = { version, commit: commit(), date, machine, seconds, lines };
     // Another command may have saved its groups in the meantime.
     const groups = { ...readGroups(), [group]: results };
     writeFileSync(FILE, `${JSON.stringify(groups, undefined, 2)}\n`);

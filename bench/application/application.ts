@@ -26,7 +26,7 @@ export function application(options: BenchOptions): AsyncIterable<Measurement> {
 
 /** The same traffic per process. Leaves out the last release, to spare two cores. */
 export function largerApplication(options: BenchOptions): AsyncIterable<Measurement> {
-  return compare(options, 12, ['hearsay', 'redis']);
+  return compare({ ...options, rounds: options.rounds ?? 1 }, 12, ['hearsay', 'redis']);
 }
 
 async function* compare(

@@ -11,7 +11,7 @@ import { WORKS, type Pause, type Work } from './works.ts';
 type WorkName = keyof typeof WORKS;
 
 export async function* brokers(given: BenchOptions): AsyncIterable<Measurement> {
-  const { quick, rounds = quick ? 1 : 15, seconds = 0.5 } = given;
+  const { quick, rounds = quick ? 1 : 6, seconds = 0.5 } = given;
   const options = { ...given, rounds, seconds };
   const schedule = `${rounds} ${rounds === 1 ? 'round' : 'rounds'} of ${seconds} s`;
   const systems = yield* usableSystems(options, ['hearsay', 'released', 'redis', 'nats', 'bare']);

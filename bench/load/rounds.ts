@@ -8,13 +8,17 @@ import { fullTitleOf, obstacleOf, SYSTEMS } from './systems/systems.ts';
 /** Results of one round by their description. Less is better. */
 export type Figures = Record<string, number>;
 
+/** Yardsticks for contributors. They only run if `--systems` names them. */
+const ON_REQUEST: ReadonlySet<SystemName> = new Set(['released', 'bare']);
+
 /** Yields a line for each chosen system that cannot run here. Returns the others. */
 export function* usableSystems(
   options: BenchOptions,
   able: readonly SystemName[],
 ): Generator<Measurement, SystemName[]> {
   const usable: SystemName[] = [];
-  for (const system of able.filter((name) => options.systems?.includes(name) ?? true)) {
+  const isChosen = (name: SystemName) => options.systems?.includes(name) ?? !ON_REQUEST.has(name);
+  for (const system of able.filter(isChosen)) {
     const obstacle = obstacleOf(system);
     const what = SYSTEMS[system].title;
     if (obstacle === undefined) usable.push(system);

@@ -1,0 +1,82 @@
+/** The benchmark groups by name. */
+import { exactLimits } from './adapters/exact-limit.ts';
+import { application, largerApplication } from './application/application.ts';
+import { rest } from './application/rest.ts';
+import { caches } from './cache/cache.ts';
+import { lockFaults } from './cluster/lock-faults.ts';
+import { lockRecovery } from './cluster/lock-recovery.ts';
+import { locks } from './cluster/locks.ts';
+import { STORMS } from './cluster/storms.ts';
+import { crowdCosts } from './crowd/crowd.ts';
+import { fleetEvents } from './fleet/events.ts';
+import { fleet, packedFleet } from './fleet/fleet.ts';
+import { flagship } from './lab/flagship.ts';
+import { reality } from './lab/reality.ts';
+import { crashes } from './live/crash.ts';
+import { importCost } from './live/import-cost.ts';
+import { live } from './live/live.ts';
+import { brokers } from './load/brokers.ts';
+import { soak } from './load/soak.ts';
+import { bursts } from './membership/bursts.ts';
+import { closedPorts } from './membership/closed-ports.ts';
+import { detection } from './membership/detect.ts';
+import { falseAlarms } from './membership/false-alarms.ts';
+import { growth } from './membership/growth.ts';
+import { identities } from './membership/identities.ts';
+import { restarts } from './membership/mass-restart.ts';
+import { scale } from './membership/scale.ts';
+import { starvation } from './membership/starvation.ts';
+import { queries } from './queries/queries.ts';
+import { released } from './released/released.ts';
+import { speed } from './sim/speed.ts';
+import { stateHealing } from './state/state.ts';
+import type { Bench } from './support/measurement.ts';
+import { systems } from './systems/systems.ts';
+import { eventHealing } from './topics/events-healing.ts';
+
+type Groups = Readonly<Record<string, Bench>>;
+
+/** The figures in the manual. Together, they should take no more than about 90 minutes. */
+export const PUBLISHED: Groups = {
+  // Real processes, which need a quiet machine.
+  fleet,
+  'fleet-packed': packedFleet,
+  application,
+  'application-12': largerApplication,
+  rest,
+  import: importCost,
+  brokers,
+  cache: caches,
+  locks,
+  'exact-limit': exactLimits,
+  identities,
+  'lock-recovery': lockRecovery,
+  // Simulations, whose results are the same on every machine.
+  detect: detection,
+  quiet: falseAlarms,
+  starve: starvation,
+  bursts,
+  growth,
+  queries,
+};
+
+/** These check a guarantee or look for a regression. Their results are only printed. */
+export const CHECKS: Groups = {
+  scale,
+  ports: closedPorts,
+  'mass-restart': restarts,
+  ...STORMS,
+  data: stateHealing,
+  'events-healing': eventHealing,
+  'lock-faults': lockFaults,
+  crash: crashes,
+  live,
+  crowd: crowdCosts,
+  'fleet-events': fleetEvents,
+  soak,
+  released,
+  speed,
+  flagship,
+  reality,
+  systems,
+};
