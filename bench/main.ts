@@ -1,8 +1,8 @@
 /** `npm run bench`: measures what the documentation claims, beside its targets. */
-import { cpus, loadavg } from 'node:os';
 import { inspect, parseArgs } from 'node:util';
 import { CHECKS, PUBLISHED } from './groups.ts';
 import { LOAD_FLAGS, LOAD_USAGE, loadOptions } from './load/options.ts';
+import { busyCores, machineText } from './support/machine.ts';
 import type { BenchOptions, Measurement } from './support/measurement.ts';
 import { BenchResults } from './results.ts';
 
@@ -65,10 +65,12 @@ async function main({ names, options, isJson, isSaved }: Command): Promise<void>
   const lines: TimedMeasurement[] = [];
   for (const name of names) {
     try {
+      const otherLoad = await busyCores();
       const measured = await measure(name, options, results, isJson);
       lines.push(...measured);
       const saved = measured.map(({ group: _group, seconds: _seconds, ...line }) => line);
-      if (isSaved && name in PUBLISHED) results.save(name, machine, saved, secondsOf(measured));
+      const run = { machine, otherLoad, seconds: secondsOf(measured), lines: saved };
+      if (isSaved && name in PUBLISHED) results.save(name, run);
     } catch (error) {
       // One missing program shouldn't cost the results of all later groups.
       process.stderr.write(`${name} failed: ${inspect(error)}\n`);
@@ -123,14 +125,6 @@ function lineText(
 /** Wide enough for nearly all cells. */
 const MEASURED_COLUMNS = 32;
 const TARGET_COLUMNS = 22;
-
-/** Results of live sockets and of speed depend on the machine and its load. */
-function machineText(): string {
-  const [cpu] = cpus();
-  const processors = `${cpus().length} × ${cpu?.model ?? 'unknown'}`;
-  const load = loadavg().map((value) => value.toFixed(1));
-  return `Node.js ${process.version}, ${processors}, load ${load.join(' ')}`;
-}
 
 const command = readCommand();
 if (command !== undefined) await main(command);

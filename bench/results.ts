@@ -7,16 +7,20 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { version } from '../src/live/version.ts';
 import type { Measurement } from './support/measurement.ts';
 
-interface GroupResults {
+interface GroupRun {
+  readonly machine: string;
+  /** Cores that other work kept busy just before the run. */
+  readonly otherLoad: number;
+  readonly seconds: number;
+  readonly lines: readonly Measurement[];
+}
+
+interface GroupResults extends GroupRun {
   /** `npm run docs` refuses results from another version. */
   readonly version: string;
   /** Commit that was measured; a final `+` means uncommitted changes. */
   readonly commit: string;
   readonly date: string;
-  /** Machine and its load before the run. */
-  readonly machine: string;
-  readonly seconds?: number;
-  readonly lines: readonly Measurement[];
 }
 
 export class BenchResults {
@@ -28,9 +32,9 @@ export class BenchResults {
     return line?.what === what ? line.measured : undefined;
   }
 
-  save(group: string, machine: string, lines: readonly Measurement[], seconds: number): void {
+  save(group: string, run: GroupRun): void {
     const date = new Date().toISOString().slice(0, 10);
-    const results = { version, commit: commit(), date, machine, seconds, lines };
+    const results = { version, commit: commit(), date, ...run };
     // Another command may have saved its groups in the meantime.
     const groups = { ...readGroups(), [group]: results };
     writeFileSync(FILE, `${JSON.stringify(groups, undefined, 2)}\n`);

@@ -1,0 +1,20 @@
+import { cpus } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** Results with real processes depend on the machine. */
+export function machineText(): string {
+  return `Node.js ${process.version}, ${cpus().length} × ${cpus()[0]?.model ?? 'unknown'}`;
+}
+
+/** Cores that other work keeps busy. The load average would still include the previous group. */
+export async function busyCores(): Promise<number> {
+  const before = busyMs();
+  await sleep(SAMPLE_MS);
+  return Number(((busyMs() - before) / SAMPLE_MS).toFixed(2));
+}
+
+function busyMs(): number {
+  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0);
+}
+
+const SAMPLE_MS = 3000;
