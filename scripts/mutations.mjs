@@ -9,7 +9,8 @@ const { build } = await import('rolldown');
 // Two folders deep, like the module of the tests that finds the root from its own path.
 const main = join(root, '.cache', 'mutations', 'main.mjs');
 const input = join(root, 'test', 'mutations', 'main.ts');
-await build({ input, platform: 'node', external: ['commander'], output: { file: main } });
+const external = ['commander', /^vitest\//];
+await build({ input, platform: 'node', external, output: { file: main } });
 const node = (...args) => run(process.execPath, args);
 const status =
   (await node(tool('typescript/bin/tsc'), '-b', 'src')) ||

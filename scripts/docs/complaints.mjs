@@ -1,12 +1,9 @@
-// Known problems of other systems and hearsay's answers, from test/complaints.json. `npm run
-// complaints` proves the answers.
+// Known problems of other systems and hearsay's answers, from test/mutations/complaints.json.
 import { read } from './files.mjs';
 import { table } from './table.mjs';
 
 export function complaintTable() {
-  const rows = JSON.parse(read('test/complaints.json')).map(({ complaint, answer }) => [
-    complaint,
-    answer,
-  ]);
+  const complaints = JSON.parse(read('test/mutations/complaints.json'));
+  const rows = complaints.map(({ complaint, answer }) => [complaint, answer]);
   return table(['reported problem', 'hearsay'], rows);
 }

@@ -1,17 +1,20 @@
-/** `npm run mutations`: checks the recordings of planted bugs, and finds stale ones again. */
+/** `npm run mutations`: checks that each planted bug is caught, and replaces stale recordings. */
 import { Command } from 'commander';
 import { root } from '../support/ensure-built.ts';
+import { COMPLAINTS } from './complaints.ts';
 import type { Mutation } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 import { searchFor, whyStale, type Search } from './searches.ts';
+import { TestRunner } from './test-runner.ts';
 
 const PROGRESS_MS = 5000;
-const BUGS = [...MUTATIONS, ...REGRESSIONS];
+const RECORDED = [...MUTATIONS, ...REGRESSIONS];
+const BUGS = [...RECORDED, ...COMPLAINTS];
 
 const command: Command = new Command('npm run mutations --')
   .argument(
     '[ids...]',
-    'ids of bugs, folders such as features/topics/, or "regressions" (default: all)',
+    'ids of bugs, folders such as features/topics/, "regressions" or "complaints" (default: all)',
   )
   .option('--check', 'only name the stale recordings')
   .option('--seconds <n>', 'time after which no further run is tried for a bug', Number, 300)
@@ -20,28 +23,38 @@ const { check, seconds } = command.opts<{ check?: true; seconds: number }>();
 if (!(seconds > 0)) command.error('--seconds: give a number above 0');
 
 const chosen = new Set(command.args.length === 0 ? BUGS : command.args.flatMap(named));
+const isChosen = (mutation: Mutation): boolean => chosen.has(mutation);
 const unsettled = new Set(chosen);
 const stale = new Map<Mutation, Search>();
-await forEach([...chosen], async (mutation) => {
+await forEach(RECORDED.filter(isChosen), async (mutation) => {
   const search = searchFor(root, mutation);
   const why = await whyStale(search);
   if (why === undefined) unsettled.delete(mutation);
   else stale.set(mutation, search);
   return why ?? 'ok';
 });
+const runner = await TestRunner.open(root);
+await forEach(COMPLAINTS.filter(isChosen), async (complaint) => {
+  const skipReason = await runner.verify(complaint);
+  if (skipReason !== undefined) return `skipped: its test ${skipReason}`;
+  unsettled.delete(complaint);
+  return 'ok';
+});
+await runner.close();
 await forEach(check ? [] : [...stale.keys()], async (mutation) => {
   const text = await findAgain(mutation, stale.get(mutation)!);
   unsettled.delete(mutation);
   return text;
 });
-console.log(`${chosen.size - unsettled.size} of ${chosen.size} recordings show their bug.`);
+console.log(`${chosen.size - unsettled.size} of ${chosen.size} planted bugs were caught.`);
 if (unsettled.size > 0) {
-  console.log(`These do not: ${Array.from(unsettled, ({ id }) => id).join(' ')}`);
+  console.log(`These were not: ${Array.from(unsettled, ({ id }) => id).join(' ')}`);
   process.exitCode = 1;
 }
 
 function named(word: string): Mutation[] {
   if (word === 'regressions') return [...REGRESSIONS];
+  if (word === 'complaints') return [...COMPLAINTS];
   const found = BUGS.filter(
     ({ file, id }) => id === word || (word.includes('/') && file.startsWith(word)),
   );
@@ -49,9 +62,9 @@ function named(word: string): Mutation[] {
 }
 
 /** Prints the result of a step for each bug. An error ends only the step of that bug. */
-async function forEach(
-  mutations: readonly Mutation[],
-  step: (mutation: Mutation) => Promise<string>,
+async function forEach<Bug extends Mutation>(
+  mutations: readonly Bug[],
+  step: (mutation: Bug) => Promise<string>,
 ): Promise<void> {
   for (const [i, mutation] of mutations.entries()) {
     const startMs = Date.now();

@@ -63,6 +63,17 @@ export function occurrences(whole: string, text: string): number {
   return [...whole.matchAll(patternOf(text))].length;
 }
 
+/** Plants a bug in the code of its file. @throws Error unless its text occurs exactly once */
+export function replaced(whole: string, { text, instead }: Mutation): string {
+  if (occurrences(whole, text) !== 1) throw new Error(`this text must occur once: ${text}`);
+  return whole.replace(patternOf(text), () => instead);
+}
+
+/** Escapes a string for use in a regular expression. */
+export function escaped(text: string): string {
+  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+}
+
 function exportsOf(paths: readonly string[]): unknown {
   return Object.assign({}, ...paths.map((path) => createRequire(import.meta.url)(path)));
 }
@@ -94,17 +105,8 @@ function resolved(importer: string, specifier: string): string {
   return join(dirname(importer), specifier.slice(1, -1));
 }
 
-function replaced(whole: string, { text, instead }: Mutation): string {
-  if (occurrences(whole, text) !== 1) throw new Error(`this text must stand once: ${text}`);
-  return whole.replace(patternOf(text), () => instead);
-}
-
 function patternOf(text: string): RegExp {
-  const words = text.trim().split(/\s+/);
-  return new RegExp(
-    words.map((word) => word.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')).join('\\s+'),
-    'gu',
-  );
+  return new RegExp(text.trim().split(/\s+/).map(escaped).join('\\s+'), 'gu');
 }
 
 const imports = new Map<string, readonly string[]>();

@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt, root } from '../support/ensure-built.ts';
-import { occurrences } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 import { searchFor, whyStale } from './searches.ts';
 
@@ -26,9 +25,7 @@ test('each regression has one scenario, and each scenario one regression', () =>
 test.for([...MUTATIONS, ...REGRESSIONS])(
   '$id causes a violation, and the unchanged build does not',
   async (mutation) => {
-    const { file, id, text } = mutation;
-    expect(occurrences(readFileSync(join(root, 'src', file), 'utf8'), text)).toBe(1);
     const why = await whyStale(searchFor(root, mutation));
-    expect(why && `${why}: run \`npm run mutations -- ${id}\``).toBe(undefined);
+    expect(why && `${why}: run \`npm run mutations -- ${mutation.id}\``).toBe(undefined);
   },
 );

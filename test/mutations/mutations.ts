@@ -1,6 +1,6 @@
 /**
  * Planted bugs. Each has a recorded run that causes a violation only with the bug.
- * `npm run mutations` checks the recordings, and finds stale ones again.
+ * `complaints.json` lists the bugs that have a test instead.
  */
 import { APPLICATION_MUTATIONS } from './application.ts';
 import { BURST_MUTATIONS } from './bursts.ts';

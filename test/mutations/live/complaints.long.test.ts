@@ -1,0 +1,17 @@
+/** This is a live test because some of the tests that it runs open sockets. */
+import { beforeAll, test } from 'vitest';
+import { root } from '../../support/ensure-built.ts';
+import { COMPLAINTS } from '../complaints.ts';
+import { TestRunner } from '../test-runner.ts';
+
+let runner: TestRunner;
+
+beforeAll(async () => {
+  runner = await TestRunner.open(root);
+  return async () => runner.close();
+});
+
+test.for(COMPLAINTS)('$id is caught by its test', async (bug, { skip }) => {
+  const skipReason = await runner.verify(bug);
+  if (skipReason !== undefined) skip(skipReason);
+});

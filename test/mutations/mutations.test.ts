@@ -1,0 +1,24 @@
+/** Finds planted bugs that no longer match the source. The long tests check that each is caught. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { root } from '../support/ensure-built.ts';
+import { COMPLAINTS } from './complaints.ts';
+import { occurrences } from './mutate.ts';
+import { MUTATIONS, REGRESSIONS } from './mutations.ts';
+
+const BUGS = [...MUTATIONS, ...REGRESSIONS, ...COMPLAINTS];
+const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+
+test('each bug has a unique id', () => {
+  const ids = BUGS.map(({ id }) => id);
+  expect(ids).toEqual([...new Set(ids)]);
+});
+
+test.for(BUGS)('$id matches the source exactly once', ({ file, text }) => {
+  expect(occurrences(read(`src/${file}`), text), `src/${file}: ${text}`).toBe(1);
+});
+
+test.for(COMPLAINTS)('$id names an existing test', ({ test: { file, title } }) => {
+  expect(occurrences(read(file), `'${title}'`), `${file}: ${title}`).toBe(1);
+});
