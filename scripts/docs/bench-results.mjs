@@ -2,9 +2,19 @@
 import { read } from './files.mjs';
 import { table } from './table.mjs';
 
-/** Results by group, in the order of the file. */
+/** Results by group, in the order of the file. Throws if any are from another version. */
 export function benchResults() {
-  return JSON.parse(read('bench/results.json'));
+  const groups = JSON.parse(read('bench/results.json'));
+  const { version } = JSON.parse(read('package.json'));
+  const stale = Object.keys(groups).filter((name) => groups[name].version !== version);
+  if (stale.length === 0) return groups;
+  const command = `npm run bench -- --only ${stale.join(',')}`;
+  throw new Error(`bench/results.json has figures that aren't from ${version}: run ${command}`);
+}
+
+/** True if other work took at least half a core just before the group ran. */
+export function wasBusy(group) {
+  return benchResults()[group].otherLoad >= 0.5;
 }
 
 /** The lines of a group whose text `what; conditions` matches. Throws if there is none. */

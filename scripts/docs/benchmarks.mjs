@@ -6,56 +6,93 @@ import {
   linesOf,
   namedFigures,
   split,
+  wasBusy,
 } from './bench-results.mjs';
-import { applicationSizes, crowdTable, eventTable, fleetTable } from './fleets.mjs';
-import { table } from './table.mjs';
+import { brokersTable } from './brokers.mjs';
 
 /** The sections `bench-NAME` of the page on performance. */
 export const BENCH_TABLES = {
-  machines,
-  fleet: () => fleetTable('fleet'),
-  'fleet-packed': () => fleetTable('fleet-packed'),
-  crowd: crowdTable,
-  'fleet-events': eventTable,
-  'application-sizes': applicationSizes,
-  application: () => comparison('application'),
-  rest: () => comparison('rest'),
-  import: () => comparison('import'),
+  method,
+  fleet: () => fleet('fleet'),
+  'fleet-packed': () => fleet('fleet-packed'),
+  detection,
+  'false-failures': falseFailures,
+  bursts: () => columnTable('change', linesOf('bursts')),
+  growth: () => columnTable('members', linesOf('growth')),
+  application,
+  footprint,
+  brokers: brokersTable,
   cache,
   locks,
   'lock-recovery': lockRecovery,
-  'lock-faults': () =>
-    columnTable('measure', linesOf('lock-faults', /^(grants|jobs|processes|faults|longest)/)),
   'exact-limit': exactLimit,
-  detection,
-  'false-failures': falseFailures,
-  node,
-  scale,
-  growth: () => columnTable('members', linesOf('growth')),
-  healing,
   queries,
   identities,
-  simulator,
-  reality,
-  libraries,
 };
 
-function machines() {
-  const groups = {};
-  for (const [group, { machine }] of Object.entries(benchResults()))
-    (groups[machine.replace(/, load .*$/, '')] ??= []).push(`\`${group}\``);
-  const rows = Object.entries(groups).map(([machine, names]) => [machine, names.join(', ')]);
-  return table(['machine', 'groups'], rows);
+function method() {
+  const groups = Object.entries(benchResults());
+  const machines = new Set(groups.map(([_name, { machine }]) => machine));
+  const minutes = Math.round(groups.reduce((sum, [_name, { seconds }]) => sum + seconds, 0) / 60);
+  const busy = groups.filter(([name]) => wasBusy(name)).map(([name]) => `\`${name}\``);
+  const [[, { version }]] = groups;
+  return [
+    `These results are for hearsay ${version}. Measuring them took ${minutes} minutes on`,
+    `${[...machines].join(' and ')}.`,
+    ...(busy.length > 0 ? [`Other work was running during ${busy.join(', ')}.`] : []),
+  ].join('\n');
 }
 
-/** A column for each system. The ratios are left out, because only some rows have them. */
-function comparison(group) {
-  const lines = linesOf(group).map((line) => ({
-    ...line,
-    measured: line.measured.split('; ÷')[0],
-  }));
-  const [schedule] = lines[0].on.split(':');
-  return `Each figure is the median of ${schedule}.\n\n${columnTable('measure', lines)}`;
+/** A row for each measure, and a column for each system or prediction. */
+function fleet(group) {
+  const lines = linesOf(group);
+  return `Measured with ${lines[0].on}.\n\n${columnTable('phase', lines)}`;
+}
+
+function detection() {
+  return resultTable('failure', 'median', [
+    ['a process crashes at 5 % loss, until all know', 'detect', /^process crash.*5 % loss/],
+    ['a machine loses power, until the first suspicion', 'detect', /: first suspicion/, 1],
+    ['a machine loses power, from the first suspicion until all know', 'detect', /from the/, 1],
+  ]);
+}
+
+function falseFailures() {
+  return resultTable('protocol and conditions', 'false positives', [
+    ['hearsay, an hour at 5 % loss', 'quiet', /^false failures in an hour \(/],
+    ['hearsay, five minutes with 10 starved members', 'starve', /^hearsay:/],
+    ['Lifeguard, five minutes with 10 starved members', 'starve', /^Lifeguard:/],
+    ['SWIM, five minutes with 10 starved members', 'starve', /^SWIM:/],
+  ]);
+}
+
+/** The whole run and its last minute, for each number of processes. */
+function application() {
+  const pattern = /^(CPU time|loads|last minute)/;
+  const [small, large] = ['application', 'application-12'].map((group) => linesOf(group, pattern));
+  const rows = small.map((line, i) => [
+    line.what.replace('last minute: ', '').replace(/^CPU time, /, 'CPU time of the last minute, '),
+    ...ownAndRedis(line),
+    ...ownAndRedis(large[i]),
+  ]);
+  const [_own, redis] = Object.keys(namedFigures(small[0]));
+  const head = ['measure', '4 × hearsay', `4 × ${redis}`, '12 × hearsay', `12 × ${redis}`];
+  const [four, twelve] = [small, large].map(([{ on }]) => on.split(':')[0]);
+  const schedule = `Four processes ran for ${four}, and twelve for ${twelve}.`;
+  return `${schedule}\n\n${figureTable(head, rows)}`;
+}
+
+function footprint() {
+  const lines = [...linesOf('import'), ...linesOf('rest')];
+  const rows = lines.map((line) => [line.what, ...ownAndRedis(line)]);
+  return figureTable(['measure', 'hearsay', 'ioredis'], rows);
+}
+
+function ownAndRedis(line) {
+  const columns = Object.entries(namedFigures(line));
+  return ['hearsay', 'Redis'].map(
+    (system) => columns.find(([title]) => title.startsWith(system))?.[1] ?? '–',
+  );
 }
 
 function cache() {
@@ -93,66 +130,6 @@ function exactLimit() {
   return figureTable(['store', 'max requests allowed', 'median latency', 'p99 latency'], rows);
 }
 
-function detection() {
-  return resultTable(
-    [
-      ['a real process is killed, until all 4 members know', 'crash', /a process: .* of 4 /],
-      ['a real process is killed, until all 100 members know', 'crash', /a process: .* of 100 /],
-      ['a process crashes at 5 % loss, until all know', 'detect', /^process crash.*5 % loss/],
-      ['a machine loses power, until the first suspicion', 'detect', /: first suspicion/, 1],
-      ['a machine loses power, from the first suspicion until all know', 'detect', /from the/, 1],
-      ['all machines restart without data, until all agree', 'mass-restart', /one seed/, 1],
-    ],
-    'median',
-  );
-}
-
-function falseFailures() {
-  return resultTable(
-    [
-      ['hearsay, an hour at 5 % loss', 'quiet', /^false failures in an hour \(/],
-      ['hearsay, an hour at 5 % loss, 5 members refuse TCP', 'ports', /^5 members/],
-      ['hearsay, five minutes with 10 starved members', 'starve', /^hearsay:/],
-      ['Lifeguard, five minutes with 10 starved members', 'starve', /^Lifeguard:/],
-      ['SWIM, five minutes with 10 starved members', 'starve', /^SWIM:/],
-    ],
-    'false positives',
-  );
-}
-
-function node() {
-  return figureTable(
-    ['measure', 'result'],
-    [
-      ['idle agent memory (RSS)', ...figures('live', /^memory/)],
-      ['idle agent CPU usage', ...figures('live', /^CPU/)],
-      ['idle agent UDP payload sent', ...figures('live', /each of 10 /)],
-      ['memory (RSS) after publishing at full speed', namedFigures(linesOf('soak').at(-1)).RSS],
-    ],
-  );
-}
-
-function scale() {
-  return resultTable([
-    ['2,000 members join through one seed, until all agree', 'scale', /^all join/],
-    ['499 of 2,000 members crash, until all know', 'scale', /^499 crash/],
-    ['member lists when 10 of 1,000 members have 80 % loss', 'scale', /80 % loss/],
-    ['member lists when 10 of 1,000 members cannot receive half the time', 'scale', /no input/],
-  ]);
-}
-
-function healing() {
-  const rows = linesOf('events-healing', /all earlier events/).map(({ what, measured }) => {
-    const [fault] = what.split(': ');
-    const [lost] = figures('events-healing', new RegExp(`^${fault}: events of live`));
-    const [gossip] = figures('events-healing', new RegExp(`^${fault}: transmit-limited`));
-    const [gossipLost, due] = gossip.split(' of ');
-    return [fault, measured, due, lost, gossipLost];
-  });
-  const head = ['fault', 'until all have caught up', 'deliveries', 'hearsay loses', 'gossip loses'];
-  return figureTable(head, rows);
-}
-
 function queries() {
   const rows = linesOf('queries', /N = (100|1,000),/).map(({ on, measured }) => {
     const [members, loss] = split(on.replace('N = ', ''));
@@ -163,7 +140,7 @@ function queries() {
 }
 
 function identities() {
-  return resultTable([
+  return resultTable('measure', 'result', [
     ['time to sign a 100 B entry', 'identities', /^Ed25519/],
     ['time to verify a 100 B entry', 'identities', /^Ed25519/, 1],
     ['signature and certificate per entry or event', 'identities', /certificate/, 1],
@@ -172,77 +149,13 @@ function identities() {
   ]);
 }
 
-function simulator() {
-  return resultTable([
-    ['million events per second, 2,000 nodes', 'speed', /^million.*N = 2,000/],
-    ['million events per second, 10,000 nodes', 'speed', /^million.*N = 10,000/],
-    ['memory per member list entry', 'speed', /^memory/],
-    ['simulated time per real second, 2,000 nodes', 'flagship', /^simulated/],
-    ['simulation speed, 2,000 nodes', 'flagship', /^simulated/, 1],
-  ]);
-}
-
-function reality() {
-  const rows = linesOf('reality', /100 %|healed|^bytes/).map(({ what, measured }) => [
-    what.split(': ')[0],
-    ...split(measured),
-  ]);
-  return figureTable(['measure', 'median of real agents', 'real ÷ simulated'], rows);
-}
-
-/** Measured once, with LAN defaults on two cores and loopback, all agents in one process. */
-const OTHER_LIBRARIES = [
-  ['memberlist 0.7.0', '1.04 s', '11.4 s', '93 B/s', '93 B/s', '8 MB'],
-  ['Serf 0.11.0', '1.0 s', '10.0 s', '–', '–', '13 MB'],
-  ['chitchat 0.13.0', '5 to 6 s', '10.0 s', '3,100 B/s', '30,200 B/s', '3 MB'],
-  ['foca 2.0.0', '1 to 30 s', '10.0 s', '50 B/s', '83 B/s', '3 MB'],
-];
-
-function libraries() {
-  const columns = {
-    '50 members join': /^50 agents join/,
-    '100 members detect a crash': /agents crashes/,
-    'idle UDP, 10 members': /each of 10 idle/,
-    'idle UDP, 100 members': /each of 100 idle/,
-    'idle process': /^memory/,
-  };
-  const own = Object.values(columns).map((pattern) => figures('live', pattern)[0]);
-  return figureTable(
-    ['library', ...Object.keys(columns)],
-    [['hearsay', ...own], ...OTHER_LIBRARIES],
-  );
-}
-
-const STORMS = {
-  'storms-run-once': '`runOnce`',
-  'storms-send': '`send`',
-  'storms-writes': 'writes',
-  'storms-ring': '`ring`',
-};
-
-/** A row for each measure of each feature, a column for each kind of fault. The total is first. */
-export function stormTable() {
-  const kindsOf = (group) => [linesOf(group).at(-1), ...linesOf(group).slice(0, -1)];
-  const rows = Object.entries(STORMS).flatMap(([group, feature]) => {
-    const columns = kindsOf(group).map(namedFigures);
-    return Object.keys(columns[0]).map((measure) => [
-      feature,
-      measure,
-      ...columns.map((column) => column[measure]),
-    ]);
-  });
-  const kinds = kindsOf('storms-send').map(({ what }) => what);
-  return figureTable(['feature', 'measure', ...kinds], rows, 2);
-}
-
 /** Each row has a title, a group, a pattern for its line, and the position of its figure. */
-function resultTable(rows, resultHead = 'result') {
+function resultTable(titleHead, resultHead, rows) {
   const cells = rows.map(([title, group, pattern, position = 0]) => [
     title,
-    `\`${group}\``,
     figures(group, pattern)[position],
   ]);
-  return figureTable(['measure', 'group', resultHead], cells, 2);
+  return figureTable([titleHead, resultHead], cells);
 }
 
 /** A row for each line, and a column for each of its named figures. */

@@ -1,8 +1,7 @@
 // All generated sections and charts of the documentation, by name. Slow ones take minutes or show
 // times of real processes. Only `npm run docs -- --all` updates them.
 import { agentOptions, httpRoutes } from './agent.mjs';
-import { BENCH_TABLES, stormTable } from './benchmarks.mjs';
-import { brokersPicture, brokersTable } from './brokers.mjs';
+import { BENCH_TABLES } from './benchmarks.mjs';
 import { command, demo, firstApp, guideOutput } from './command-output.mjs';
 import { complaintTable } from './complaints.mjs';
 import { assumptionsTable, CLASSIC, convergePicture, LARGE } from './converge.mjs';
@@ -92,10 +91,8 @@ export const sections = {
   },
   demo: { make: demo, slow: true },
   complaints: { make: complaintTable },
-  storms: { make: stormTable },
   'headline-en': { make: () => headline('en') },
   'headline-zh': { make: () => headline('zh') },
-  'bench-brokers': { make: brokersTable },
   ...named(Object.keys(BENCH_TABLES), 'bench-*', (name) => ({ make: BENCH_TABLES[name] })),
   ...named(guideParts, 'first-cluster-*', (name) => ({
     make: () => guideOutput(name),
@@ -106,7 +103,6 @@ export const sections = {
 };
 
 export const charts = {
-  'docs/charts/brokers.svg': { make: brokersPicture },
   'docs/charts/converge.svg': { make: () => convergePicture(CLASSIC) },
   'docs/charts/converge-large.svg': { make: () => convergePicture(LARGE), slow: true },
   'examples/monitoring/grafana.json': { make: grafanaDashboard },

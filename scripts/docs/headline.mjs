@@ -1,7 +1,6 @@
 // The headline figures of both READMEs: hearsay against Serf, then against Redis.
-import { figures, linesOf, namedFigures } from './bench-results.mjs';
+import { figures, linesOf, namedFigures, wasBusy } from './bench-results.mjs';
 import { measuredWorks, ownResult } from './brokers.mjs';
-import { fleetFigures, wasBusy } from './fleets.mjs';
 import { table } from './table.mjs';
 
 const WINNERS_CHANGED = 'the winners have changed: rewrite the headline';
@@ -88,6 +87,18 @@ function serfTable(language) {
   });
   const head = [{ en: 'Lower is better', zh: '越小越好' }[language], 'hearsay', 'Serf'];
   return table(head, rows, { right: [false, true, true] });
+}
+
+/** Returns the figures of hearsay and Serf in a row of the `fleet` group. */
+function fleetFigures(pattern) {
+  const [line] = linesOf('fleet', pattern);
+  const [own, serf] = [/^hearsay$/, /^Serf \d/].map((title) => {
+    const [, cell] = Object.entries(namedFigures(line)).find(([name]) => title.test(name));
+    const figure = Number(cell.replaceAll(',', ''));
+    if (Number.isNaN(figure)) throw new Error(`fleet: no figure for ${line.what}: ${cell}`);
+    return Number(figure.toPrecision(2));
+  });
+  return { own, serf };
 }
 
 function fleetSetting() {
