@@ -4,7 +4,7 @@ import { textBytes } from './bytes/writer.ts';
 import { UsageError } from './errors.ts';
 import { nearestName, parseShare } from './setting-text.ts';
 
-/** Longest name of a member, in all designs. */
+/** Maximum length of a member name, in all designs. */
 export const NAME_BYTES_MAX = 128;
 
 /** The name of a node, and the options that differ from the defaults. */

@@ -6,7 +6,7 @@
  */
 let table: Map<string, number> | undefined;
 
-/** Counts one run of a rare branch. */
+/** Records a hit on a rarely taken branch. */
 export function coverageMark(name: string): void {
   if (table !== undefined) table.set(name, (table.get(name) ?? 0) + 1);
 }
@@ -22,7 +22,7 @@ export function invariantBroken(what: string): void {
   coverageMark(BROKEN + what);
 }
 
-/** Counts marks in `into`, or not at all if undefined. Returns the table used before. */
+/** Counts marks in `into`; undefined stops counting. Returns the previous table. */
 export function collectMarks(
   into: Map<string, number> | undefined,
 ): Map<string, number> | undefined {

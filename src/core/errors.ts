@@ -128,7 +128,7 @@ export function stoppedError(what: string): HearsayError {
   return new HearsayError('NOT_RUNNING', `${text}: await such calls before leave()`);
 }
 
-/** Bug in this library, never in the calling code or the network. */
+/** Indicates a bug in this library, never in the calling code or the network. */
 export class InvariantError extends Error {
   override readonly name: string = 'InvariantError';
 }

@@ -4,7 +4,7 @@
  * The state is four 32-bit words, so Node.js and browsers draw the same numbers.
  */
 
-/** Stream of random numbers. */
+/** A random number generator. */
 export interface Random {
   /** Integer, 0 … 2^32 − 1. */
   u32(): number;
@@ -59,7 +59,7 @@ export class Xoshiro128 implements Random {
   }
 }
 
-/** Hashes a text to 32 bits: FNV-1a over its UTF-16 units, then the murmur3 finalizer. */
+/** Hashes a string to 32 bits: FNV-1a over its UTF-16 units, then the murmur3 finalizer. */
 export function hashText(text: string, seed = 0): number {
   let hash = seed ^ 0x811c9dc5;
   for (let i = 0; i < text.length; i++) {
@@ -68,7 +68,7 @@ export function hashText(text: string, seed = 0): number {
   return mix32(hash);
 }
 
-/** Mixes 32 bits by the murmur3 finalizer, a bijection. Returns 0 … 2^32 − 1. */
+/** Mixes 32 bits with the murmur3 finalizer, a bijection. Returns 0 … 2^32 − 1. */
 export function mix32(value: number): number {
   let z = value ^ (value >>> 16);
   z = Math.imul(z, 0x85ebca6b);

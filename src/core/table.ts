@@ -1,11 +1,11 @@
 /** Prints results as CSV or as a text table. */
 import { printable } from './printable.ts';
 
-/** A value of a result; null if it did not happen. */
+/** One value in a result; null if the measured event didn't happen. */
 export type Cell = string | number | boolean | null;
 export type Row = Readonly<Record<string, Cell>>;
 
-/** CSV by RFC 4180 with line feeds. Null is an empty field, and so is a value that a row lacks. */
+/** Formats rows as CSV (RFC 4180, with line feeds). Null and missing values are empty fields. */
 export function csv(rows: readonly Row[]): string {
   const columns = [...new Set(rows.flatMap((row) => Object.keys(row)))];
   const lines = [columns, ...rows.map((row) => columns.map((column) => row[column] ?? null))];
@@ -13,9 +13,9 @@ export function csv(rows: readonly Row[]): string {
 }
 
 /**
- * Table with aligned columns. Numbers and ranges are aligned to the right. Null is a dash.
+ * Formats rows as a table. Numbers and ranges are right-aligned, and null becomes a dash.
  *
- * @param widthOf width of a text in columns of the terminal
+ * @param widthOf width of a string in terminal columns
  * @param linesOf splits a column's title into lines
  */
 export function textTable(

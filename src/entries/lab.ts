@@ -1,4 +1,4 @@
-/** Building blocks: experiments in virtual time. */
+/** Building blocks: simulated experiments. */
 import type { StatusChange } from '../lab/membership/status-change.ts';
 import { queryRun } from '../lab/queries/query-run.ts';
 import { falseAlarmRun } from '../lab/membership/false-alarm-run.ts';

@@ -1,4 +1,4 @@
-/** Building blocks: the host on real UDP and TCP sockets. */
+/** Building blocks: a host that uses real UDP and TCP sockets. */
 import { type SharedDesign, sharedContextOf } from '../live/net/open-host.ts';
 
 export { Counters } from '../live/net/counters.ts';

@@ -1,4 +1,4 @@
-/** Building blocks: the host in virtual time. */
+/** Building blocks: a simulated host that runs in virtual time. */
 import type { InstanceOptions } from '../sim/sim-host.ts';
 
 export type { Bandwidth } from '../core/network/bandwidth-queue.ts';

@@ -11,7 +11,7 @@ export function sorted(values: Iterable<number>): Float64Array {
 }
 
 /**
- * The `share` quantile of sorted values; NaN without values.
+ * The `share` quantile of sorted values; NaN if there are none.
  *
  * @param share 0 … 1; 0.5 is the median
  */
@@ -28,14 +28,14 @@ export function median(values: Float64Array): number {
   return quantile(values, 0.5);
 }
 
-/** NaN without values. */
+/** NaN if there are no values. */
 export function mean(values: ArrayLike<number>): number {
   let sum = 0;
   for (let i = 0; i < values.length; i++) sum += values[i]!;
   return sum / values.length;
 }
 
-/** Sample standard deviation (n − 1); NaN below two values. */
+/** Sample standard deviation (n − 1); NaN for fewer than two values. */
 export function deviation(values: ArrayLike<number>): number {
   if (values.length < 2) return Number.NaN;
   const middle = mean(values);
@@ -45,8 +45,8 @@ export function deviation(values: ArrayLike<number>): number {
 }
 
 /**
- * Half the width of the 95 % confidence interval of the mean, by Student's t distribution; NaN
- * below two values.
+ * Half-width of the 95 % confidence interval of the mean, using Student's t distribution; NaN for
+ * fewer than two values.
  */
 export function confidence95(values: ArrayLike<number>): number {
   return (studentT(values.length - 1) * deviation(values)) / Math.sqrt(values.length);

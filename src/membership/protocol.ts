@@ -36,7 +36,7 @@ import { Parts } from './parts.ts';
 export abstract class MembershipProtocol<M extends Message> {
   // The fields that every event reads come first, so that they share a cache line.
   protected readonly view: MembershipView;
-  /** Undefined without identities. */
+  /** Undefined without signed identities. */
   protected readonly gate: Gate | undefined;
   readonly #parts: Parts;
   readonly #config: HearsayConfig;
@@ -114,7 +114,7 @@ export abstract class MembershipProtocol<M extends Message> {
     this.#parts.pingSender.noteInboundStream(this.wrapEnv(env), NOBODY);
   }
 
-  /** Retries the dead members at an address less often, because another cluster answers there. */
+  /** Backs off from reconnecting to an address where a different cluster answers. */
   handleStranger(env: MembershipEnv, address: Address): void {
     this.#parts.reconnector.handleForeignNode(env.now, address);
   }
@@ -128,9 +128,9 @@ export abstract class MembershipProtocol<M extends Message> {
   // Commands.
 
   /**
-   * Hands over what no other member has, broadcasts that this node leaves, and stops.
+   * Hands off data that no other member has, broadcasts that this node is leaving, and stops.
    *
-   * @param timeoutMs maximum duration of the first step
+   * @param timeoutMs time limit for the handoff
    */
   leave(env: MembershipEnv, timeoutMs = LEAVE_TIMEOUT_MS): void {
     this.#parts.lifecycle.leave(env, timeoutMs);
@@ -148,14 +148,14 @@ export abstract class MembershipProtocol<M extends Message> {
     this.view.announceChange(env);
   }
 
-  /** Makes this node unsound for as long as it cannot work. */
+  /** Marks this node as unsound (degraded) while a problem keeps it from working. */
   setTrouble(env: MembershipEnv, trouble: DisablingTrouble | undefined): void {
     this.view.changeQuality(env, (self) => self.setTrouble(trouble));
     this.view.announceChange(env);
   }
 
   /**
-   * Replaces key, certificate and trust. Removes members that are no longer trusted.
+   * Replaces the key, certificate and trust settings, and removes members no longer trusted.
    *
    * @throws UsageError BAD_IDENTITY
    */
@@ -166,12 +166,12 @@ export abstract class MembershipProtocol<M extends Message> {
     return { members, mapEntries: 0 };
   }
 
-  /** Adds seeds and contacts them at once. Returns the new ones. */
+  /** Adds seeds and contacts them immediately. Returns the new ones. */
   join(env: MembershipEnv, seeds: readonly Address[]): Address[] {
     return this.#parts.lifecycle.addSeeds(env, seeds);
   }
 
-  /** Sends a join request to a member that is no seed, unless a seed has accepted this node. */
+  /** Sends a join request to a non-seed member, unless a seed has already accepted this node. */
   joinThrough(env: MembershipEnv, member: Peer): void {
     this.#parts.joinClient.joinThrough(env, member);
   }
@@ -182,14 +182,14 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   /**
-   * Replaces all seeds, because their names resolve to other addresses now. `awaitsSeeds`: more
+   * Replaces all seeds after their names resolve to new addresses. `awaitsSeeds` means that more
    * will follow.
    */
   replaceSeeds(env: MembershipEnv, seeds: readonly Address[], awaitsSeeds = false): void {
     this.#parts.lifecycle.replaceSeeds(env, seeds, awaitsSeeds);
   }
 
-  /** Starts a cluster if no seed has accepted this node. It goes on trying the seeds. */
+  /** Starts a new cluster if no seed has accepted this node, but keeps trying the seeds. */
   startAlone(env: MembershipEnv): void {
     this.#parts.lifecycle.startAlone(env);
   }
@@ -213,12 +213,12 @@ export abstract class MembershipProtocol<M extends Message> {
     return true;
   }
 
-  /** Adds live members without any message, for simulations that start with a full member list. */
+  /** Adds live members without messaging, for simulations that start with a full member list. */
   loadMembers(env: MembershipEnv, members: Iterable<MemberInfo>): void {
     this.view.loadMembers(env, members);
   }
 
-  /** Like `loadMembers` with the list of a simulated node, in constant time. Keeps no routes. */
+  /** Like `loadMembers`, but shares a simulated node's list in constant time. Retains no routes. */
   shareMembers(source: MembershipProtocol<M>): void {
     this.view.roster.share(source.view.roster);
     this.view.broadcasts.clear();
@@ -236,17 +236,17 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.self.info;
   }
 
-  /** Role and period of validity of this node. Undefined without identities. */
+  /** This node's role and validity period. Undefined without signed identities. */
   get grant(): Grant | undefined {
     return this.view.self.signer?.grant;
   }
 
-  /** Role and period of validity of any member. Undefined after its eviction. */
+  /** A member's role and validity period. Undefined once it has been evicted. */
   grantOf(name: string): Grant | undefined {
     return memberGrant(this.view, name);
   }
 
-  /** True if the role of a member allows this, or there are no identities. */
+  /** True if the member's role allows this, or signed identities are off. */
   permits(member: string, right: Right, name: string): boolean {
     return isPermitted(this.view, member, right, name);
   }
@@ -267,12 +267,12 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.member(slot);
   }
 
-  /** All slots are below this number. */
+  /** Exclusive upper bound on slot numbers. */
   get slotsEnd(): number {
     return this.view.roster.capacity;
   }
 
-  /** Sets the one observer that is told when a slot's member or last probe changes. */
+  /** Sets the single observer to notify when a slot's member or last probe changes. */
   observeSlots(observer: (slot: number) => void): void {
     this.view.roster.onChange = observer;
   }
@@ -317,17 +317,17 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.roster.live;
   }
 
-  /** Like `live`, without the other members that are guests. */
+  /** Like `live`, but excludes other members that are guests. */
   get liveWithoutGuests(): number {
     return this.view.liveWithoutGuests;
   }
 
-  /** Undefined without the option `zones`. */
+  /** Undefined unless the `zones` option is on. */
   get zones(): ZoneSummary[] | undefined {
     return this.view.zones?.summaries();
   }
 
-  /** Lifeguard's local health score: 0 is good, 8 the worst. */
+  /** Lifeguard's local health score, from 0 (healthy) to 8. */
   get health(): number {
     return this.view.health.score;
   }
@@ -349,7 +349,7 @@ export abstract class MembershipProtocol<M extends Message> {
     };
   }
 
-  /** Lets `lastProbeOf` return records. Large simulations run without. */
+  /** Enables the records that `lastProbeOf` returns. Large simulations leave them off. */
   enableProbeRecords(): void {
     const { roster } = this.view;
     this.#parts.prober.stats.records ??= new ProbeRecords((slot) => roster.onChange?.(slot));
@@ -377,7 +377,7 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.broadcasts.gossipRounds;
   }
 
-  /** Keeps this node in the phase `syncing` after the join, until the first sync ends it. */
+  /** Keeps this node in the `syncing` phase after it joins, until the initial sync completes. */
   protected startSyncing(env: MembershipEnv): JoinProgress {
     this.view.phases.isSyncing = true;
     return this.#parts.joinClient.trackReplies(env.now);

@@ -1,10 +1,10 @@
 /** Counters of a run. */
 export interface Counters {
-  /** Calls of handlers and commands. */
+  /** Handler and command calls. */
   events: number;
   /** Packets sent, including those of the hello exchange. */
   packets: number;
-  /** Bytes sent by packets and streams, with the envelopes and frames of encryption. */
+  /** Bytes sent in packets and streams, including encryption envelopes and framing. */
   bytes: number;
   /** In wire mode: encoded bytes without envelopes. */
   bytesEncoded: number;
@@ -16,11 +16,11 @@ export interface Counters {
   packetsMissed: number;
   /** Messages that the host dropped because a corrupting network made them unreadable. */
   messagesRejected: number;
-  /** With encryption: packets rejected as repeated or too old. */
+  /** With encryption: packets rejected as replayed or too old. */
   packetsReplayed: number;
   /** With encryption: packets that waited until their sender had answered a challenge. */
   challenges: number;
-  /** Packets dropped because the receiver's nodeId stayed unknown or its cluster is another. */
+  /** Packets dropped because the receiver's nodeId stayed unknown or it's in another cluster. */
   packetsDropped: number;
   /** Messages passed to `sendReliably`. */
   streamMessages: number;

@@ -6,7 +6,7 @@ export class RunError extends Error {
   readonly seed: number;
   /** Milliseconds since the start of the simulation. */
   readonly elapsedMs: number;
-  /** Name of the node; empty if the problem is not that of one node. */
+  /** Name of the node; empty if the problem isn't specific to one. */
   readonly node: string;
 
   constructor(what: string, seed: number, elapsedMs: number, node: string, cause?: unknown) {

@@ -12,9 +12,7 @@ export interface InstanceOptions {
   readonly member: string;
   readonly cluster: string;
   readonly address: Address;
-  /**
-   * State of the saved log. With 'torn' the last record is cut at a random byte, unless durable.
-   */
+  /** State of the saved log. 'torn' truncates the last record at a random byte, unless durable. */
   readonly saved: 'kept' | 'torn' | 'wiped';
 }
 
@@ -52,7 +50,7 @@ export class SimHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return this.#node.nodeId;
   }
 
-  /** Error of the wall clock after `wall-jump`, in milliseconds. */
+  /** Wall clock offset after `wall-jump`, in milliseconds. */
   get wallSkewMs(): number {
     return this.#node.wallSkewMs;
   }
@@ -62,17 +60,17 @@ export class SimHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return this.#node.isAlive;
   }
 
-  /** True if the node takes commands: it is up and not paused. */
+  /** True if the node accepts commands: it's up and not paused. */
   get isRunning(): boolean {
     return this.#node.state === NodeState.Up || this.#node.state === NodeState.Starting;
   }
 
-  /** True if the node runs and no fault affects it. Faults of the whole network do not count. */
+  /** True if the node is running and no fault affects it. Network-wide faults don't count. */
   get isFaultFree(): boolean {
     return this.#node.isFaultFree;
   }
 
-  /** Indices of the running nodes that hold a connection to this one to notice its crash. */
+  /** Indices of the running nodes that keep a connection to this one to detect a crash. */
   get watchers(): number[] {
     const { world } = this.#engine;
     return (this.#node.watchers ?? []).flatMap((peer) => {
@@ -81,7 +79,7 @@ export class SimHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     });
   }
 
-  /** Protocol object of the current or last instance, for reading. */
+  /** The current or last instance's protocol object. Treat it as read-only. */
   get protocol(): P {
     return this.#node.protocol ?? throwNotRunning(this.#node.name, 'has not started');
   }
@@ -116,10 +114,10 @@ export class SimHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   }
 
   /**
-   * Starts a new instance, possibly as another member at another address. `start` runs as the next
-   * event, or before the first command.
+   * Starts a new instance, optionally with a different member name or address. `start` runs as the
+   * next event, or before the first command.
    *
-   * @throws UsageError if another node runs at that address
+   * @throws UsageError if another node is running at that address
    */
   startInstance({ config, member, cluster, address, saved }: InstanceOptions): void {
     const { lifecycle, world } = this.#engine;

@@ -39,16 +39,16 @@ const WAIT_MS_MAX = 600_000;
 
 export interface SimulationOptions<C, M, E, S, P extends Protocol<M, E> & Membership> {
   readonly design: Design<C, M, E, S, P>;
-  /** An integer, 0 … 2^53 − 1. Equal seeds and calls give equal runs. */
+  /** An integer, 0 … 2^53 − 1. The same seed and calls produce the same run. */
   readonly seed: number;
   readonly network: NetworkModel;
-  /** Default cluster of nodes; default 'simulated'. */
+  /** Cluster name for nodes that don't set one; default 'simulated'. */
   readonly cluster?: string;
   /** Sends every message through its codec. The trace hash stays the same. Default false. */
   readonly wire?: boolean;
-  /** Changes messages on their way; implies `wire`. Has a random stream of its own. */
+  /** Corrupts messages in transit; implies `wire`. Uses a separate random stream. */
   readonly corrupt?: Corrupt;
-  /** Adds the replay protection of encryption. Default false. */
+  /** Adds the replay protection used with encryption. Default false. */
   readonly security?: boolean;
   /** Freezes every message when it is sent. Default false. */
   readonly freeze?: boolean;
@@ -56,12 +56,9 @@ export interface SimulationOptions<C, M, E, S, P extends Protocol<M, E> & Member
    * Fails if a protocol uses a route that it has neither kept nor just received; implies `wire`.
    */
   readonly checkRoutes?: boolean;
-  /** 'heap' is the slow reference with the same order. Default 'wheel'. */
+  /** 'heap' is a slow reference implementation with the same order. Default 'wheel'. */
   readonly queue?: 'wheel' | 'heap';
-  /**
-   * Calls the design's `bury` for ended instances. Their protocol objects cannot be read
-   * afterwards.
-   */
+  /** Calls the design's `bury` on stopped instances, whose protocol objects become unreadable. */
   readonly bury?: boolean;
   /** Maximum size of a message in a packet. Default 1360. */
   readonly packetBytesMax?: number;
@@ -85,7 +82,7 @@ export interface NodeOptions {
   readonly cluster?: string;
   /** Name of the member, if several nodes claim one name. Default: the name of the node. */
   readonly member?: string;
-  /** Zone for latencies by zone. Default: no zone. */
+  /** Zone for per-zone latencies. Default: none. */
   readonly zone?: string;
   /** Configuration after a restart. Default: the same; not with `atMs` or `idle`. */
   readonly restartConfig?: unknown;
@@ -145,7 +142,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
     return this.#world.seed;
   }
 
-  /** Time of the nodes' clocks in milliseconds. */
+  /** Current time on the nodes' clocks, in milliseconds. */
   get now(): number {
     return this.#world.now;
   }
@@ -159,7 +156,7 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
     return this.#world.counters;
   }
 
-  /** Starts to count the messages and bytes that each node sends. */
+  /** Starts counting the messages and bytes that each node sends. */
   measureTraffic(): NodeTraffic {
     this.#world.traffic ??= new NodeTraffic();
     return this.#world.traffic;
@@ -175,12 +172,12 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
     return this.#engine.handlers.marks;
   }
 
-  /** Hash over all calls of handlers so far, as 16 hexadecimal digits. */
+  /** Hash of all handler calls so far, as 16 hexadecimal digits. */
   get traceHash(): string {
     return this.#engine.handlers.trace.toString();
   }
 
-  /** All nodes, in the order of `add`. */
+  /** All nodes, in the order they were added. */
   get hosts(): readonly SimHost<P, M, E>[] {
     return this.#hosts;
   }
@@ -244,19 +241,19 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
     this.#engine.faults.apply(fault);
   }
 
-  /** Applies a fault at a time after the start. */
+  /** Applies a fault at the given time since the start. */
   schedule(atMs: number, fault: Fault): void {
     this.at(atMs, () => this.apply(fault));
   }
 
-  /** Runs a function at a time after the start. */
+  /** Runs a function at the given time since the start. */
   at(atMs: number, run: () => void): void {
     this.#world.runAt(this.#timeOf(atMs), run);
   }
 
   /**
-   * Returns a function like `at` for later use. Among the events of one time, its tasks run as if
-   * they had been scheduled now.
+   * Returns a function like `at` for later use. Among simultaneous events, its tasks run as if they
+   * had been scheduled now.
    */
   reserve(): (atMs: number, run: () => void) => void {
     const places = this.#world.pool.reservePlaces();
@@ -276,8 +273,8 @@ export class Simulation<C, M, E, S, P extends Protocol<M, E> & Membership> {
   }
 
   /**
-   * Runs up to a time after the start, or until a predicate returns true. The predicate is called
-   * after every event. Returns false if it was not true within `maxMs`.
+   * Runs until the given time since the start, or until a predicate returns true. The predicate is
+   * called after every event. Returns false if it's still false after `maxMs`.
    */
   runUntil(until: number | (() => boolean), maxMs = WAIT_MS_MAX): boolean {
     const world = this.#world;

@@ -1,6 +1,6 @@
 import { hashText, isLive, mix32, type Membership, type MemberView } from '../core/index.ts';
 
-/** Calculates from the member list of a node all that experiments read. */
+/** Derives everything that experiments read from a node's member list. */
 export abstract class ListedMembers implements Membership {
   abstract members(): Iterable<MemberView>;
 

@@ -1,6 +1,6 @@
 import type { MemberView, Env } from '../core/index.ts';
 
-/** Events that all designs have. `own`: this node found out by itself, not by gossip. */
+/** Events common to all designs. `own`: this node found out directly, not through gossip. */
 export type CommonEvent =
   | {
       readonly type:

@@ -63,7 +63,7 @@ export class HearsayProtocol
     return this.feature(runOnceFeature);
   }
 
-  /** Gets the state and the map of the cluster. Call it before the join. `synced` follows. */
+  /** Fetches the cluster's state and map, then emits `synced`. Call it before joining. */
   startInitialSync(env: HearsayEnv): void {
     if (!this.isSyncing) this.data.startInitialSync(env, this.startSyncing(env));
   }
@@ -73,35 +73,35 @@ export class HearsayProtocol
     return this.view.phases.isSyncing;
   }
 
-  /** True while the first sync waits for a process that discovery showed before this one. */
+  /** True while the initial sync waits for a process that discovery listed before this one. */
   get awaitsEarlierProcess(): boolean {
     const missing = this.#features?.missing;
     if (!this.isSyncing || missing === undefined) return false;
     return missing.all.some(({ isEarlier }) => isEarlier) || missing.earlierMembers.length > 0;
   }
 
-  /** Processes that run, but are no live members here. */
+  /** Processes that are running but aren't live members in this node's view. */
   get missing(): readonly MissingProcess[] {
     return this.#features?.missing?.all ?? [];
   }
 
-  /** Takes all that a source of discovery shows. No effect if the platform cannot check it. */
+  /** Sets a discovery source's full process list. No effect if the platform can't verify it. */
   listProcesses(env: HearsayEnv, source: ProcessSource, listed: readonly ListedProcess[]): void {
     this.#features?.missing?.list(env, source, listed);
   }
 
-  /** Notes that discovery shows the same processes as before. */
+  /** Records that discovery still lists the same processes. */
   confirmProcesses(now: number): void {
     const missing = this.#features?.missing;
     if (missing !== undefined) missing.listedMs = now;
   }
 
-  /** Delay for periodic work around the protocol, so that it shares a wake-up with the probes. */
+  /** Delay that aligns other periodic work with the probes, so they share a wake-up. */
   untilBeat(now: number): number {
     return untilBeat(this.view.beatMs, now, BEAT_MS);
   }
 
-  /** @param mayWait true if the node first waits for the missing processes that started earlier */
+  /** @param mayWait if true, first waits for any missing processes that started earlier */
   override startAlone(env: HearsayEnv, mayWait = false): void {
     if (!mayWait || this.#features?.missing?.isAwaited(env.now) !== true) super.startAlone(env);
   }

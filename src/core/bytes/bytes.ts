@@ -1,4 +1,4 @@
-/** Output of a codec. Grows as needed. Numbers are big-endian. */
+/** Encodes values into a buffer that grows as needed. Numbers are big-endian. */
 export interface Writer {
   u8(value: number): void;
   u16(value: number): void;
@@ -8,16 +8,16 @@ export interface Writer {
   f64(value: number): void;
   /** Unsigned integer up to 2^53 − 1, 7 bits per byte, least significant first. */
   varint(value: number): void;
-  /** Raw bytes, without a length. */
+  /** Raw bytes, with no length prefix. */
   bytes(value: Uint8Array): void;
-  /** UTF-8 with a varint length before it. */
+  /** UTF-8 with a varint length prefix. */
   text(value: string): void;
 }
 
 /**
- * Input of a codec. It never throws: a read past the end, an overlong varint or bad UTF-8 returns
- * 0 or '', and {@link ok} stays false from then on. No method allocates more than the input has,
- * whatever length the input announces.
+ * Decodes values from a buffer. It never throws: a read past the end, an overlong varint or bad
+ * UTF-8 returns 0 or '', and {@link ok} stays false from then on. No method allocates more than the
+ * input's size, whatever a length prefix claims.
  */
 export interface Reader {
   readonly ok: boolean;
@@ -31,7 +31,7 @@ export interface Reader {
   varint(): number;
   /** View of the next `length` bytes, not a copy. */
   bytes(length: number): Uint8Array;
-  /** UTF-8 with a varint length before it, at most `bytesMax` bytes. */
+  /** UTF-8 with a varint length prefix, at most `bytesMax` bytes. */
   text(bytesMax: number): string;
   /** Marks the input as malformed. */
   fail(): void;

@@ -5,26 +5,26 @@ import type { Membership } from './membership.ts';
 import type { Protocol } from './protocol.ts';
 
 /**
- * Maximum size of a packet body in bytes: 1400 minus the 40 of the encrypted envelope (version, key
+ * Maximum size of a packet body in bytes: 1400 minus 40 for the encrypted envelope (version, key
  * id, both nodeIds, 6 B counter, 16 B tag).
  */
 export const PACKET_BYTES_MAX = 1360;
 
-/** Envelope of each packet and stream message. Counted with and without encryption. */
+/** Overhead per packet or stream message, counted with or without encryption. */
 export const ENVELOPE_BYTES = 40;
 
 /** Maximum size of a stream message in bytes. */
 export const STREAM_BYTES_MAX = 64 * 1024;
 
 /**
- * Maximum number of bytes that wait for a stream. There is room for the parts of several long
- * answers: lists, chunks of large values, and events.
+ * Maximum bytes queued on a stream. Leaves room for parts of several long replies: lists, chunks of
+ * large values, and events.
  */
 export const STREAM_QUEUE_BYTES_MAX = 16 * STREAM_BYTES_MAX;
 
 /**
- * Maximum number of packet bytes that wait for a stream, for nodes without UDP. More would delay
- * packets too long.
+ * Maximum packet bytes queued on a stream, for nodes without UDP. A longer queue would add too much
+ * latency.
  */
 export const PACKET_QUEUE_BYTES_MAX = 64 * 1024;
 
@@ -35,10 +35,10 @@ export const NODE_ID_BYTES = 8;
 
 /** Encodes the messages of a design. */
 export interface Codec<M> {
-  /** Returns at least the number of encoded bytes. */
+  /** Returns an upper bound on the encoded size in bytes. */
   sizeOf(message: M): number;
   encode(message: M, to: Writer, book: Book): void;
-  /** Returns undefined for malformed input. Never throws, never trusts an announced length. */
+  /** Returns undefined for malformed input. Never throws or trusts a length prefix. */
   decode(from: Reader, book: Book): M | undefined;
 }
 
@@ -58,7 +58,7 @@ export interface Design<C, M, E, S, P extends Protocol<M, E> & Membership> {
   readonly streamBytesMax?: number;
   /** The same for a packet. Default {@link PACKET_BYTES_MAX}. */
   readonly packetBytesMax?: number;
-  /** Creates what all nodes of a simulation or a live process share, such as interned data. */
+  /** Creates the state shared by all nodes in a simulation or process, such as interned data. */
   share(book: Book, crypto: Crypto): S;
   codec(shared: S): Codec<M>;
   /**
@@ -66,7 +66,7 @@ export interface Design<C, M, E, S, P extends Protocol<M, E> & Membership> {
    * `Env.save`. Routes interned here stay valid until `start` returns.
    */
   create(config: C, shared: S, saved?: Iterable<LogRecord>): P;
-  /** Returns the nodeId of a new instance. Default: the random one that the host has drawn. */
+  /** Returns the nodeId of a new instance. Default: the host's random one. */
   nodeIdFor?(config: C, drawn: NodeId): NodeId;
   /** Disposes of a protocol that is no longer used: releases its shared data. */
   bury?(protocol: P): void;

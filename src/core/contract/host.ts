@@ -2,7 +2,7 @@ import type { Env } from './env.ts';
 import type { HostCounters, StreamTrouble } from './host-counters.ts';
 import type { Address, Book, NodeId } from './identity.ts';
 
-/** Event of the host itself, beside the events of its protocol. */
+/** An event from the host itself, rather than from its protocol. */
 export type HostEvent =
   /** Inputs that failed the envelope, the decoder or a limit. `count`: since the last report. */
   | {
@@ -42,14 +42,14 @@ export type HostEvent =
 /** Runs a protocol. */
 export interface Host<P, M, E> {
   readonly book: Book;
-  /** Only of a live host. */
+  /** Live hosts only. */
   readonly counters?: HostCounters;
-  /** Runs a command like a handler: its effects run when it returns. */
+  /** Runs a command as a handler, so its effects run after it returns. */
   call<R>(command: (protocol: P, env: Env<M, E>) => R): R;
   /** Adds a listener for both kinds of events. Returns a function that removes it. */
   on(listener: (event: E | HostEvent) => void): () => void;
   /** Starts a new instance with a new nodeId on the same sockets. */
   restart(): void;
-  /** A live host resolves when its sockets are closed. A simulated one stops at once. */
+  /** A live host resolves once its sockets are closed. A simulated one stops immediately. */
   stop(): Promise<void> | void;
 }

@@ -8,16 +8,16 @@
 /** Random ID that a node gets each time it starts: 64 bits, as 16 lowercase hex digits. */
 export type NodeId = string;
 
-/** NodeId of a route if only the address is known. */
+/** Wildcard nodeId, for a route where only the address is known. */
 export const ANYONE: NodeId = '0000000000000000';
 
 /** IP address and port in canonical form: `10.0.0.4:7946` or `[2001:db8::1]:7946`. */
 export type Address = string;
 
 /**
- * Route to one instance: an interned (advertised address, nodeId).
+ * Route to one instance: an interned pair of advertised address and nodeId.
  *
- * The number is slot + reuse count · 2^24. Arrays are indexed by the slot. No number is used twice.
+ * The value is slot + reuse count · 2^24, so it never repeats. Index arrays by the slot.
  */
 export type Peer = number;
 
@@ -31,9 +31,9 @@ export function slotOf(peer: Peer): number {
   return peer % SLOTS;
 }
 
-/** Address book of a process or a simulation: interns routes. */
+/** Address table that interns the routes of a process or simulation. */
 export interface Book {
-  /** Interns a route. It lapses when the current handler returns, unless `Env.keep` holds it. */
+  /** Interns a route. It expires when this handler returns, unless retained by `Env.keep`. */
   peer(address: Address, nodeId: NodeId): Peer;
   addressOf(peer: Peer): Address;
   nodeIdOf(peer: Peer): NodeId;

@@ -1,4 +1,4 @@
-/** Record that a node saves: bytes, or a large value, which a host stores once in its own file. */
+/** A log record: bytes, or a large value, which the host stores once in a separate file. */
 export type LogRecord = Uint8Array | Content;
 
 /** Reference to a large value. */
@@ -9,10 +9,10 @@ export interface ContentReference {
   readonly hash: string;
 }
 
-/** Large value. Its bytes are never changed. */
+/** An immutable large value. */
 export interface Content {
   readonly reference: ContentReference;
-  /** Hashes of the chunks, one after another. */
+  /** Concatenated hashes of the chunks. */
   readonly list: Uint8Array;
   /** Bytes of the value, in pieces. */
   readonly chunks: readonly Uint8Array[];

@@ -48,16 +48,16 @@ export interface HeldEntry {
   readonly content: string | undefined;
 }
 
-/** View of a node on the cluster, in any design. Includes the node itself. */
+/** A node's view of the cluster, including itself. All designs implement it. */
 export interface Membership {
   members(): Iterable<MemberView>;
-  /** Another number after each change of `members()`. Default: checkers read the whole list. */
+  /** Changes whenever `members()` does. Without it, checkers read the whole list. */
   readonly membersVersion?: number;
-  /** Equal for equal views of the live members; 32 bits. */
+  /** 32-bit checksum of the live members. Nodes with the same view have the same one. */
   checksum(): number;
-  /** Everything that other nodes can make this node hold, with its limits. */
+  /** Usage and limit of every resource that other nodes can make this node consume. */
   holdings?(): Iterable<ResourceUsage>;
-  /** Number of times that this instance has forgotten one or all other members. Default 0. */
+  /** How often this instance has forgotten one or all other members. Default: 0. */
   readonly forgettings?: number;
   heldData?(): Iterable<HeldEntry>;
 }

@@ -3,33 +3,32 @@ import type { Peer } from './identity.ts';
 import type { LogRecord } from './log-record.ts';
 
 /**
- * Events that a host reports to a node. Each handler runs to completion and only queues effects.
+ * The handlers that a host calls on a node. Each runs to completion and only queues effects.
  *
- * A handler that throws may leave the state half changed. So the simulator stops and prints how to
- * replay the run, and the live host stops the node.
+ * A handler that throws may leave the state inconsistent, so the simulator stops and prints how to
+ * replay the run, and a live host stops the node.
  */
 export interface Protocol<M, E> {
   start(env: Env<M, E>): void;
   receive(env: Env<M, E>, from: Peer, message: M): void;
   wake(env: Env<M, E>, timer: number, arg: number): void;
-  /** A send is known to have failed. The token of a packet is 0. */
+  /** Called when a send is known to have failed. For a packet, the token is 0. */
   unreachable(env: Env<M, E>, peer: Peer, token: number, why: SendFailure): void;
-  /** The connection of `Env.watch` has ended, and with it the watch. */
+  /** Called when the connection from `Env.watch` closes, which ends the watch. */
   disconnected?(env: Env<M, E>, peer: Peer, how: Disconnection): void;
-  /** True while the protocol wants calls of `accepted`. */
+  /** The host calls `accepted` while this is true. */
   readonly awaitsConnection?: boolean;
-  /** Another node has connected to this instance. A simulator reports only watches. */
+  /** Called when another node connects to this instance. The simulator reports only watches. */
   accepted?(env: Env<M, E>): void;
   /**
-   * Returns records that replace all saved ones, for compaction. The host may replace its log by
-   * them between two handlers, and deletes large values that they do not contain. Only for designs
-   * that save records.
+   * Returns a snapshot for log compaction. Between handlers, the host may replace its log with
+   * these records and delete any large values not among them. Only for designs that save records.
    */
   snapshot?(): Iterable<LogRecord>;
   /** True if the host must send a packet of this size over a stream. Default: false. */
   needsStream?(to: Peer, bytes: number): boolean;
 
-  /** Returns the environment that the host passes to a command. Default: that of the host. */
+  /** Returns the environment that the host passes to a command. Default: the host's own. */
   wrapEnv?(env: Env<M, E>): Env<M, E>;
 }
 
@@ -44,9 +43,9 @@ export interface Protocol<M, E> {
 export type SendFailure = 'refused' | 'gone' | 'lost' | 'local';
 
 /**
- * End of a watch:
- * - `closed`: the other side has closed in order, as the end of a process does.
- * - `reset`: the connection broke, as behind a firewall that rejects, or a proxy is between.
- * - `failed`: it did not open, or this node has aborted it.
+ * How a watch ended:
+ * - `closed`: the other side closed cleanly, as when a process exits.
+ * - `reset`: the connection broke, as with a firewall that rejects, or it went through a proxy.
+ * - `failed`: it never opened, or this node aborted it.
  */
 export type Disconnection = 'closed' | 'reset' | 'failed';

@@ -60,7 +60,7 @@ export class RecordingEnv<M, E> implements Env<M, E> {
     );
   }
 
-  /** Moves both clocks. */
+  /** Advances both clocks. */
   advance(ms: number): void {
     this.now += ms;
     this.wallMs += ms;

@@ -6,17 +6,17 @@ export interface SignatureScheme {
   verify(data: Uint8Array, signature: Uint8Array, publicKey: Uint8Array): boolean;
 }
 
-/** Signature of data that other members pass on, with the encoded certificate of its author. */
+/** Signature on data that other members forward, with the author's encoded certificate. */
 export interface Proof {
   readonly certificate: Uint8Array;
   readonly signature: Uint8Array;
 }
 
-/** Size of a public and of a private key. */
+/** Size of a public or private key. */
 export const SIGNING_KEY_BYTES = 32;
 export const SIGNATURE_BYTES = 64;
 
-/** Maximum size on the wire: with 2 bytes that give the length of the certificate. */
+/** Maximum size on the wire, including the certificate's 2-byte length prefix. */
 export function proofBytes(proof: Proof | undefined): number {
   return proof === undefined ? 0 : 2 + proof.certificate.length + SIGNATURE_BYTES;
 }

@@ -4,9 +4,9 @@ import { UsageError } from '../errors.ts';
 export const KEYS_MAX = 8;
 
 export interface RingKey {
-  /** Names the key on the wire: 1 … 255, derived from the key. 0: {@link NO_ENCRYPTION}. */
+  /** Key ID on the wire: 1 … 255, derived from the key. 0: {@link NO_ENCRYPTION}. */
   readonly id: number;
-  /** Names the key for people. It is derived from the key, but does not reveal it. */
+  /** Human-readable ID. It's derived from the key, but doesn't reveal it. */
   readonly fingerprint: string;
 }
 

@@ -1,4 +1,4 @@
-/** Building blocks: the protocol of hearsay. */
+/** Building blocks: hearsay's own protocol. */
 export { hearsay } from '../../cluster/protocol/index.ts';
 export type { Accusation, ProbeFailure } from '../../membership/members/accusation.ts';
 export type {

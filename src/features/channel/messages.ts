@@ -4,24 +4,24 @@ import type { Message } from '../../membership/wire/messages.ts';
 /** Messages that open a channel and carry the messages of other features. */
 export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay | ChannelPart;
 
-/** Numbered messages, and an acknowledgement. By stream. */
+/** Sequenced messages and an acknowledgement. Sent over a stream. */
 export interface Batch {
   /** `direct-fragments` carries only fragments of `send`. It works without channels. */
   readonly type: 'channel-batch' | 'direct-fragments';
-  /** Number of the next message that the sender expects. */
+  /** Next sequence number that the sender expects. */
   readonly ack: number;
-  /** True if later messages arrived first, so that all from `ack` on must be sent again. */
+  /** True if messages arrived out of order, so everything from `ack` on must be resent. */
   readonly hasGap: boolean;
   readonly wantsAck: boolean;
   /** Messages below this number are never sent again. */
   readonly oldest: number;
   /** Number of the first message in this batch. */
   readonly seq: number;
-  /** Steady clock of the sender, in whole ms. 0 in `direct-fragments`. */
+  /** The sender's monotonic clock, in whole ms. 0 in `direct-fragments`. */
   readonly sentMs: number;
   /** Set in each `channel-batch`, unless its sender runs release 0.2. */
   readonly readsLarge: boolean;
-  /** Undefined in the place of a message that was dropped, and for a clock probe. */
+  /** An element is undefined for a dropped message or a clock probe. */
   readonly messages: readonly (Message | undefined)[];
 }
 
@@ -30,7 +30,7 @@ export interface ChannelHello {
   readonly type: 'channel-hello';
 }
 
-/** Asks a member that TCP does not reach to open a connection itself. By packet. */
+/** Asks a member that's unreachable over TCP to connect back. Sent as a packet. */
 export interface ChannelDial {
   readonly type: 'direct-dial';
 }
@@ -60,7 +60,7 @@ export const MESSAGE_BYTES_MAX = 2 ** 20 + 2 ** 16;
 /** The only message that `direct-fragments` carries. */
 export const FRAGMENT_TYPE = 'direct-fragment' as const;
 
-/** The messages of channels that also work with `tuning.channels: false`. */
+/** Channel messages that work even with `tuning.channels: false`. */
 export type DirectMessage = Batch | ChannelDial;
 
 export function isDirect(message: Message): message is DirectMessage {

@@ -34,7 +34,7 @@ export function pickDelegate(
   return rotated.find(isPreferred) ?? rotated[0];
 }
 
-/** NodeIds from `first` to `last`, both included. Empty if `first` is greater. */
+/** NodeIds from `first` to `last`, inclusive. Empty if `first` is greater. */
 export interface Range {
   readonly first: NodeId;
   readonly last: NodeId;

@@ -24,20 +24,20 @@ export interface FeatureDescriptor<F extends Feature = Feature> {
   create(view: FeatureView, shared: ProcessSharedData, channels: Channels): F;
 }
 
-/** The protocol of a feature on one node. It leaves out the hooks that it does not need. */
+/** A feature's protocol on one node. Unused hooks can be omitted. */
 export interface Feature extends Partial<Omit<FeatureHooks, 'startHandOver' | 'handleMessage'>> {
-  /** @param waitedMs time that a message was held up in a channel */
+  /** @param waitedMs how long the message was delayed in a channel */
   handleMessage(env: MembershipEnv, from: Peer, message: Message, waitedMs?: number): void;
-  /** The channel to a member has opened, has closed, or has more room. */
+  /** Called when the channel to a member opens, closes or gains capacity. */
   handleChannelChange?(env: MembershipEnv, peer: Peer): void;
   startHandOver?(env: MembershipEnv): FeatureHandOver;
-  /** For data that can be done without. `isDue`: true once the data of all features is safe. */
+  /** Hands off nonessential data. `isDue` returns true once every feature's data is safe. */
   startLastHandOver?(isDue: () => boolean): FeatureHandOver | undefined;
 }
 
 export type MessageOf<F extends Feature> = Parameters<F['handleMessage']>[2];
 export type EnvOf<F extends Feature> = Parameters<F['handleMessage']>[0];
-/** Includes the events of membership. */
+/** Includes membership events. */
 export type EventOf<F extends Feature> = F extends unknown
   ? EnvOf<F> extends Env<never, infer E>
     ? E

@@ -27,7 +27,7 @@ export type QueryEvent =
       readonly id: QueryId;
       readonly name: string;
       readonly payload: Uint8Array;
-      /** Name of the node that asks. */
+      /** Name of the node that sent the query. */
       readonly from: string;
       readonly leftMs: number;
     }

@@ -30,7 +30,7 @@ export interface Query extends Range {
   readonly spreadMs: number;
   /** Requests an acknowledgement before the answer. */
   readonly acknowledge: boolean;
-  /** Only with identities. */
+  /** Only set with signed identities. */
   readonly proof?: Proof | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface QueryAck {
   readonly of: 'query' | 'acknowledgement' | 'answer';
 }
 
-/** Result of a query, sent to its `asker`. Another one follows an acknowledgement. */
+/** Result of a query, sent to its `asker`. If it's only an acknowledgement, another follows. */
 export interface QueryAnswer {
   readonly type: 'query-answer';
   readonly id: QueryId;
@@ -62,7 +62,7 @@ export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 
-/** Limit of a payload or an answer that all releases read. It usually fits into one packet. */
+/** Largest payload or answer that every release accepts. It usually fits in one packet. */
 export const QUERY_BYTES_MAX = 1024;
 /** Limit of the value in a payload or an answer. */
 export const PAYLOAD_BYTES_MAX = 64 * 1024;

@@ -28,22 +28,19 @@ import { QueryForwarder, QUERY_COPIES_MAX } from './query-forwarder.ts';
 import { ReceivedQueries, OPEN_QUERIES_MAX, REMEMBERED_QUERIES_MAX } from './received-queries.ts';
 import { SENT_QUERIES_MAX, SentQueries, type QuerySpec } from './sent-queries.ts';
 
-/**
- * Answers queries without the application: at most 1,024 bytes, or undefined if the application
- * must answer.
- */
+/** Built-in query handler. Returns up to 1,024 bytes, or undefined to defer to the application. */
 export type OwnAnswer = (env: QueryEnv, payload: Uint8Array) => Uint8Array | undefined;
 
 /** Counts since this instance started. */
 export interface QueriesCounts {
   readonly received: number;
-  /** Copies of queries that were already received. */
+  /** Duplicate queries received. */
   readonly repeated: number;
   /** Queries refused because too many were open. */
   readonly busy: number;
-  /** Answers to unknown or ended queries, or of members that were not asked. */
+  /** Answers to unknown or finished queries, or from members that weren't asked. */
   readonly strayAnswers: number;
-  /** Messages of nodes that are not in the member list. */
+  /** Messages from nodes that aren't in the member list. */
   readonly strangers: number;
   /** Copies not forwarded because too many were pending. */
   readonly notPassedOn: number;
@@ -74,7 +71,7 @@ export class QueryFeature implements Feature {
   // Commands.
 
   /**
-   * Starts a query. Its results are events; `query-ended` is the last.
+   * Starts a query. Results arrive as events, ending with `query-ended`.
    *
    * @throws UsageError QUERY_TOO_LARGE, TOO_MANY_QUERIES, BAD_OPTION, TAGS_TOO_LARGE
    */
@@ -82,7 +79,7 @@ export class QueryFeature implements Feature {
     return this.#sentQueries.startQuery(env, spec);
   }
 
-  /** Returns a function that gives the current counts of an open query, also after its end. */
+  /** Returns a getter for an open query's counts. It keeps working after the query ends. */
   countsOf(id: QueryId): () => QueryCounts {
     return this.#sentQueries.countsOf(id);
   }
@@ -104,12 +101,12 @@ export class QueryFeature implements Feature {
     throw new UsageError('QUERY_TOO_LARGE', text);
   }
 
-  /** Refuses a received query. `value`: the text of an error, cut to 1,024 bytes. */
+  /** Refuses a received query. `value` is an error message, truncated to 1,024 bytes. */
   refuse(env: QueryEnv, id: QueryId, why: Refusal, value: Uint8Array = NO_VALUE): boolean {
     return this.#reply(env, id, why, value.subarray(0, QUERY_BYTES_MAX));
   }
 
-  /** Answers all queries of this name. It must begin with `hearsay:`. */
+  /** Registers a built-in handler for this name, which must start with `hearsay:`. */
   provide(name: string, answer: OwnAnswer): void {
     this.#builtInAnswers.set(name, answer);
   }
@@ -177,7 +174,7 @@ export class QueryFeature implements Feature {
     }
   }
 
-  /** Only for copies of queries. Replies are sent again by their timer. */
+  /** Only handles copies of queries. Replies are retransmitted on a timer. */
   handleSendFailure(env: QueryEnv, peer: Peer, token: number): void {
     this.#forwarder.handleSendFailure(env, peer, token);
   }

@@ -10,7 +10,7 @@ export const Timer = {
   VoteRound: 60,
 } as const;
 
-/** The voters have decided on a job that this node applied for, or cannot decide. */
+/** Emitted when the voters decide, or fail to decide, on a job this node asked to run. */
 export interface JobDecided {
   readonly type: 'job-decided';
   readonly id: number;

@@ -1,7 +1,7 @@
-/** Messages with which voters choose the one node that runs a job. All by packet. */
+/** Messages that voters use to choose which node runs a job. All are sent as packets. */
 export type VoteMessage = VoteRequest | VoteReply;
 
-/** Random 64 bits that stand for one call of `runOnce`, in the format of a nodeId. */
+/** 64 random bits that identify one `runOnce` call, formatted like a nodeId. */
 export type Ticket = string;
 
 /** The vote of one voter for one job. */
@@ -15,7 +15,7 @@ export interface Vote {
 export interface VoteRequest {
   readonly type: 'vote-request';
   readonly ticket: Ticket;
-  /** The sender's ticket, or that of the rival to which it has conceded. */
+  /** The sender's ticket, or the ticket of a rival it has conceded to. */
   readonly voteFor: Ticket | undefined;
   readonly key: string;
   readonly dueMs: number;
@@ -23,11 +23,11 @@ export interface VoteRequest {
   readonly voters: readonly string[];
   /** True while the sender compares its list of voters with those of other members. */
   readonly isNewList: boolean;
-  /** Steady clock of the sender, which the reply repeats. */
+  /** The sender's monotonic clock, echoed in the reply. */
   readonly sentMs: number;
 }
 
-/** The vote and the clocks of a voter. `voters` is its own list if that differs, else empty. */
+/** A voter's vote and clocks. `voters` is its own list if that differs, and otherwise empty. */
 export interface VoteReply {
   readonly type: 'vote-reply';
   readonly ticket: Ticket;
@@ -36,7 +36,7 @@ export interface VoteReply {
   /** True if an earlier vote on this job may have been forgotten. */
   readonly abstains: boolean;
   readonly wallMs: number;
-  /** Time since this instance joined, by its steady clock. */
+  /** Time since this instance joined, on its monotonic clock. */
   readonly uptimeMs: number;
   readonly voters: readonly string[];
 }
@@ -46,9 +46,9 @@ export function isOfVoting(message: { readonly type: string }): message is VoteM
 }
 
 export const JOB_KEY_BYTES_MAX = 256;
-/** More voters cost time and add little. */
+/** More voters add latency for little benefit. */
 export const VOTERS_MAX = 15;
-/** Size of all names of voters. They share a packet with the key. */
+/** Maximum total size of the voters' names, which share a packet with the key. */
 export const VOTERS_BYTES_MAX = 896;
-/** Time for which a voter remembers a vote: 24 hours. */
+/** How long a voter remembers a vote: 24 hours. */
 export const VOTE_MS = 86_400_000;

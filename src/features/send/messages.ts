@@ -1,6 +1,6 @@
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 
-/** Names a request, or the reply to it. */
+/** Identifies a request or its reply. */
 export interface DirectHeader {
   /** Chosen by the sender of the request. `NO_REPLY_ID` if it wants no reply. */
   readonly id: number;
@@ -11,10 +11,10 @@ export interface DirectHeader {
 
 export type ReplyKind = 'answered' | 'failed' | 'no-handler' | 'busy' | 'too-large';
 
-/** A part of a request or of a reply. In a channel. */
+/** Part of a request or reply. Sent over a channel. */
 export interface Fragment extends DirectHeader {
   readonly type: 'direct-fragment';
-  /** Time until the deadline; 0 after it. */
+  /** Time left until the deadline; 0 once it has passed. */
   readonly remainingMs: number;
   /** Size of the whole payload. */
   readonly length: number;
@@ -40,8 +40,8 @@ export const FINAL_REFUSAL: Uint8Array = Uint8Array.of(1);
 /** Value of the reply `no-handler` if the role of the sender forbids the message. */
 export const FORBIDDEN: Uint8Array = Uint8Array.of(1);
 
-/** 1 MiB, and one byte for the type of the payload. */
+/** 1 MiB, plus one byte for the payload type. */
 export const DIRECT_BYTES_MAX = 2 ** 20 + 1;
 export const DIRECT_NAME_BYTES_MAX = 128;
-/** Receivers refuse a longer time, so `send` must not accept one. */
+/** Receivers reject longer timeouts, so `send` must too. */
 export const DIRECT_MS_MAX = TIMEOUT_MS_MAX;

@@ -55,11 +55,11 @@ export type StateEvent =
       /** The member's name. */
       readonly name: string;
       readonly key: string;
-      /** Undefined if the key was deleted, or the member ended or was removed. */
+      /** Undefined if the key was deleted, or the member stopped or was removed. */
       readonly value: HeldValue | undefined;
       /** Undefined if there was no value. */
       readonly before: HeldValue | undefined;
-      /** Version of the entry; 0 if the member ended or was removed. */
+      /** Version of the entry; 0 if the member stopped or was removed. */
       readonly version: number;
     }
   /** A key of the shared map has another value. */
@@ -110,6 +110,6 @@ export type StateEvent =
       readonly from: Address;
       /** True if another node rejects this node's writes. */
       readonly own: boolean;
-      /** Number since the last such event. */
+      /** Occurrences since the last such event. */
       readonly count: number;
     };

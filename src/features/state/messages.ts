@@ -3,7 +3,7 @@ import type { SaltKey } from './reconcile/salt.ts';
 import type { SetChecksum } from './reconcile/reconciliation-set.ts';
 import type { Symbols } from './reconcile/symbols.ts';
 
-/** Messages of own state and the shared map. */
+/** Messages that replicate member state and the shared map. */
 export type StateMessage =
   | StateGossip
   | StateChecksum
@@ -13,7 +13,7 @@ export type StateMessage =
   | StateRequest
   | StateClockSkew;
 
-/** Recently written entries. By packet. */
+/** Recently written entries. Sent as a packet. */
 export interface StateGossip {
   readonly type: 'data-gossip';
   readonly entries: readonly Entry[];
@@ -30,7 +30,7 @@ export interface StateEqual {
   readonly checksum: SetChecksum;
   readonly mapStatus: MapStatus;
 }
-/** Coded symbols of the sender's entries, if the checksums differ. By packet or by stream. */
+/** Coded symbols of the sender's entries, if the checksums differ. Sent as a packet or stream. */
 export interface StateSymbols {
   readonly type: 'data-symbols';
   readonly mapStatus: MapStatus;
@@ -58,7 +58,7 @@ export interface StateEntries {
   readonly wantsReply: boolean;
   readonly mapStatus: MapStatus;
 }
-/** Rejects a write to the map, because the clock of the writer is too far ahead. */
+/** Rejects a map write because the writer's clock is too far ahead. */
 export interface StateClockSkew {
   readonly type: 'data-ahead';
   readonly key: string;

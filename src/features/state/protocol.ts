@@ -59,7 +59,7 @@ export class StateFeature implements Feature {
   }
 
   /**
-   * Writes a key of own state. The bytes of the value must not change afterwards.
+   * Sets a key in this node's state. Don't modify the value's bytes afterwards.
    *
    * @throws UsageError KEY_UNUSABLE, VALUE_TOO_LARGE or DATA_FULL
    */
@@ -71,7 +71,7 @@ export class StateFeature implements Feature {
   }
 
   /**
-   * Writes all tags to own state if they do not fit inline.
+   * Writes all tags to this node's state if they don't fit inline.
    *
    * @throws UsageError DATA_FULL
    */
@@ -91,7 +91,7 @@ export class StateFeature implements Feature {
   }
 
   /**
-   * Deletes a key of own state. Returns false if it had no value.
+   * Deletes a key from this node's state. Returns false if it had no value.
    *
    * @throws UsageError KEY_UNUSABLE
    */
@@ -104,8 +104,8 @@ export class StateFeature implements Feature {
   }
 
   /**
-   * Writes a key of the shared map. Returns false if the write is delayed until the event
-   * `map-ready`, see `PendingMapWrites`. The bytes of the value must not change afterwards.
+   * Sets a key in the shared map. Returns false if the write is deferred until `map-ready` (see
+   * `PendingMapWrites`). Don't modify the value's bytes afterwards.
    *
    * @throws UsageError KEY_UNUSABLE, VALUE_TOO_LARGE or DATA_FULL
    */
@@ -116,8 +116,8 @@ export class StateFeature implements Feature {
   }
 
   /**
-   * Deletes a key of the shared map, even if this node does not know it. Returns false if that is
-   * delayed, like a write.
+   * Deletes a key from the shared map, even one this node hasn't seen. Returns false if it's
+   * deferred, as with `mapSet`.
    *
    * @throws UsageError KEY_UNUSABLE or DATA_FULL
    */
@@ -127,12 +127,12 @@ export class StateFeature implements Feature {
     return this.#writeMap(env, key, undefined);
   }
 
-  /** Value in the state of a member, which may be this node. */
+  /** Reads a key from any member's state, including this node's. */
   get(name: string, key: string): HeldValue | undefined {
     return this.#replica.visible.entryOf(this.#stateOf(name)?.rows.get(key))?.value;
   }
 
-  /** State of a member of any status. */
+  /** Iterates over a member's state, whatever its status. */
   *entries(name: string): Generator<VisibleEntry<StateEntry>> {
     for (const entry of this.#replica.visible.entriesIn(this.#stateOf(name))) {
       if (!isReserved(entry.key)) yield entry;
@@ -152,7 +152,7 @@ export class StateFeature implements Feature {
     for (const { entry } of this.#replica.table.rows()) yield entry;
   }
 
-  /** Entries with a large value, here or not, and the visible value of their keys. */
+  /** Entries with a large value, downloaded or not, each with its key's visible value. */
   *largeEntries(): Generator<readonly [Entry, HeldValue | undefined]> {
     for (const row of this.#replica.table.rows()) {
       if (referenceOf(row.entry) === undefined) continue;
@@ -160,7 +160,7 @@ export class StateFeature implements Feature {
     }
   }
 
-  /** All entries for the checkers of the simulator. Returns the same list until one changes. */
+  /** All entries, for the simulator's checkers. The list is cached until an entry changes. */
   heldEntries(): readonly HeldEntry[] {
     const { ownNodeId, table } = this.#replica;
     if (this.#heldCache?.changes !== table.changes) {
@@ -170,12 +170,12 @@ export class StateFeature implements Feature {
     return this.#heldCache.entries;
   }
 
-  /** Equal for nodes with equal entries. */
+  /** Nodes with the same entries have the same checksum. */
   get checksum(): SetChecksum {
     return this.#replica.table.digests.checksum;
   }
 
-  /** Syncs when this node has joined. The event `synced` follows. */
+  /** Syncs once this node has joined, then emits `synced`. */
   startInitialSync(env: StateEnv, join: JoinProgress): void {
     this.#initialSync = new InitialSync(this.#view, this.#antiEntropy, this.#replica, join);
     if (this.#view.selfSlot >= 0) this.#initialSync.handleJoined(env);
@@ -185,7 +185,7 @@ export class StateFeature implements Feature {
     restoreEntries(env, { view: this.#view, replica: this.#replica }, records, absentMs);
   }
 
-  /** Returns the number of values that it has removed from the map. */
+  /** Returns the number of values removed from the map. */
   handleTrustChange(env: StateEnv): number {
     const removed = revalidateEntries(env, { view: this.#view, replica: this.#replica });
     this.#antiEntropy.syncNow(env);

@@ -41,7 +41,7 @@ export type TopicEvent =
       readonly format: Format;
       readonly body: Uint8Array;
       readonly origin: Origin;
-      /** Number of the event among all events of this instance of the publisher, from 1. */
+      /** Sequence number within this instance of the publisher, starting at 1. */
       readonly seq: number;
       /** True if it was published before this node joined. */
       readonly replayed: boolean;
@@ -54,7 +54,7 @@ export type TopicEvent =
       readonly to: number;
       /** True if they were published before this node joined. */
       readonly replayed: boolean;
-      /** True if no member can tell that. The events follow as a replay, as far as they exist. */
+      /** True if no member can tell if they predate the join. Stored ones follow as a replay. */
       readonly isUnsure?: true;
     }
   /**
@@ -64,26 +64,26 @@ export type TopicEvent =
   | { readonly type: 'events-replaying'; readonly nodeId: NodeId; readonly to: number }
   | { readonly type: 'events-replayed'; readonly nodeId: NodeId };
 
-/** Stands for the `event-published` of each event in a pack, after `emitPacks`. */
+/** After `emitPacks`, replaces the `event-published` of every event in a pack. */
 export interface PackPublished {
   readonly type: 'pack-published';
   readonly origin: Origin;
   readonly pack: PublishedEvent;
 }
 
-/** The send queue has room again, after `publish` was refused because it was full. */
+/** Emitted when a full send queue that rejected a `publish` has room again. */
 export interface EventsDrained {
   readonly type: 'events-drained';
 }
 
-/** This node goes on without a member. */
+/** Emitted when this node carries on without a lagging member. */
 export interface ReceiverLags {
   readonly type: 'receiver-lags';
   readonly name: string;
   /**
    * - `slow`: publishers no longer wait for it.
-   * - `behind`: this node has dropped own events that the member lacks.
-   * - `no-channel`, `no-tcp`: it cannot take a large event.
+   * - `behind`: this node has dropped some of its own events before the member got them.
+   * - `no-channel`, `no-tcp`: it can't receive a large event.
    */
   readonly why: 'slow' | 'behind' | 'no-channel' | 'no-tcp';
 }

@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/index.ts';
 import type { PacketAck } from './overlay/send-window.ts';
 import type { Origin, PublishedEvent } from './published-event.ts';
 
-/** Messages of topics. A publisher (origin) is identified by its nodeId. */
+/** Pub/sub messages. A publisher (origin) is identified by its nodeId. */
 export type TopicMessage =
   | TopicLink
   | TopicFlow
@@ -21,28 +21,28 @@ export function isOfTopics(message: { readonly type: string }): message is Topic
   return message.type.startsWith('topic');
 }
 
-/** Opens or closes an overlay link. `degree`: number of links of the sender. By packet. */
+/** Opens or closes an overlay link. `degree` is the sender's link count. Sent as a packet. */
 export interface TopicLink {
   readonly type: 'topic-link';
   readonly step: LinkStep;
   readonly degree: number;
 }
-/** `urge`: a request that is accepted also by a node with enough links. `end`: there is no link. */
+/** `urge`: a request that even a node with enough links accepts. `end`: there is no link. */
 export type LinkStep = 'ask' | 'urge' | 'grant' | 'refuse' | 'end';
 
-/** Events and notes on an overlay link. By packet. */
+/** Events and control information on an overlay link. Sent as a packet. */
 export interface TopicFlow {
   readonly type: 'topic-flow';
-  /** Number of the packet, for its acknowledgement; 0 if it needs none. */
+  /** Packet number to acknowledge; 0 if no acknowledgement is needed. */
   readonly number: number;
   readonly ack: PacketAck | undefined;
-  /** Fill level of the queues behind the sender, 0 … 255. */
+  /** Backpressure: how full the queues behind the sender are, 0 … 255. */
   readonly pressure: number;
   readonly notes: readonly LinkNote[];
   readonly runs: readonly EventRun[];
 }
 
-/** An event that the receiver forwards to the members from nodeId `first` to `last`. By packet. */
+/** An event for the receiver to forward to nodeIds `first` to `last`. Sent as a packet. */
 export interface TopicFanOut {
   readonly type: 'topic-fan-out';
   readonly first: NodeId;
@@ -50,7 +50,7 @@ export interface TopicFanOut {
   readonly runs: readonly [EventRun];
 }
 
-/** The sender's own events, which it sends to every member itself. By channel, from level 1. */
+/** The sender's own events, sent directly to every member over a channel. Needs level 1. */
 export interface TopicDirect {
   readonly type: 'topic-direct';
   /** True if a member may have missed some, so the receiver must announce them on its links. */
@@ -58,7 +58,7 @@ export interface TopicDirect {
   readonly runs: readonly EventRun[];
 }
 
-/** Events of one publisher, in ascending order. */
+/** Events from one publisher, in ascending order. */
 export interface EventRun {
   readonly origin: Origin;
   readonly events: readonly PublishedEvent[];
@@ -70,33 +70,31 @@ export type LinkNote =
   /** Announces events that the sender has (Plumtree's IHAVE). */
   | ({ readonly type: 'have' } & EventRange);
 
-/** Events of one publisher that a node stores without a gap. Empty if `last` < `first`. */
+/** A contiguous range of one publisher's events that a node has. Empty if `last` < `first`. */
 export interface EventRange {
   readonly nodeId: NodeId;
   readonly first: number;
   readonly last: number;
 }
 
-/**
- * Requested events, and the ranges that the sender has. By packet, or by stream if there are many.
- */
+/** Requested events and the sender's ranges. Sent as a packet, or over a stream if large. */
 export interface TopicFetchReply {
   readonly type: 'topic-page';
   readonly ranges: readonly EventRange[];
   readonly runs: readonly EventRun[];
 }
 
-/** Ranges of events that the sender has. By packet, or by stream to a joining node. */
+/** Ranges of events that the sender has. Sent as a packet, or over a stream to a joining node. */
 export interface TopicDigest {
   readonly type: 'topic-digest';
-  /** `greeting`: to a joining node. `question`: requests the ranges of the receiver. */
+  /** `greeting`: sent to a joining node. `question`: requests the receiver's ranges. */
   readonly purpose: 'greeting' | 'question' | 'answer';
   /** 32-bit checksum of all ranges. */
   readonly checksum: number;
   readonly ranges: readonly EventRange[];
 }
 
-/** Requests events. Answered by `topic-page`s. By packet. */
+/** Requests events. Sent as a packet, and answered by `topic-page`s. */
 export interface TopicFetch {
   readonly type: 'topic-want';
   readonly ranges: readonly FetchRange[];
@@ -132,7 +130,7 @@ interface LeavingNotice {
   readonly scope: 'leaving';
 }
 
-/** Reply to a `StartQuestion`. By packet, or by stream if there are many publishers. */
+/** Reply to a `StartQuestion`. Sent as a packet, or over a stream if there are many publishers. */
 export interface TopicStarts {
   readonly type: 'topic-starts';
   readonly scope: StartScope;
@@ -150,7 +148,7 @@ export interface LogStart extends EventRange {
   readonly isCut: boolean;
 }
 
-/** Reply of a publisher: its first event that is still stored, and its last one. */
+/** A publisher's reply: its oldest stored event and its latest one. */
 export interface LogRange {
   readonly type: 'topic-word';
   /** 0, unless the sender predates 0.4 and echoes a `StartQuestion` that it can't answer. */

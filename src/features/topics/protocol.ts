@@ -77,7 +77,7 @@ export class TopicFeature implements Feature {
   readonly #starts: StartFinder;
   readonly #startResponder: StartResponder;
   readonly #replayFetcher: ReplayFetcher;
-  /** Number of events for which the program waits for room. A leaving node waits for them. */
+  /** Events that the application is waiting to enqueue. A leaving node waits for them. */
   waitingEvents = 0;
   /** A valid topic, which is not checked again. */
   #checkedTopic = 'topic';
@@ -114,9 +114,9 @@ export class TopicFeature implements Feature {
   // Commands.
 
   /**
-   * Publishes an event to all members, this one included. Returns its sequence number.
+   * Publishes an event to all members, including this one. Returns its sequence number.
    *
-   * @param hasRoom true if the caller has made sure that the queue may take the event
+   * @param hasRoom true if the caller has already checked that the queue has room
    * @throws UsageError BAD_TOPIC, BAD_OPTION, EVENT_TOO_LARGE; HearsayError QUEUE_FULL
    */
   publish(env: TopicEnv, event: EventToPublish, hasRoom = false): number {
@@ -130,7 +130,7 @@ export class TopicFeature implements Feature {
     return seq;
   }
 
-  /** Throws the errors of `publish` that do not depend on the queue. */
+  /** Validates an event as `publish` does, without checking the queue. */
   check(env: TopicEnv, { topic, body, key = '' }: EventToPublish): void {
     if (topic !== this.#checkedTopic) checkTopic(topic);
     this.#checkedTopic = topic;
@@ -142,30 +142,30 @@ export class TopicFeature implements Feature {
     signer?.checkPermission('publish', topic, env.wallMs);
   }
 
-  /** Returns false if a publisher that can wait should do so. `events-drained` follows. */
+  /** Returns false if publishers that can wait should hold off until `events-drained`. */
   awaitRoom(env: TopicEnv): boolean {
     return this.#publisher.hasUnsent || this.#publishBackpressure.awaitRoom(env);
   }
 
-  /** The stored events of a topic and the gaps before them, each publisher's in order. */
+  /** A topic's stored events and the gaps before them, in order for each publisher. */
   storedEvents(topic: string): Generator<TopicEvent> {
     return this.#origins.replay(topic);
   }
 
-  /** Fetches the replay at full speed from now on, because a listener waits for it. */
+  /** Fetches the rest of the replay at full speed, for a listener that's waiting. */
   hurryReplay(env: TopicEnv): void {
     this.#replayFetcher.isWanted = true;
     this.#replayFetcher.wake(env);
   }
 
-  /** Joins the overlay. Before the first event this saves the time to open links. */
+  /** Joins the overlay. Call it early so the first event needn't wait for links to open. */
   start(env: TopicEnv): void {
     this.#overlay.start(env);
     this.#antiEntropy.start(env);
     if (this.#origins.hasListened) this.#starts.wake(env);
   }
 
-  /** Emits new packs whole from now on, because one parse of a pack is faster than many. */
+  /** Switches to emitting new packs whole, since parsing a pack once is faster. */
   emitPacks(): void {
     this.#origins.hasListened = true;
   }

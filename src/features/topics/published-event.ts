@@ -7,23 +7,20 @@ export interface PublishedEvent {
   /** Last sequence number of this item; above `seq` for a pack or a `skipped` range. */
   readonly last: number;
   /**
-   * - `whole`: with its body.
-   * - `packed`: several consecutive events of one topic, see `event-pack.ts`.
-   * - `skipped`: without a body, because newer events of the same keys have replaced it.
-   * - `named`: without its body, which is too large for a packet. Receivers fetch it.
+   * - `whole`: includes its body.
+   * - `packed`: several consecutive events on one topic; see `event-pack.ts`.
+   * - `skipped`: no body, because newer events with the same keys replaced it.
+   * - `named`: the body is too large for a packet, so receivers fetch it.
    */
   readonly form: 'whole' | 'packed' | 'skipped' | 'named';
   readonly topic: string;
-  /**
-   * Newer events of the same topic and key replace older unsent ones. '' for an event without a
-   * key.
-   */
+  /** Replaces older unsent events with the same topic and key. '' if the event has no key. */
   readonly key: string;
   readonly format: Format;
   readonly body: Uint8Array;
   /** The path so far, if tracing was requested. */
   readonly trace: readonly Hop[] | undefined;
-  /** Only with identities. */
+  /** Only set with signed identities. */
   readonly proof?: Proof | undefined;
   /** Maximum size on the wire. */
   readonly bytes: number;
@@ -121,7 +118,7 @@ export function streamedBytesMax(isSigned: boolean): number {
 
 export const TOPIC_BYTES_MAX = 128;
 export const KEY_BYTES_MAX = 128;
-/** Key of an event without a key. */
+/** Placeholder for events that have no key. */
 export const EMPTY_KEY = '';
 /** The largest value that a channel carries. */
 export const BODY_BYTES_MAX = 2 ** 20;

@@ -16,19 +16,19 @@ export interface AdviceOptions {
   readonly loss: number;
   /** Round-trip time between nodes. */
   readonly rttMs: number;
-  /** Time in which all members should know that a machine has failed. */
+  /** Time limit for all members to detect a machine failure. */
   readonly detectWithinMs: number;
-  /** Maximum bytes that a node sends each second, without headers of IP and UDP. */
+  /** Maximum bytes per second that a node sends, excluding IP and UDP headers. */
   readonly bytesPerSecond: number;
   readonly seed: number;
 }
 
-/** Settings with what they lead to. */
+/** Settings and their measured results. */
 export type MeasuredSettings<S = ProbeSettings> = S & SettingsResult;
 
 interface SettingsResult {
   readonly runs: number;
-  /** Time until all members list a machine as dead that lost power; null if it took too long. */
+  /** Time until all members list a powered-off machine as dead; null if it took too long. */
   readonly meanDetectMs: number | null;
   /** The same in the slowest run. */
   readonly maxDetectMs: number | null;
@@ -38,17 +38,17 @@ interface SettingsResult {
 }
 
 export interface Advice<S = ProbeSettings> {
-  /** The settings found. They may miss a goal if no settings reach both. */
+  /** The recommended settings. They may miss a goal if nothing meets both. */
   readonly chosen: MeasuredSettings<S>;
   readonly isFastEnough: boolean;
   readonly isCheapEnough: boolean;
-  /** Fresh runs of the chosen settings, and those of them that kept the limit of time. */
+  /** Number of fresh runs with the chosen settings, and how many met the time limit. */
   readonly confirmation?: { readonly runs: number; readonly kept: number };
-  /** All measured settings, the fastest first. */
+  /** All measured settings, fastest first. */
   readonly tradeOff: readonly MeasuredSettings<S>[];
 }
 
-/** Yields the runs to simulate, and takes their results. */
+/** Yields the runs to simulate, and receives their results. */
 export type AdviceSearch<S = ProbeSettings> = Steps<Advice<S>>;
 
 type Steps<R> = Generator<readonly DetectOptions[], R, readonly DetectResult[]>;
@@ -72,7 +72,7 @@ export function runSearch<S>(search: AdviceSearch<S>, onRun?: () => void): Advic
   return next.value;
 }
 
-/** Searches for settings of hearsay. */
+/** Searches for hearsay settings that meet the goals. */
 export function searchSettings(options: AdviceOptions): AdviceSearch {
   return searchKnob(options, HEARSAY_KNOB);
 }

@@ -39,7 +39,7 @@ type All = typeof EXPERIMENTS & {
 type CustomDesign = LabProgram | GossipModule<never> | ExampleName;
 type OneOrMore<T> = T | readonly T[];
 
-/** The flags of the command, in camel case. Times are in milliseconds. */
+/** The command's flags, in camel case. Times are in milliseconds. */
 export type ExperimentOptions<N extends keyof All> = {
   readonly runs?: number;
   readonly seed?: number;
@@ -49,7 +49,7 @@ export type ExperimentOptions<N extends keyof All> = {
   ? { readonly [K in keyof S]?: OneOrMore<K extends 'design' ? S[K] | CustomDesign : S[K]> }
   : never);
 
-/** A row of `--json`. It also has each setting that varies. */
+/** A row of the `--json` output, including each setting that varies. */
 export type ExperimentRow<N extends keyof All> =
   All[N] extends Experiment<infer S, infer _R, infer J> ? J & Partial<Omit<S, keyof J>> : never;
 

@@ -82,9 +82,9 @@ export interface SearchOptions extends DesignOptions {
 export interface SearchFinding {
   readonly seed: number;
   readonly message: string;
-  /** What happened in the smallest run that shows it, one sentence per line. */
+  /** What happened in the smallest failing run, one sentence per line. */
   readonly story: string;
-  /** That run. Saved as JSON, it opens with `hearsay playground --run`. */
+  /** The smallest failing run. Save it as JSON to open it with `hearsay playground --run`. */
   readonly scenario: Scenario;
 }
 

@@ -40,7 +40,7 @@ export function converge(
   return own.converge({ ...options, design: own.name as DesignName }, passed);
 }
 
-/** Estimates the same for the heartbeat design with a bitset model, much faster. */
+/** A much faster estimate of `converge` for the heartbeat design, using a bitset model. */
 export function estimateConverge(
   options?: Partial<ModelOptions>,
 ): convergence.ObservedConvergeResult;

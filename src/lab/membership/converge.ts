@@ -21,7 +21,7 @@ export interface ConvergeOptions {
   /** Fraction of packets lost, 0 … 1. */
   readonly loss: number;
   readonly seed: number;
-  /** Number of random others that each node knows at first. Default: all know the first node. */
+  /** Number of random peers each node starts with. Default: all know the first node. */
   readonly peers?: number | undefined;
   /** One-way latency. Default: 1 to 20 ms. */
   readonly latency?: LatencyModel | undefined;
@@ -35,7 +35,7 @@ export interface ConvergeOptions {
   readonly open?: typeof openTrial;
 }
 
-/** A field is null if it did not happen. */
+/** A field is null if the event it measures didn't happen. */
 export interface ConvergeResult {
   readonly design: DesignName;
   readonly mode: HeartbeatMode | null;

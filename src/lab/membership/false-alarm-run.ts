@@ -10,7 +10,7 @@ export interface QuietOptions {
   readonly loss: number;
   readonly seed: number;
   readonly hours: number;
-  /** Members with a closed TCP port that they believe to be open. Default: none. */
+  /** Members whose TCP port is blocked without their knowledge. Default: none. */
   readonly shut?: ShutPorts;
   readonly tuning?: Tuning;
 }

@@ -72,7 +72,7 @@ export class FalseAlarms {
 export interface FalseAlarmCounts {
   readonly falseSuspicions: number;
   readonly falseDeaths: number;
-  /** Number of healthy nodes that believed the alarm. */
+  /** Number of healthy nodes that accepted the false positive. */
   readonly falseSuspicionViews: number;
   readonly falseDeathViews: number;
 }

@@ -14,7 +14,7 @@ export interface FlappingOptions {
   readonly seed: number;
   /** Time between two partitions. Each lasts half of this time. */
   readonly everyMs: number;
-  /** Time in which partitions start. */
+  /** How long new partitions keep starting. */
   readonly forMs: number;
   readonly tuning?: Tuning;
 }

@@ -12,11 +12,11 @@ export interface MassRestartOptions {
   readonly design: DesignName;
   readonly nodes: number;
   readonly seed: number;
-  /** Number of nodes that are seeds for all; default 3. */
+  /** Number of seed nodes; default 3. */
   readonly seedNodes?: number;
   /** All machines restart within this time; default 1,000. */
   readonly withinMs?: number;
-  /** Maximum clock error in both directions; default 10,000. */
+  /** Maximum clock skew in either direction; default 10,000. */
   readonly clockMs?: number;
   readonly tuning?: Tuning;
 }

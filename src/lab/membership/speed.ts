@@ -54,7 +54,7 @@ export class SimulatorBenchmark {
     return this.#runTo(QUIET_SECONDS);
   }
 
-  /** Lets the nodes crash and runs the rest of the time. */
+  /** Crashes the nodes and runs for the remaining time. */
   storm(): SpeedPhase {
     const up = Array.from({ length: this.#trial.size }, (_, node) => node);
     for (let i = 0; i < this.#crash; i++) {

@@ -14,12 +14,12 @@ export interface StarveOptions {
   readonly seed: number;
   /** Default 100. */
   readonly nodes?: number;
-  /** Number of starved nodes, all at the same times; default 10. */
+  /** Number of nodes starved simultaneously; default 10. */
   readonly starved?: number;
   readonly tuning?: Tuning;
 }
 
-/** Counts alarms about nodes without a fault, at nodes without a fault. */
+/** Counts only false positives where both nodes are healthy. */
 export interface StarveResult extends FalseAlarmCounts {
   readonly design: DesignName;
   readonly nodes: number;

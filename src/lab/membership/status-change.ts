@@ -1,7 +1,7 @@
 import type { Peer } from '../../core/index.ts';
 import type { Member, ProbePath } from '../../membership/contract/events.ts';
 
-/** A change of a member's status in the list of one node. */
+/** A change in one node's view of a member's status. */
 export interface StatusChange {
   readonly verdict: Verdict;
   readonly name: string;

@@ -45,9 +45,9 @@ export interface TrialOptions {
    * know only the addresses of the seeds.
    */
   readonly start: 'converged' | 'introduced' | 'seeded';
-  /** Number of nodes that are seeds for all; default: 0 if converged, else 1. */
+  /** Number of seed nodes. Default: 0 if converged, otherwise 1. */
   readonly seedNodes?: number;
-  /** Gives each node this many random others as its seeds instead. */
+  /** Gives each node this many random peers as its seeds instead. */
   readonly peers?: number | undefined;
   /** Start time of each node; only for 'seeded'. Infinity leaves it stopped. Default: 0. */
   readonly startsAtMs?: (node: number) => number;
@@ -58,7 +58,7 @@ export interface TrialOptions {
   readonly bury?: boolean;
 }
 
-/** One-way latency of most experiments: a network of one region. */
+/** One-way latency used by most experiments, typical of a single region. */
 export const LATENCY: LatencyModel = LATENCY_DEFAULT;
 
 /** A simulated cluster of one design. Nodes are numbers, 0 … size − 1. */

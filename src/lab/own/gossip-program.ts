@@ -1,4 +1,4 @@
-/** What a user's file exports, and what it gets. */
+/** Types for writing a custom protocol. */
 /* oxlint-disable typescript/no-explicit-any -- A first program should need no casts. */
 
 /** The exports of a file for `--design`. */
@@ -14,7 +14,7 @@ export interface GossipModule<State = any, Measures extends object = object> {
   readonly faults?: readonly string[] | undefined;
 }
 
-/** The `done` export of a file. It is called once per round, and needs `state()`. */
+/** A file's `done` export. It's called once per round, and needs `state()`. */
 export type GossipDone<State = any> = (world: GossipWorld<State>) => boolean;
 
 /** Any value, because older files may use the name for something else. */
@@ -51,7 +51,7 @@ export type LabProgram<Message = any, Options = any> = (
 
 /** The node that the lab passes to a program. */
 export interface LabNode<Message = any> extends GossipNode<Message> {
-  /** Its number, from 0. */
+  /** The node's index, starting at 0. */
   readonly index: number;
   /** The size of the network. */
   readonly count: number;
@@ -61,26 +61,26 @@ export interface LabNode<Message = any> extends GossipNode<Message> {
   log(...parts: unknown[]): void;
 }
 
-/** A program that needs only a `GossipNode`, which is less work to fake than a `LabNode`. */
+/** A program that needs only a `GossipNode`, which is easier to mock than a `LabNode`. */
 export type GossipProgram<Message = any, Options = any> = (
   node: GossipNode<Message>,
   options: Options,
 ) => GossipAgent<Message>;
 
-/** The clock, the random numbers, the timers and the network of one node. */
+/** One node's clock, random numbers, timers and network. */
 export interface GossipNode<Message = unknown> {
   readonly name: string;
-  /** The other nodes that this one knows at its start. */
+  /** The other nodes that this one knows when it starts. */
   readonly peers: readonly string[];
   /** Milliseconds since the run began. A restart does not reset it. */
   readonly now: number;
-  /** Returns a seeded random number from 0 to below 1. */
+  /** Returns a seeded random number in [0, 1). */
   random(): number;
-  /** Returns at most `count` different items, drawn at random. */
+  /** Returns up to `count` distinct random items. */
   pick<T>(list: Iterable<T>, count: number): T[];
-  /** Sends JSON of up to 64 kB. A copy arrives whole or not at all. */
+  /** Sends up to 64 kB of JSON. The receiver gets a complete copy or nothing. */
   send(name: string, message: Message): void;
-  /** Repeats a function. It begins at a random moment of the first period. */
+  /** Runs a function periodically, starting at a random point in the first period. */
   every(ms: number, run: () => void): void;
   after(ms: number, run: () => void): void;
   /** Adds a line to the playground and to `sim replay`. */
@@ -90,7 +90,7 @@ export interface GossipNode<Message = unknown> {
 /** One running node. The built-in measures and checks use `members` and `values`. */
 export interface GossipAgent<Message = unknown> {
   receive(message: Message, from: string): void;
-  /** A name that is absent is unknown or removed. */
+  /** Omit members that are unknown or removed. */
   members?(): Readonly<Record<string, GossipStatus>>;
   write?(key: string, value: string): void;
   values?(): Readonly<Record<string, unknown>>;

@@ -24,10 +24,10 @@ export interface AskResult extends AskOptions {
   /** Fraction of queried members that answered. */
   readonly share: number;
   readonly why: QueryEnd;
-  /** Time of the median and of the last answer; null without answers. */
+  /** Time of the median and the last answer; null if there were none. */
   readonly medianMs: number | null;
   readonly lastMs: number | null;
-  /** Traffic of the query alone, because membership is silent during the run. */
+  /** Query traffic only: membership sends nothing during the run. */
   readonly bytesPerMember: number;
   readonly packetsPerMember: number;
   /** Maximum number of answers that arrived within 10 ms. */

@@ -10,7 +10,7 @@ import { MessageWheel } from './message-wheel.ts';
 import type { RumorRun, RumorSimulationOptions } from './rumor-simulation.ts';
 import { StopProgress } from './stop-progress.ts';
 
-/** Shortest and longest time that a message travels, in rounds. */
+/** Minimum and maximum message latency, in rounds. */
 export type LatencyRange = readonly [min: number, max: number];
 
 /** Makes the time of an arrival exact to 0.4 % of a round. */

@@ -15,7 +15,7 @@ import type { RumorMode } from '../../systems/rumor/config.ts';
 import { spreadRumors, type RumorMeasure } from './rumor.ts';
 import { roundsInTheory } from './theory.ts';
 
-/** A value with the size of its last digit. */
+/** A value and its precision (the unit of its last digit). */
 export interface ReferenceValue {
   readonly measure: RumorMeasure;
   readonly value: number;
@@ -151,7 +151,7 @@ function mongering(
   };
 }
 
-/** Runs the setting of a reference and compares the results. */
+/** Runs a reference's setting and compares the results. */
 export function compare(reference: Reference, runs: number, seed: number): Comparison[] {
   const { mode, fanout, stop, k, nodes } = reference;
   const { values } = spreadRumors({ mode, fanout, stop, k: k ?? undefined, nodes, runs, seed });

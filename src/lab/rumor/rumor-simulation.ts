@@ -31,14 +31,14 @@ export interface RumorSimulationOptions {
 
 /** Result of one rumor. */
 export interface RumorRun {
-  /** Rounds until all nodes know (rule `none`), or until no node spreads the rumor. */
+  /** Rounds until all nodes have the rumor (rule `none`), or until none is spreading it. */
   readonly rounds: number;
   /** The last round in which a node learned the rumor; 0 if none did. */
   readonly lastTold: number;
   /** Fraction of nodes that never learned the rumor. */
   readonly residue: number;
   readonly messages: number;
-  /** Number of nodes that know, at the start and after each round. */
+  /** Number of informed nodes, at the start and after each round. */
   readonly known: readonly number[];
 }
 

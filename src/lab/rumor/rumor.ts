@@ -7,15 +7,15 @@ import { LatencySimulation, type LatencyRange } from './latency-simulation.ts';
 import { RumorSimulation } from './rumor-simulation.ts';
 import { StopProgress } from './stop-progress.ts';
 
-/** Maximum latency in rounds. Each further round needs memory for its messages. */
+/** Maximum latency in rounds. Each extra round needs memory for its messages. */
 export const LATENCY_MAX = 100;
 
-/** Random numbers have 32 bits, which is too coarse for more. */
+/** 32-bit random numbers are too coarse for larger clusters. */
 export const RUMOR_NODES_MAX = 1_000_000_000;
 
 export interface RumorOptions {
   readonly mode: RumorMode;
-  /** Number of contacts of a node in each round. */
+  /** Number of peers each node contacts per round. */
   readonly fanout: number;
   readonly stop: StopRuleName;
   /** Parameter of the stop rule, if it has one. */
@@ -23,14 +23,14 @@ export interface RumorOptions {
   readonly nodes: number;
   /** Probability that a message is lost, 0 to below 1. Default: 0. */
   readonly loss?: number;
-  /** Time that a message travels, in rounds. Default: none, everything arrives in its round. */
+  /** Message latency in rounds. By default, messages arrive in the round they're sent. */
   readonly latency?: LatencyRange | undefined;
   /** Number of runs, with the seeds `seed`, `seed` + 1, … */
   readonly runs: number;
   readonly seed: number;
 }
 
-/** A field is null if it did not happen. */
+/** A field is null if the event it measures didn't happen. */
 export interface RumorResult {
   readonly mode: RumorMode;
   readonly fanout: number;
@@ -40,7 +40,7 @@ export interface RumorResult {
   readonly loss: number;
   readonly latency: LatencyRange | null;
   readonly runs: number;
-  /** Rounds until all nodes know (rule `none`), or until no node spreads the rumor. */
+  /** Rounds until all nodes have the rumor (rule `none`), or until none is spreading it. */
   readonly roundsMean: number;
   readonly roundsSd: number | null;
   readonly roundsMax: number;
@@ -58,7 +58,7 @@ export type RumorMeasure = 'rounds' | 'lastTold' | 'residue' | 'messagesPerNode'
 export interface RumorSample {
   readonly result: RumorResult;
   readonly values: Readonly<Record<RumorMeasure, Float64Array>>;
-  /** Mean fraction of nodes that know, at the start and after each round. */
+  /** Mean fraction of informed nodes, at the start and after each round. */
   readonly known: readonly number[];
 }
 

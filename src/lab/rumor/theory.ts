@@ -21,8 +21,8 @@ export interface Prediction {
 }
 
 /**
- * Rounds until all nodes know, up to a constant that grows with the loss; undefined if there is no
- * formula.
+ * Rounds until all nodes have the rumor, up to a constant that grows with the loss; undefined if
+ * there is no formula.
  *
  * @param loss probability that a message is lost; a pull needs two messages
  */

@@ -1,6 +1,6 @@
 import { milliseconds, quantile } from '../statistics.ts';
 
-/** Shares of the live nodes that know of a change. 0 stands for the first node. */
+/** Percentages of live nodes that know of a change. 0 means the first node. */
 export const SPREAD_PERCENTS: readonly number[] = [
   ...Array.from({ length: 20 }, (_, i) => 5 * i),
   99,
@@ -10,14 +10,14 @@ export const SPREAD_PERCENTS: readonly number[] = [
 /** The shares that have a measure of their own, such as `crashKnown90Ms`. */
 export const KNOWN_PERCENTS: readonly number[] = [50, 90, 99, 100];
 
-/** How the live nodes learned of all changes of one kind, in milliseconds after the change. */
+/** How soon live nodes learned of each change of one kind, in ms after the change. */
 export interface SpreadTimes {
   /**
-   * Time until each of `SPREAD_PERCENTS` knew of the slowest change. Null: a change did not reach
-   * so many nodes.
+   * Time for the slowest change to reach each of `SPREAD_PERCENTS`; null if a change never reached
+   * that many nodes.
    */
   readonly slowestMs: readonly (number | null)[];
-  /** Quantiles of the times of all nodes, for `SPREAD_PERCENTS`. Null: these nodes never knew. */
+  /** Quantiles of all nodes' times, at `SPREAD_PERCENTS`; null if those nodes never found out. */
   readonly quantilesMs: readonly (number | null)[];
 }
 

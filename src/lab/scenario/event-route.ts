@@ -12,7 +12,7 @@ export interface EventRoute {
   readonly event: number;
   readonly publisher: string;
   readonly publishedMs: number;
-  /** The first copy at each other node, by time. */
+  /** The first copy that each other node received, in time order. */
   readonly receipts: readonly EventReceipt[];
   /** Nodes without the event. */
   readonly missing: readonly string[];
@@ -24,13 +24,13 @@ export interface EventReceipt {
   readonly from: string;
   /** Milliseconds after publishing. */
   readonly afterMs: number;
-  /** Links between the publisher and this node on the way of the first copy. */
+  /** Hops that the first copy took from the publisher. */
   readonly hops: number;
-  /** Number of copies until the end of the run. */
+  /** Total copies received during the run. */
   readonly copies: number;
 }
 
-/** @param number in the order of publishing, from 1 */
+/** @param number the event's position in publishing order, starting at 1 */
 export function recordEventRoute(scenario: Scenario, number: number): EventRoute {
   let names: readonly string[] = [];
   let recorder = new EventRecorder(0, scenario.design);

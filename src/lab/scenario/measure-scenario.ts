@@ -28,8 +28,8 @@ import { ValueSpread } from './value-spread.ts';
 import type { OwnOutcome } from '../own/own-run.ts';
 
 /**
- * Measured values by name. Null: it did not happen within the run. A value is missing if the
- * scenario has no such fault.
+ * Measured values by name. A value is null if the event didn't happen during the run, and absent if
+ * the scenario has no such fault.
  */
 export type Measures = Readonly<Record<string, number | null>>;
 
@@ -84,7 +84,7 @@ export function measureScenario(
   };
 }
 
-/** Subscribes to the run. The returned function gives the results at its end. */
+/** Subscribes to the run. Call the returned function at the end to get the results. */
 export function startMeasures(
   run: ObservedRun,
   scenario: Scenario,

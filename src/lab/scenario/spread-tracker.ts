@@ -197,7 +197,7 @@ export class SpreadTracker {
   }
 }
 
-/** False for the design with nothing but one piece of news. */
+/** False for the `rumor` design, which only spreads a single update. */
 export function hasMemberLists({ design }: Scenario): boolean {
   return design !== 'rumor';
 }

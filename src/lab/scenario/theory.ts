@@ -20,17 +20,17 @@ export interface Expectation {
 }
 
 /**
- * - `ping-ack`: one ping and one ack for each node and probe interval (SWIM, Das et al. 2002).
+ * - `ping-ack`: one ping and one ack per node per probe interval (SWIM, Das et al. 2002).
  * - `first-probe`: one interval until a node probes the member, and one until the probe fails (also
- *   SWIM). A watcher probes a crashed process at once, and is refused.
+ *   SWIM). A watcher probes a crashed process immediately, and is refused.
  * - `suspicion`: after that, the suspicion timeout (Lifeguard, Dadgar et al. 2017).
  * - `flooding`: hops in a random graph with 6 to 8 links. ln n / ln 7 if all links are equally
- *   fast, up to 1.25 ln n if they differ much (Bhamidi, van der Hofstad, Hooghiemstra 2010).
+ *   fast, up to 1.25 ln n if they vary widely (Bhamidi, van der Hofstad, Hooghiemstra 2010).
  * - `heartbeat`: the timeout after the last heartbeat, which is up to one interval older than the
  *   crash and needs time to spread (van Renesse et al. 1998).
- * - `push`: the seed soon knows all. Its list then spreads like a rumor in rounds without a common
- *   start: 2 ln n / fanout rounds (Janson 1999).
- * - `push-pull`: the seed also answers, so the second round is enough.
+ * - `push`: the seed soon knows every node. Its list then spreads like a rumor in unsynchronized
+ *   rounds: 2 ln n / fanout rounds (Janson 1999).
+ * - `push-pull`: the seed also replies, so two rounds are enough.
  */
 export type Formula =
   | 'ping-ack'
@@ -41,7 +41,7 @@ export type Formula =
   | 'push'
   | 'push-pull';
 
-/** By the name of the measure. */
+/** Keyed by measure name. */
 export type Expectations = Readonly<Record<string, Expectation>>;
 
 type Crash = Extract<ScenarioFault, { readonly type: 'crash' | 'power-off' }>;
@@ -66,7 +66,7 @@ export function expectedMeasures(scenario: Scenario): Expectations {
   return Object.fromEntries(Object.entries(expected).filter(isInTime));
 }
 
-/** True if the mean of the values is over three standard errors outside of the expected range. */
+/** True if the mean is more than three standard errors outside the expected range. */
 export function isUnexpected(expected: Expectation, values: ArrayLike<number>): boolean {
   if (values.length < VALUES_MIN) return false;
   // The sample alone is too regular if it has none of the rare long times.

@@ -10,8 +10,8 @@ import { hasMemberLists } from './spread-tracker.ts';
 import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 
 /**
- * `unsound`: alive with that quality. `unknown`: not in the list yet. `down`: the viewer itself
- * does not run.
+ * `unsound`: alive but degraded. `unknown`: not in the list yet. `down`: the viewer itself isn't
+ * running.
  */
 export type Opinion = Verdict | 'unsound' | 'unknown' | 'down';
 
@@ -25,7 +25,7 @@ export interface OpinionSpan {
 export interface Timeline {
   readonly member: string;
   readonly untilMs: number;
-  /** One after the other for each viewer, without gaps. The member itself has none. */
+  /** Consecutive spans for each viewer. The member itself has none. */
   readonly spans: readonly OpinionSpan[];
   /** The first suspicion and the first death of each incarnation of the member. */
   readonly alarms: readonly Alarm[];
@@ -49,7 +49,7 @@ interface Change {
   readonly path?: ProbePath | undefined;
 }
 
-/** @param member default: the member that the others doubted for the longest time */
+/** @param member default: the member that was suspected or listed as dead the longest */
 export function recordTimeline(
   scenario: Scenario,
   member?: string,

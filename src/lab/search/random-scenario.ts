@@ -38,12 +38,13 @@ export interface RandomScenarioOptions {
   readonly design: string;
   /** Name of the running program. */
   readonly build: string;
-  /** Default: random, 2 … 40, mostly few. */
+  /** Default: random, 2 … 40, favouring small clusters. */
   readonly nodes?: number;
   /**
-   * `half-broken`: only a minority of three or more nodes has faults, and must harm no other node.
+   * `half-broken`: in a cluster of three or more, only a minority has faults, and it must not harm
+   * the rest.
    * `cache`: short runs of nodes that use only a cache, with all kinds of faults.
-   * `bursts`: many of 36 to 64 members change at once, and must agree again within seconds.
+   * `bursts`: many of 36 to 64 members change at once, and must converge within seconds.
    * Default: `all`, in which some scenarios have a broken minority, and some a cache.
    */
   readonly faults?: FaultSet;

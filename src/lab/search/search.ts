@@ -21,7 +21,7 @@ export function searchSeed(options: RandomScenarioOptions): SeedResult {
   return { seed: options.seed, scenario, outcome, violation: firstViolation(outcome) };
 }
 
-/** Returns the first violation. An exception counts first, because it ended the run. */
+/** Returns the first violation. An exception takes precedence, because it ended the run. */
 export function firstViolation({ failure, violations }: Outcome): Violation | undefined {
   if (failure === undefined) return violations[0];
   const { atMs, node, text } = failure;

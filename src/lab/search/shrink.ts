@@ -29,14 +29,14 @@ export interface ShrinkOptions {
   readonly runsMax?: number;
   /** Called before each run. */
   readonly onRun?: (runs: number) => void;
-  /** Returns undefined for a scenario that is of no use. Default: runs a design of the lab. */
+  /** Returns undefined to skip a scenario. Default: runs one of the lab's designs. */
   readonly run?: (scenario: Scenario) => Outcome | undefined;
 }
 
 /** Yields each scenario to run, and takes its outcome: undefined if it cannot run. */
 type Steps<Result = void> = Generator<Scenario, Result, Outcome | undefined>;
 
-/** Shrinks a scenario. Its first violation must be that of `checker`. */
+/** Shrinks a scenario whose first violation comes from `checker`. */
 export function shrink(scenario: Scenario, checker: string, options: ShrinkOptions = {}): Shrunk {
   const steps = shrinkSteps(scenario, checker, options);
   const { run = outcomeOf } = options;

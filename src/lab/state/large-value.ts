@@ -10,7 +10,7 @@ import { largeBytes } from './large-bytes.ts';
 import { milliseconds, quantile, sorted } from '../statistics.ts';
 
 export interface LargeValueOptions {
-  /** Number of members besides the author. */
+  /** Number of members, excluding the writer. */
   readonly readers: number;
   /** 0: no large value, for comparison. */
   readonly valueBytes: number;

@@ -21,7 +21,7 @@ export function sweepSync(
   });
 }
 
-/** The cheapest strategy from this number of differences on. */
+/** The cheapest strategy at or above this number of differences. */
 export interface CheapestFrom {
   readonly differences: number;
   readonly strategy: SyncStrategy;

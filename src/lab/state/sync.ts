@@ -31,9 +31,9 @@ export type SyncStrategy = (typeof SYNC_STRATEGIES)[number];
 
 /** Entries of the two nodes. */
 export interface SyncLoad {
-  /** Number of entries at each node. With an odd number of differences, one node has one less. */
+  /** Entries per node. With an odd number of differences, one node has one fewer. */
   readonly facts: number;
-  /** Number of entries that only one node has, half of them at each; at most 2 · `facts`. */
+  /** Entries that only one node has, split evenly between the two; at most 2 · `facts`. */
   readonly differences: number;
   /** Number of owners; default 100. */
   readonly owners?: number | undefined;

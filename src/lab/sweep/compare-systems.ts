@@ -5,7 +5,7 @@ import { DESIGN_NAMES, type DesignName } from '../membership/trial.ts';
 import { planSweep, withDesignKeys, type SweepPlan, type SweepValue } from './sweep-plan.ts';
 import type { SweepOptions } from './sweep-plan.ts';
 
-/** In the order of tables: this library first, the textbook last. */
+/** In table order: this library first, the textbook protocol last. */
 export const COMPARED_DESIGNS: readonly DesignName[] = [
   ...DESIGN_NAMES.filter((name) => name !== 'heartbeat'),
   'heartbeat',
@@ -40,10 +40,10 @@ export const OBSERVED_MS: Readonly<Record<Situation, number>> = {
 
 export interface ComparisonOptions extends Pick<SweepOptions, 'own'> {
   readonly designs: readonly SweepValue[];
-  /** Numbers of nodes. Traffic is measured with each, the rest only with the middle one. */
+  /** Cluster sizes. Traffic is measured at each, and everything else only at the middle one. */
   readonly sizes: readonly SweepValue[];
   readonly seeds: readonly number[];
-  /** Further settings, such as `loss`. Each combination is a comparison of its own. */
+  /** Other settings, such as `loss`. Each combination is compared separately. */
   readonly parameters?: SweepOptions['parameters'];
 }
 
@@ -97,7 +97,7 @@ function checkedSize(size: SweepValue): number {
   );
 }
 
-/** The number of nodes with which faults are simulated. */
+/** The cluster size at which faults are simulated. */
 export function middleOf(sizes: readonly number[]): number {
   return sizes[Math.floor((sizes.length - 1) / 2)]!;
 }

@@ -16,8 +16,8 @@ import { designConfig, TUNING, type CommonSetting } from '../systems/common-sett
 export type SweepValue = number | string | boolean;
 
 /**
- * A parameter with the values that it takes. Parameters that change together are joined: `a+b` with
- * values such as `1+2`.
+ * A parameter and its values. Parameters that change together are joined, as in `a+b` with values
+ * such as `1+2`.
  */
 export interface SweepParameter {
   readonly name: string;
@@ -25,7 +25,7 @@ export interface SweepParameter {
 }
 
 export interface SweepRun {
-  /** Place in the plan. */
+  /** Position in the plan. */
   readonly index: number;
   readonly settings: Readonly<Record<string, SweepValue>>;
   readonly scenario: Scenario;
@@ -34,9 +34,9 @@ export interface SweepRun {
 export interface SweepPlan {
   readonly parameters: readonly SweepParameter[];
   readonly runs: readonly SweepRun[];
-  /** Equal for equal plans, so that results of different plans are not mixed. */
+  /** Identifies the plan, so that results from different plans aren't mixed. */
   readonly id: string;
-  /** Commands that were left out, because not all compared protocols have them. */
+  /** Commands omitted because some of the compared protocols lack them. */
   readonly missingCommands: readonly string[];
 }
 

@@ -27,7 +27,7 @@ export function headOf({ id, parameters, runs }: SweepPlan): SweepHead {
 
 /** The result of one run of a sweep. */
 export interface SweepRow extends ComparisonEnding {
-  /** Place in the plan. */
+  /** Position in the plan. */
   readonly run: number;
   readonly seed: number;
   readonly settings: Readonly<Record<string, SweepValue>>;

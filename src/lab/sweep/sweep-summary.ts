@@ -11,12 +11,12 @@ export interface SettingResult {
 /** Mean and deviation of one measure for one combination of the parameters. */
 export interface SettingSummary {
   readonly settings: Readonly<Record<string, SweepValue>>;
-  /** Number of runs in which it happened. */
+  /** Number of runs that have a value. */
   readonly found: number;
   readonly runs: number;
   readonly mean: number;
   readonly deviation: number;
-  /** Half the width of the 95 % confidence interval of the mean; NaN below two values. */
+  /** Half-width of the 95 % confidence interval of the mean; NaN for fewer than two values. */
   readonly confidence: number;
 }
 
@@ -53,7 +53,7 @@ export function xAxisOf(rows: Settings): string | undefined {
     ?.name;
 }
 
-/** The measure that most people ask for, of those that the scenario has. */
+/** Picks the most commonly wanted measure that the scenario has. */
 export function mainMeasure(rows: readonly Pick<SettingResult, 'measures'>[]): string {
   return (
     MAIN.find((name) => rows.some(({ measures }) => measures[name] !== undefined)) ??

@@ -1,6 +1,6 @@
 import { parseDuration, parseShare } from '../../core/setting-text.ts';
 
-/** Reads a switch, a number, a time such as `5s`, or a share such as `5%`. Other text stays. */
+/** Parses a boolean, number, duration (`5s`) or percentage (`5%`). Other strings are unchanged. */
 export function parseSweepValue(text: string): number | string | boolean {
   if (text === 'true' || text === 'false') return text === 'true';
   const number = Number(text);

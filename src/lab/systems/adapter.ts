@@ -45,7 +45,7 @@ type EntryOf<P> = P extends { loadMembers(env: never, entries: Iterable<infer I>
   ? I
   : never;
 
-/** Changes to a design's defaults. */
+/** Overrides for a design's defaults. */
 export interface Tuning {
   /** Number of peers in a gossip round. */
   readonly fanout?: number | undefined;

@@ -11,9 +11,9 @@ import { isOfTopics, type TopicMessage } from '../../features/topics/messages.ts
 export interface EventBytes {
   /** Event bodies, including all copies. */
   readonly bodies: number;
-  /** Other bytes in packets with bodies: origin, sequence number, topic, notes for the link. */
+  /** Other bytes in packets with bodies: origin, sequence number, topic and link control data. */
   readonly headers: number;
-  /** Messages that contain only announcements (IHAVE) or other notes for the link. */
+  /** Messages that contain only announcements (IHAVE) or other link control data. */
   readonly announcements: number;
   /** Messages that contain only an acknowledgement. */
   readonly acknowledgements: number;

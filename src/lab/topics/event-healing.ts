@@ -22,7 +22,7 @@ export interface EventsHealingOptions {
    * Number of publishers, spread evenly over the cluster, including nodes that crash; default 10.
    */
   readonly origins?: number;
-  /** Events of all origins together; default 10. */
+  /** Total rate across all origins; default 10. */
   readonly eventsPerSecond?: number;
 }
 
@@ -31,26 +31,23 @@ export interface EventsHealingResult {
   readonly loss: number;
   readonly seed: number;
   readonly events: number;
-  /** Number of expected deliveries: events of live origins × live nodes. */
+  /** Number of expected deliveries: events from live origins × live nodes. */
   readonly due: number;
   /** Number of expected deliveries that never happened. */
   readonly lost: number;
   /** Number of deliveries with an unexpected sequence number. */
   readonly disordered: number;
-  /** Number of repeated deliveries. */
+  /** Number of duplicate deliveries. */
   readonly again: number;
   /** Number of reported gaps in the events of live origins. */
   readonly gaps: number;
-  /** Number of events of crashed origins that only some live nodes received. */
+  /** Number of events from crashed origins that only some live nodes received. */
   readonly halfTold: number;
   /** Time from the end of the fault until all live nodes have all events published before. */
   readonly caughtUpMs: number;
-  /** Longest time to the last node, for events published after the fault. */
+  /** Longest time to reach the last node, for events published after the fault. */
   readonly laterMsMax: number;
-  /**
-   * Longest time to the last node, for events of the last ten seconds, when the overlay has
-   * settled.
-   */
+  /** The same for events in the last ten seconds, once the overlay has settled. */
   readonly settledMsMax: number;
   /** Event bodies sent for each delivery to another node, including copies. */
   readonly copiesPerDelivery: number;

@@ -38,7 +38,7 @@ export interface EventsResult {
   readonly events: number;
   /** Event bodies sent for each expected delivery, including copies. */
   readonly copiesPerNode: number;
-  /** The same without the first event of each origin. Below 128 nodes it builds the tree. */
+  /** The same, excluding each origin's first event, which builds the tree below 128 nodes. */
   readonly copiesAfterFirst: number;
   /** Time from publishing to the last delivery: mean and maximum over the events. */
   readonly lastMs: number;

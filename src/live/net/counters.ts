@@ -3,7 +3,7 @@ import type { HostCounters, MessageCounts, PacketCounts } from '../../core/index
 
 /** Counters since the host was opened; see {@link HostCounters}. */
 export class Counters implements HostCounters {
-  /** Inputs of any kind, also rejected ones. Late timers wait for them. */
+  /** Inputs of any kind, including rejected ones. Late timers let pending input go first. */
   inputs = 0;
   datagrams = 0;
   readonly messagesIn: Record<string, MessageCounts> = {};

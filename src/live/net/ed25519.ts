@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto';
 import { SIGNING_KEY_BYTES, type SignatureScheme } from '../../core/index.ts';
 
-/** Ed25519 (RFC 8032) with keys of 32 bytes. The bytes of a key must not change after its use. */
+/** Ed25519 (RFC 8032) with 32-byte keys. Don't modify a key's bytes after using it. */
 export const ed25519: SignatureScheme = {
   publicKeyOf: (privateKey) => {
     const der = createPublicKey(privateKeyObject(privateKey)).export({

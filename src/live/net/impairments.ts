@@ -18,11 +18,11 @@ const LOCAL_NODE = '';
 const UNIMPAIRED = new Network<string>({ latency: { type: 'constant', ms: 0 } });
 
 /**
- * Simulated faults between a live node and its sockets, with the network model of the simulator.
+ * Injects faults between a live node and its sockets, using the simulator's network model.
  *
- * Packets are lost, delayed or cut off. A stream does not lose data: each lost segment delays it,
- * by 200 ms at first and by twice as much each further time. A cut breaks open streams. The system
- * still accepts connections to this node, so a blocked TCP port accepts and closes them.
+ * Packets can be dropped, delayed or blocked. Streams don't lose data: a lost segment adds 200 ms
+ * of delay, doubling with each further loss. A cut breaks open streams. The OS still accepts
+ * connections to this node, so a blocked TCP port accepts and then closes them.
  */
 export class Impairments {
   readonly #random: Random;
@@ -47,7 +47,7 @@ export class Impairments {
   }
 
   /**
-   * Replaces the settings. Undefined or `{}` ends all impairments.
+   * Replaces the settings. Undefined or `{}` clears all impairments.
    *
    * @throws UsageError BAD_OPTION
    */
@@ -67,9 +67,9 @@ export class Impairments {
   }
 
   /**
-   * Simulates a network of several nodes, for what this node sends. Each must simulate the same.
+   * Applies a multi-node network model to outgoing traffic. All nodes must use the same model.
    *
-   * @param self address of this node
+   * @param self this node's address
    */
   simulate(network: Network<Address>, self: Address): void {
     this.#network = network;
@@ -78,7 +78,7 @@ export class Impairments {
     this.#settings = { direction: 'out' };
   }
 
-  /** Returns the delay of a packet in ms. Negative: it is lost. */
+  /** Returns a packet's delay in ms, or a negative number if it's lost. */
   packetMs(direction: Direction, remote: Address): number {
     if (!this.#affects(direction)) return 0;
     if (this.#blocks('udp')) return LOST;
@@ -90,7 +90,7 @@ export class Impairments {
     return this.#affects(direction) ? this.#retransmittedMs(direction, remote) : 0;
   }
 
-  /** Returns the delay until the other machine has refused a connection. */
+  /** Returns how long the other machine takes to refuse a connection. */
   refusalMs(remote: Address): number {
     // A closed port simulates no network, so this node simulates the way back, too.
     const isSimulated = this.#cutTargets === undefined;
@@ -109,8 +109,8 @@ export class Impairments {
   }
 
   /**
-   * Returns undefined if streams with this address work. A cut of one direction also breaks them,
-   * because TCP needs both.
+   * Returns undefined if streams to this address work. A one-way cut also breaks them, because TCP
+   * needs both directions.
    *
    * @param direction `out` if this node opens the stream
    */

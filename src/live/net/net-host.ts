@@ -39,11 +39,11 @@ export interface NetHostOptions<P, M, E> extends Pick<
   readonly onClosed: (() => Promise<void>) | undefined;
 }
 
-/** A node on Node.js: its sockets, and one instance after another that uses them. */
+/** Runs a node on Node.js. It owns the sockets, which successive instances reuse. */
 export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   readonly book: RouteBook;
   readonly counters = new Counters();
-  /** Simulated faults of this node's network. They can be changed at any time. */
+  /** Faults injected into this node's network. They can be changed at any time. */
   readonly impairments: Impairments;
   readonly #options: NetHostOptions<P, M, E>;
   readonly #events = new HostEventQueue<E | HostEvent>();
@@ -56,7 +56,7 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   #instanceCount = 0;
   #stopped: Promise<void> | undefined;
 
-  /** Starts the first instance. Throws the errors of `create`. */
+  /** Starts the first instance. Errors from `create` propagate. */
   constructor(options: NetHostOptions<P, M, E>) {
     const { counters } = this;
     const { book, impairments, sockets } = options;
@@ -97,12 +97,12 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return this.#nodeOptions.address;
   }
 
-  /** True after `stop`, and after the node has stopped by itself. */
+  /** True after `stop`, or once the node has stopped itself. */
   get isStopped(): boolean {
     return this.#stopped !== undefined;
   }
 
-  /** The addresses of its sockets, in the order of the binds. */
+  /** The addresses of its sockets, in bind order. */
   get places(): readonly Address[] {
     return this.#sockets.places;
   }
@@ -116,12 +116,12 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return this.#node.nodeId;
   }
 
-  /** The protocol object of the current instance, for reading. */
+  /** The current instance's protocol object. Treat it as read-only. */
   get protocol(): P {
     return this.#node.protocol;
   }
 
-  /** The clock of `Env.now`: milliseconds with fractions. */
+  /** The clock behind `Env.now`, in fractional milliseconds. */
   get now(): number {
     return performance.now();
   }
@@ -131,12 +131,12 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return this.#node.streams.count;
   }
 
-  /** Rises with each packet and connection that a member has sent to the advertised address. */
+  /** Counts the packets and connections that members have sent to the advertised address. */
   get arrivals(): number {
     return this.counters.packetsIn.message + this.#node.acceptedCount;
   }
 
-  /** IP of this machine in the last connection with a node of another machine. */
+  /** Local IP address of the most recent connection with a node on another machine. */
   get connectedIp(): string | undefined {
     return this.#node.connectedIp;
   }
@@ -146,12 +146,12 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     return this.#options.keyring;
   }
 
-  /** Closes the streams under a key that was removed from the keyring. */
+  /** Closes the streams that use a key removed from the keyring. */
   forgetKey(fingerprint: string): void {
     this.#node.forgetKey(fingerprint);
   }
 
-  /** Throws the command's own errors, and NOT_RUNNING after the end. */
+  /** Rethrows the command's errors. Throws NOT_RUNNING once the node has stopped. */
   call<R>(command: (protocol: P, env: Env<M, E>) => R): R {
     this.#checkRunning();
     return this.#node.runner.command((protocol, env) =>
@@ -160,8 +160,8 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   }
 
   /**
-   * Listeners get an event after its handler has returned and the handler's messages are sent. They
-   * may call the host: new events wait until all listeners have the current one.
+   * Listeners get an event after its handler has returned and its messages are sent. They may call
+   * the host: new events are queued until every listener has seen the current one.
    */
   on(listener: (event: E | HostEvent) => void): () => void {
     return this.#events.listen(listener);
@@ -182,8 +182,8 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   }
 
   /**
-   * Changes the advertised address, for hosts opened with `advertise`. `env.self` is then another
-   * route, and the protocol must announce it.
+   * Changes the advertised address, for hosts opened with `advertise`. `env.self` becomes a new
+   * route, which the protocol must announce.
    *
    * Throws NOT_RUNNING.
    */
@@ -198,8 +198,8 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   }
 
   /**
-   * Like `readdress`, for an address with other sockets of the same IPs. The earlier sockets stay
-   * open, because members use them until they know the new address.
+   * Like `readdress`, but with new sockets on the same IPs. The old sockets stay open, because
+   * members use them until they learn the new address.
    */
   moveTo(sockets: Sockets, address: Address): void {
     this.readdress(address);
@@ -212,12 +212,12 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
     this.renewStreams();
   }
 
-  /** Call after `readdress` if the connections still work: they name the earlier address. */
+  /** Call after `readdress` if the connections still work, since they carry the old address. */
   renewStreams(): void {
     this.#node.streams.renew();
   }
 
-  /** Sends an event of the host, or of the code around it, to all listeners. */
+  /** Emits an event from the host or its owner to all listeners. */
   tell(event: HostEvent): void {
     this.#events.push(event);
     // During a handler the event waits, because the handler's own events come at its end.

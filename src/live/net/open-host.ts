@@ -20,7 +20,7 @@ import { acceptsPlain, keyringOf, type NodeKey } from './secret.ts';
 import { closeSockets, openSockets, type Bind, type Transport } from './sockets.ts';
 import type { StreamTls } from './stream-tls.ts';
 
-/** Address of a host, known before its protocol object exists. */
+/** A host's address, available before its protocol object is created. */
 export interface Place {
   /** Advertised address, with the real port. */
   readonly address: Address;
@@ -32,7 +32,7 @@ export interface OpenHostOptions<C, M, E, S, P extends Protocol<M, E> & Membersh
   readonly design: Design<C, M, E, S, P>;
   /** Called for each instance. */
   readonly config: (place: Place) => C;
-  /** Name of the cluster. Nodes with another name are rejected. */
+  /** Cluster name. Nodes with a different one are rejected. */
   readonly cluster: string;
   /** Local address, or one for each IP family. Port 0: any free port, the same for both. */
   readonly bind: Bind | readonly Bind[];
@@ -43,9 +43,9 @@ export interface OpenHostOptions<C, M, E, S, P extends Protocol<M, E> & Membersh
    * network interface if it is 0.0.0.0 or `::`.
    */
   readonly advertise?: { readonly ip: string; readonly port?: number };
-  /** Key for encryption: base64 of 32 bytes. Of several keys the first encrypts, all decrypt. */
+  /** Encryption key: 32 bytes in base64. With several, the first encrypts and all decrypt. */
   readonly secret?: string | readonly string[];
-  /** Instead of `secret`. Several hosts can use the same keyring one after another. */
+  /** Alternative to `secret`. Successive hosts can reuse a keyring. */
   readonly keyring?: Keyring<NodeKey>;
   /** Returns the current certificates for streams. Default: no TLS. */
   readonly tls?: (() => StreamTls | undefined) | undefined;
@@ -53,9 +53,9 @@ export interface OpenHostOptions<C, M, E, S, P extends Protocol<M, E> & Membersh
   readonly compress?: boolean;
   /** True if sockets and timers do not keep the process alive. */
   readonly unref?: boolean | undefined;
-  /** Allows other addresses than loopback without a secret. Default false. */
+  /** Allows non-loopback addresses without a secret. Default false. */
   readonly insecure?: boolean;
-  /** Seed for the random numbers of the protocol. Default: random. NodeIds are always random. */
+  /** Seed for the protocol's random numbers. Default: random. NodeIds are always random. */
   readonly seed?: number;
   /** Returns the records of earlier instances. Called for each instance. */
   readonly saved?: () => Iterable<LogRecord>;
@@ -73,11 +73,11 @@ export interface OpenHostOptions<C, M, E, S, P extends Protocol<M, E> & Membersh
 }
 
 /**
- * Opens sockets and starts a node. Its first events come in the next turn of the event loop, so the
- * caller can add listeners before.
+ * Opens sockets and starts a node. Its first events arrive on the next turn of the event loop, so
+ * the caller has time to add listeners.
  *
- * Rejects with BAD_OPTION, BAD_SECRET, NOT_LOOPBACK, PORT_IN_USE, ADDRESS_UNAVAILABLE, and with
- * errors of the design's `create`.
+ * Rejects with BAD_OPTION, BAD_SECRET, NOT_LOOPBACK, PORT_IN_USE, ADDRESS_UNAVAILABLE, or an error
+ * from the design's `create`.
  */
 export async function openHost<C, M, E, S, P extends Protocol<M, E> & Membership>(
   options: OpenHostOptions<C, M, E, S, P>,
@@ -174,7 +174,7 @@ function advertisedPlace(
   return { address: place, claims, packetBytesMax };
 }
 
-/** Data of a design that all nodes of the process share, so that equal data is stored once. */
+/** Data shared by all of a design's nodes in this process, to avoid storing duplicates. */
 export interface SharedDesign<M, S> {
   readonly book: RouteBook;
   readonly shared: S;

@@ -38,7 +38,7 @@ export function drawSecretBeside(keys: readonly RingKey[]): string {
 }
 
 /**
- * Parses a secret: base64 of 32 random bytes. Passwords are refused, because they can be guessed.
+ * Parses a secret: 32 random bytes in base64. Passwords are rejected, since they can be guessed.
  *
  * @throws UsageError BAD_SECRET
  */

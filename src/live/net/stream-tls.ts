@@ -10,16 +10,16 @@ import { CertificateChain } from './certificate-chain.ts';
 import { checkedSecureContext, nodeTls } from './secure-context.ts';
 import { trialHandshake } from './trial-handshake.ts';
 
-/** PEM texts. */
+/** PEM-encoded strings. */
 export interface TlsTexts {
   readonly cert: string;
   readonly key: string;
   readonly ca: string;
 }
 
-/** Checked certificate, key and authorities of a node. */
+/** A node's validated certificate, key and CAs. */
 export class StreamTls {
-  /** End of the certificate or of an authority, whichever is first, in ms since 1970. */
+  /** Earliest expiry of the certificate or a CA, in ms since 1970. */
   readonly expiresMs: number;
   readonly #secureContext: SecureContext;
   readonly #chain: CertificateChain;
@@ -41,7 +41,7 @@ export class StreamTls {
     refuseIf(trialHandshake.faultOf(options));
   }
 
-  /** Says which certificate is outside its validity now, if any. */
+  /** Describes any certificate that has expired or isn't valid yet. */
   periodFault(): string | undefined {
     return this.#chain.periodFault();
   }
@@ -51,7 +51,7 @@ export class StreamTls {
     refuseIf(this.periodFault());
   }
 
-  /** Node.js sends written data only after it has verified the other certificate. */
+  /** Node.js holds back written data until it has verified the peer's certificate. */
   dial(route: TcpNetConnectOpts): TLSSocket {
     return nodeTls().connect({
       ...route,
@@ -61,7 +61,7 @@ export class StreamTls {
     });
   }
 
-  /** The result needs a {@link TlsSession}, which verifies the other certificate. */
+  /** The result needs a {@link TlsSession}, which verifies the peer's certificate. */
   accept(socket: Socket): TLSSocket {
     const { TLSSocket } = nodeTls();
     const options = { isServer: true, requestCert: true, rejectUnauthorized: true };

@@ -148,17 +148,17 @@ export interface HearsayConfig extends ProtocolOptions {
   readonly name: string;
   readonly tags: Tags;
   readonly seeds: readonly Address[];
-  /** True if there are seeds without a known address yet. The node waits for them. */
+  /** True if some seeds have no known address yet. The node waits for them. */
   readonly awaitsSeeds: boolean;
-  /** Members that the previous instance knew. Asked a few times, like those in the log. */
+  /** Members that the previous instance knew. Tried a few times, like those in the log. */
   readonly knownAddresses: readonly Address[];
   /** `no` if the TCP port of this node is known to be closed to others. */
   readonly streams: Streams;
-  /** Signs all that this node sends, and demands the same of others. Default: no signatures. */
+  /** Signs everything this node sends, and requires others to do the same. Default: unsigned. */
   readonly identity?: Identity | undefined;
 }
 
-/** Half of the time that `docker stop` gives a container. */
+/** Half of the grace period of `docker stop`. */
 export const LEAVE_TIMEOUT_MS = 5000;
 
 /** `lan`: the defaults. `wan` and `local` follow the presets of memberlist. */
@@ -184,7 +184,7 @@ function presetOf(preset: Preset): Omit<HearsayConfig, 'name'> {
 }
 
 /**
- * Completes options with a preset, and checks them. An option that is undefined has its default.
+ * Fills in missing or undefined options from a preset, and validates the result.
  *
  * @throws UsageError BAD_OPTION or TAGS_TOO_LARGE
  */
@@ -262,13 +262,13 @@ export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX, what = 't
   }
 }
 
-/** @throws UsageError BAD_OPTION if the option `zones` is on and the tags name no usable zone */
+/** @throws UsageError BAD_OPTION if `zones` is on and the tags have no valid zone */
 export function checkZone({ zones }: Pick<HearsayConfig, 'zones'>, tags: Tags): void {
   const problem = zones ? zoneProblem(tags) : undefined;
   if (problem !== undefined) throw new UsageError('BAD_OPTION', `tags: ${problem}`);
 }
 
-/** Says why the tag `zone` does not suit the option `zones`. Undefined if it does. */
+/** Explains why the `zone` tag isn't valid for the `zones` option; undefined if it is. */
 export function zoneProblem(tags: Tags): string | undefined {
   const zone = zoneOf({ tags });
   if (zone === '')

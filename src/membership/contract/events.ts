@@ -132,7 +132,7 @@ export type MembershipEvent =
       readonly accusers: readonly Accusation[];
       /** The failed probe, if this node itself suspects the member. */
       readonly path: ProbePath | undefined;
-      /** True if the member was suspected before, and accusers were added. */
+      /** True if the member was already suspected, and this only adds accusers. */
       readonly again: boolean;
     }
   /** A suspected member has refuted the suspicion. */
@@ -140,7 +140,7 @@ export type MembershipEvent =
       readonly type: 'member-refuted';
       readonly member: Member;
       readonly before: Member;
-      /** Duration of the suspicion at this node. */
+      /** How long this node suspected the member. */
       readonly afterMs: number;
     }
   /** Tags, address or `streams` changed. */
@@ -155,7 +155,7 @@ export type MembershipEvent =
       readonly start: number;
       /** Sender of the last one. */
       readonly from: Address;
-      /** Number since the last such event. */
+      /** Occurrences since the last such event. */
       readonly count: number;
     }
   /** A joining node was ignored, because it advertises the address of this node. */
@@ -186,7 +186,7 @@ export interface Undelivered {
   readonly map: readonly string[];
 }
 
-/** Events of identities. A fault is reported at most once a minute. */
+/** Events about signed identities. A problem is reported at most once a minute. */
 export type IdentityEvent =
   /** A certificate or the trust has changed, so a member may have another role. */
   | { readonly type: 'roles-changed' }

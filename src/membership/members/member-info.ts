@@ -3,10 +3,10 @@ import type { NodeId, Peer, Proof, Status } from '../../core/index.ts';
 import type { Accusation } from './accusation.ts';
 
 /**
- * Data of a member that only the member itself can change.
+ * The data that only the member itself can change.
  *
- * An *instance* is (generation, nodeId). Its incarnation rises with each change of the data and
- * each refutation, so equal (instance, incarnation) means equal content.
+ * An *instance* is (generation, nodeId). Its incarnation increases with each change or refutation,
+ * so (instance, incarnation) uniquely identifies the content.
  */
 export interface MemberInfo {
   readonly name: string;
@@ -15,7 +15,7 @@ export interface MemberInfo {
   readonly peer: Peer;
   /** Start time of this instance in whole milliseconds since 1970, 0 … 2^48 − 1. */
   readonly generation: number;
-  /** First generation that this instance announced. Never raised. */
+  /** First generation that this instance announced. It never increases. */
   readonly firstGeneration: number;
   /** 0 … 2^32 − 1. */
   readonly incarnation: number;
@@ -23,18 +23,18 @@ export interface MemberInfo {
   readonly streams: Streams;
   /** At most {@link TAGS_BYTES_MAX} bytes in total. */
   readonly tags: Tags;
-  /** Slot of the name in the {@link MemberInterner}. −1: no view of this process has the member. */
+  /** The name's slot in the {@link MemberInterner}; −1 if no view in this process has it. */
   readonly slot: number;
   /** Maximum size on the wire. Computed once, by the codec. */
   readonly bytes: number;
   /** 32-bit hash of (name, instance, incarnation). Checksums are sums of these hashes. */
   readonly hash: number;
-  /** Only with identities. It also covers `left` and `evicted`; the evicting member signs that. */
+  /** Only with signed identities. Also covers `left` and `evicted`, which the evictor signs. */
   readonly proof?: Proof | undefined;
 }
 
 /**
- * Information about one member as gossip carries it: its own data and what others observed.
+ * What gossip carries about one member: its own data and what others observed.
  *
  * Immutable, because all views and packets share one object.
  */

@@ -60,15 +60,15 @@ export interface Grant extends NamedKey {
   readonly endsByTrust?: boolean;
 }
 
-/** A grant with the signature of an authority. */
+/** A grant signed by an authority. */
 export interface Certificate extends Grant {
   readonly signature: Uint8Array;
 }
 
 export const FULL_ROLE: Role = { publish: ['*'], write: ['*'], evict: true };
-/** A packet has room for such a certificate beside the largest member update or entry. */
+/** Small enough to fit in a packet with the largest member update or entry. */
 export const CERTIFICATE_BYTES_MAX = 400;
-/** Latest end of a period of validity: the year 10889. */
+/** Latest possible expiry: the year 10889. */
 export const NO_EXPIRY_MS = 2 ** 48 - 1;
 const VERSION = 1;
 
@@ -102,7 +102,7 @@ export function isIssuedBy(
   return scheme.verify(signedPart(certificate), certificate.signature, authorityPublicKey);
 }
 
-/** A node of an allow list presents only its name and key. */
+/** A node on an allow list presents only its name and key. */
 export function encodeCertificate(certificate: Certificate | NamedKey): Uint8Array {
   const to = new ByteWriter(CERTIFICATE_BYTES_MAX);
   writeGrant(certificate, to);
@@ -116,7 +116,7 @@ export function decodeCertificate(bytes: Uint8Array): Certificate | undefined {
   return decoded && 'signature' in decoded ? decoded : undefined;
 }
 
-/** Decodes both results of {@link encodeCertificate}. */
+/** Decodes either form that {@link encodeCertificate} produces. */
 export function decodePresented(bytes: Uint8Array): Certificate | NamedKey | undefined {
   const from = new ByteReader(bytes);
   if (from.u8() !== VERSION || bytes.length > CERTIFICATE_BYTES_MAX) return undefined;

@@ -1,4 +1,4 @@
-/** Reasons to refuse an identity or its data. Never reordered: the index is on the wire. */
+/** Reasons to reject an identity or its data. Don't reorder: the index is sent on the wire. */
 export const IDENTITY_FAULTS = {
   missing: 'the sender has no identity, but the receiver demands one',
   unexpected: 'the sender has an identity, but the receiver uses none',
@@ -17,8 +17,8 @@ export const IDENTITY_FAULTS = {
 export type IdentityFault = keyof typeof IDENTITY_FAULTS;
 
 /**
- * Returns the reason under which rejected input is counted and reported. A fault of a key gets
- * another one if the key is that of an item's author, because the sender may be correct.
+ * Returns the reason used to count and report rejected input. A bad key gets a separate reason if
+ * it belongs to an item's author, because the sender may not be at fault.
  */
 export function rejectionReason(fault: IdentityFault, isSender: boolean): string {
   const isOfAuthor = !isSender && !FAULTS_OF_DATA.includes(fault);

@@ -32,7 +32,7 @@ export const RIGHTS: Readonly<Record<Right, RightDefinition>> = {
   adapters: { verb: 'take part in', target: 'adapters', routes: ['PUT /v1/state/{key}'] },
 };
 
-/** Names of handlers with this prefix belong to the library. */
+/** Handler names with this prefix are reserved for the library. */
 export const OWN_PREFIX = 'hearsay:';
 /** Adapters name their handlers, keys, topics and rings with this prefix. */
 export const ADAPTER_PREFIX = 'hearsay/';

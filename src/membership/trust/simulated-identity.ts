@@ -17,7 +17,7 @@ export const simulatedScheme: SignatureScheme = {
   verify: (data, signature, publicKey) => equalBytes(signature, checksumOf(data, publicKey)),
 };
 
-/** Returns an identity with a certificate of the one simulated authority. Default: all rights. */
+/** Returns an identity certified by the simulated authority. Default: all rights. */
 export function simulatedIdentity(
   name: string,
   grant: Partial<Grant> = {},

@@ -7,7 +7,7 @@ import { IDENTITY_FAULTS, type IdentityFault } from './identity-faults.ts';
 export interface Identity {
   readonly scheme: SignatureScheme;
   readonly privateKey: Uint8Array;
-  /** Undefined if the allow list has this node. */
+  /** Undefined if this node is on the allow list. */
   readonly certificate?: Certificate | undefined;
   readonly trust: Trust;
 }
@@ -19,11 +19,11 @@ export interface Trust {
   readonly members?: readonly AllowedMember[] | undefined;
   /** Public keys of nodes and authorities. */
   readonly revoked?: readonly Uint8Array[] | undefined;
-  /** Replaces a {@link isBlank blank} role in a certificate. Default: it stays. */
+  /** Replaces a {@link isBlank blank} role in a certificate. By default it stays blank. */
   readonly blankRole?: Role | undefined;
 }
 
-/** Data that a new trust has removed. */
+/** What a change to the trust settings removed. */
 export interface TrustChange {
   /** Names of live members. */
   readonly members: readonly string[];
@@ -41,7 +41,7 @@ export interface AllowedMember extends TrustedKey {
   readonly role: Role;
 }
 
-/** Returns the rights of a key, whatever the time is. */
+/** Returns a key's rights, ignoring their validity period. */
 export function grantOf(
   presented: Certificate | NamedKey,
   { scheme, trust }: Pick<Identity, 'scheme' | 'trust'>,
@@ -82,7 +82,7 @@ export function endFault({ endsByTrust }: Grant): IdentityFault {
   return endsByTrust === true ? 'retired' : 'expired';
 }
 
-/** Undefined within the period of validity. */
+/** Undefined if the grant is valid at this time. */
 export function periodFault(grant: Grant, wallMs: number): IdentityFault | undefined {
   if (wallMs > grant.notAfterMs) return endFault(grant);
   return wallMs < grant.notBeforeMs - EARLY_MS_MAX ? 'not-yet-valid' : undefined;
@@ -91,7 +91,7 @@ export function periodFault(grant: Grant, wallMs: number): IdentityFault | undef
 /**
  * Checks that a node would accept its own identity, and returns its rights.
  *
- * @param wallMs default: the period of validity is not checked
+ * @param wallMs if omitted, the validity period isn't checked
  * @throws UsageError BAD_IDENTITY
  */
 export function checkIdentity(identity: Identity, name: string, wallMs?: number): Grant {
@@ -117,7 +117,7 @@ export function identityError(fault: IdentityFault): UsageError {
   return new UsageError('BAD_IDENTITY', `identity: ${faultText(fault)}`);
 }
 
-/** Says what is wrong, and what to do. */
+/** Explains the problem and how to fix it. */
 export function faultText(fault: IdentityFault, detail?: string): string {
   const what = IDENTITY_FAULTS[fault] + (detail === undefined ? '' : ` (${detail})`);
   return `${what}: ${ADVICE[fault] ?? 'check key, certificate and trust'}`;

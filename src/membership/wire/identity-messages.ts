@@ -2,10 +2,10 @@ import type { IdentityFault } from '../trust/identity-faults.ts';
 
 export type IdentityMessage = SignedMessage | IdentityRefusal;
 
-/** Any other message with the proofs of its items, signed by its sender for one receiver. */
+/** Wraps another message and its items' proofs, signed by the sender for one receiver. */
 export interface SignedMessage {
   readonly type: 'signed';
-  /** True if the sender knows only the address of the receiver. */
+  /** True if the sender knows only the receiver's address. */
   readonly isForAnyone: boolean;
   /** Empty if the receiver probably has it. */
   readonly certificate: Uint8Array;
@@ -13,7 +13,7 @@ export interface SignedMessage {
   readonly body: Uint8Array;
 }
 
-/** Reason why a message was dropped. Not signed, because the receiver may trust other keys. */
+/** Says why a message was dropped. Unsigned, because the receiver may trust different keys. */
 export interface IdentityRefusal {
   readonly type: 'identity-refusal';
   readonly fault: IdentityFault;

@@ -36,9 +36,9 @@ import type { Address, Book, NodeId, Peer, Reader, Status, Writer } from '../../
 import { encodedTagsBytes, hasNoTags, readTags, writeTags } from './tags.ts';
 
 /**
- * Bytes of a member info within an update.
+ * Encoded size of a member info within an update.
  *
- * @param address that of the member; default: an IPv6 address, which is the longest
+ * @param address the member's address; defaults to the longest form, IPv6
  */
 export function memberInfoBytes(
   info: Omit<MemberInfo, 'hash' | 'bytes'>,

@@ -15,13 +15,13 @@ export type BaseMessage = MembershipMessage | MemberDigestMessage | IdentityMess
 
 export type MembershipMessage = PacketMessage | StreamMessage;
 
-/** Sent by `send`: one packet, filled up with member updates. */
+/** Sent by `send`: one packet, with piggybacked member updates. */
 export type PacketMessage = Ping | Ack | PingRequest | Nack | Gossip | PushPullRequest;
 
 /** Sent by `sendReliably`. The `ack` to a stream ping uses the same connection. */
 export type StreamMessage = StreamPing | Ack | Join | JoinReply | PushPullState;
 
-/** Asks if the receiver is there. */
+/** Checks whether the receiver is alive. */
 export interface Ping {
   readonly type: 'ping';
   readonly seq: number;
@@ -40,14 +40,14 @@ export interface PingRequest {
   readonly target: Peer;
   readonly updates: readonly MemberUpdate[];
 }
-/** Reply of a helper: the ping to `target` failed. */
+/** A helper's reply when its ping to `target` failed. */
 export interface Nack {
   readonly type: 'nack';
   readonly seq: number;
   readonly failure: ProbeFailure;
   readonly updates: readonly MemberUpdate[];
 }
-/** Member updates without another message. */
+/** Member updates sent on their own, not piggybacked. */
 export interface Gossip {
   readonly type: 'gossip';
   readonly updates: readonly MemberUpdate[];
@@ -58,24 +58,24 @@ export interface StreamPing {
   readonly seq: number;
   readonly updates: readonly MemberUpdate[];
 }
-/** First message of a joining node to a seed. Answered by `admit`, then by `page`s. */
+/** A joining node's first message to a seed. Answered by `admit`, then by `page`s. */
 export interface Join {
   readonly type: 'join';
   readonly info: MemberInfo;
   readonly announcement?: Announcement;
 }
-/** Reply of the seed to `join`. */
+/** The seed's reply to `join`. */
 export interface JoinReply {
   readonly type: 'admit';
   /** `name-taken`: a live member has the name. No pages follow. */
   readonly outcome: 'welcome' | 'name-taken';
-  /** Latest known generation of another instance of this name; 0 if there is none. */
+  /** Latest known generation of another instance with this name; 0 if there is none. */
   readonly generation: number;
   /** `yes` if the seed could open a stream to the joining node. */
   readonly streams: Streams;
-  /** Cluster time in ms since 1970; 0 if the seed has not joined itself. */
+  /** Cluster time in ms since 1970; 0 if the seed itself hasn't joined yet. */
   readonly wallMs: number;
-  /** Only for a node that has announced a level itself. */
+  /** Only sent to a node that announced its own level. */
   readonly announcement?: Announcement;
 }
 /** Compares member lists. If they differ, answered by `page`s or a digest. */
@@ -83,7 +83,7 @@ export interface PushPullRequest {
   readonly type: 'sync';
   readonly checksum: number;
 }
-/** Part of a member list, at most 64 kB. `wantsReply`: return the updates missing in the list. */
+/** Part of a member list, at most 64 kB. `wantsReply` requests the updates that it lacks. */
 export interface PushPullState {
   readonly type: 'page';
   readonly updates: readonly MemberUpdate[];

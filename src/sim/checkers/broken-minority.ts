@@ -3,7 +3,7 @@ import type { Checker, Observed, Report } from './checker.ts';
 export interface BrokenMinorityOptions {
   /** Names of the nodes with faults. All others are healthy. */
   readonly broken: readonly string[];
-  /** Time at which each healthy node must list each broken one as unsound or dead. */
+  /** Deadline for every healthy node to list every broken one as unsound or dead. */
   readonly markedAtMs?: number;
 }
 

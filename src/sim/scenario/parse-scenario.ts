@@ -10,7 +10,7 @@ import type { Scenario, ScenarioNode } from './scenario.ts';
 import { expandTimeline, type TimelineEntry } from './timeline.ts';
 import { designKey } from './find-design.ts';
 
-/** One-way latency in a network of one region. */
+/** One-way latency typical of a single region. */
 export const LATENCY_DEFAULT: LatencyModel = { type: 'uniform', minMs: 1, maxMs: 20 };
 
 /** Time after the last fault, if the file does not say when the run ends. */
@@ -28,10 +28,10 @@ type WrittenScenario = Omit<Partial<Scenario>, 'nodes' | 'faults' | 'network'> &
 type WrittenNode = ScenarioNode & { readonly stepMs?: number };
 
 /**
- * Checks JSON data and fills in what is missing. With `designs` it also checks that the design
- * accepts the configuration and has the commands.
+ * Validates JSON data and fills in defaults. With `designs`, it also checks that the design accepts
+ * the configuration and supports the commands.
  *
- * @throws UsageError that names the wrong field
+ * @throws UsageError that names the invalid field
  */
 export function parseScenario(value: unknown, designs?: ScenarioDesigns): Scenario {
   checkPlaces(value);

@@ -13,9 +13,9 @@ export interface Replay {
 }
 
 export interface ReplayResult {
-  /** True if the trace hash is the recorded one. */
+  /** True if the trace hash matches the recording. */
   readonly isSame: boolean;
-  /** The two builds, if they differ. A different trace is then no sign of nondeterminism. */
+  /** The two builds, if they differ. A different trace then doesn't imply nondeterminism. */
   readonly builds?: { readonly recorded: string; readonly running: string };
   readonly outcome: Outcome;
 }
@@ -24,7 +24,7 @@ export function recordReplay(scenario: Scenario, outcome: Outcome): Replay {
   return { version: 1, scenario, traceHash: outcome.traceHash };
 }
 
-/** Checks JSON data. Throws a UsageError that names the wrong field. */
+/** Validates JSON data. Throws a UsageError that names the invalid field. */
 export function parseReplay(value: unknown): Replay {
   const replay = replayFormat.read(value, []) as Replay;
   try {

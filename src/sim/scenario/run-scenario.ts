@@ -17,10 +17,10 @@ import { designKey } from './find-design.ts';
 /**
  * Makes a design available to scenarios.
  *
- * `config` turns the options of a scenario into the design's configuration, and refuses unknown
- * ones. `commands` can be scheduled like faults; a command is ignored if the node does not run or
- * refuses it. `audit` subscribes to events of the run and returns checkers for them; its
- * `faults` grow if the run is steered.
+ * `config` converts a scenario's options to the design's configuration, and rejects unknown ones.
+ * `commands` can be scheduled like faults; one is ignored if the node isn't running or refuses it.
+ * `audit` subscribes to the run's events and returns checkers for them; its `faults` grow if the
+ * run is steered.
  */
 export function scenarioDesign<C, M, E, S, P extends Protocol<M, E> & Membership>(
   design: Design<C, M, E, S, P>,

@@ -9,7 +9,7 @@ import type { SimHost } from '../sim-host.ts';
 
 /** Result of a run. */
 export interface Outcome {
-  /** Equal for equal scenarios and builds. */
+  /** The same scenario and build always produce the same hash. */
   readonly traceHash: string;
   readonly counters: Readonly<Counters>;
   readonly violations: readonly Violation[];
@@ -25,7 +25,7 @@ export interface ObservedRun {
   readonly hosts: readonly ObservedHost[];
   /** Subscribes to the events of all nodes. */
   on(listener: (host: ObservedHost, event: unknown) => void): () => void;
-  /** Runs a function at a time after the start, after the faults of this time. */
+  /** Runs a function at a time since the start, after any faults due at that time. */
   at(atMs: number, run: () => void): void;
   measureTraffic(): Pick<NodeTraffic, 'messagesOf' | 'bytesOf'>;
   /** Sets the observer of all messages. Real agents have none. */
@@ -47,18 +47,18 @@ export type CommandListener = (
 
 export type GivenCommand = Extract<ScenarioFault, { readonly type: 'command' }>;
 
-/** A run that advances step by step, and takes further faults and commands on the way. */
+/** A run that advances step by step, and accepts new faults and commands as it goes. */
 export interface SteeredRun {
   readonly observed: ObservedRun;
-  /** The run so far as a scenario: run from its start, it has the same trace hash. */
+  /** The run so far as a scenario. Replaying it produces the same trace hash. */
   readonly scenario: Scenario;
   readonly outcome: Outcome;
-  /** Runs up to a time after the start, or until a handler throws. */
+  /** Runs until the given time since the start, or until a handler throws. */
   runUntil(atMs: number): void;
   /**
    * Adds a fault or command.
    *
-   * @throws UsageError if its time is not after that of the run
+   * @throws UsageError unless its time is later than the run's current time
    */
   add(entry: ScenarioFault): void;
 }
@@ -78,15 +78,15 @@ export interface ObservedHost {
 export interface ScenarioDesign {
   /** Calls `observe` before the run starts. */
   run(scenario: Scenario, observe?: RunObserver): Outcome;
-  /** Other names of the design, in lower case. */
+  /** Alternative names, in lower case. */
   readonly aliases?: readonly string[];
   /** Names of the commands that a scenario can use. */
   readonly commands?: readonly string[];
-  /** Returns what to give instead of a wrong argument of a command. */
+  /** Describes the expected argument if a command's argument is invalid. */
   readonly argumentAdvice?: (command: string, argument: string | undefined) => string | undefined;
   /** Largest cluster; default 10,000. */
   readonly nodesMax?: number;
-  /** True if events report each change of a member list. False measures no member lists. */
+  /** True if events report every member list change. If false, member lists aren't measured. */
   readonly hasMembers?: boolean;
   /** True for a user's file with `values()`. */
   readonly hasValues?: boolean;
@@ -96,17 +96,17 @@ export interface ScenarioDesign {
   readonly faultAdvice?: (type: string) => string | undefined;
   /** Names what a run checks. Default: the types of the scenario's checks. */
   checkedIn?(scenario: Scenario): string[];
-  /** Throws a UsageError if the design refuses the configuration of a node. */
+  /** Throws a UsageError if the design rejects a node's configuration. */
   checkConfig?(given: GivenConfig): void;
 }
 
-/** A design with runs that can be steered. `scenarioDesign` returns one. */
+/** A design whose runs can be steered. `scenarioDesign` returns one. */
 export interface SteerableDesign extends ScenarioDesign {
   /** Prepares a run. Calls `observe` before it starts. */
   open(scenario: Scenario, observe?: RunObserver): SteeredRun;
 }
 
-/** A command of a scenario. It decides what its argument means. */
+/** A scenario command. Each one interprets its own argument. */
 export type ScenarioCommand<P, M, E> = (
   protocol: P,
   env: Env<M, E>,
@@ -116,10 +116,10 @@ export type ScenarioCommand<P, M, E> = (
 /** Designs by the name that scenarios use. */
 export type ScenarioDesigns = Readonly<Record<string, ScenarioDesign>>;
 
-/** How the nodes of a design can know each other from the start (`start: 'converged'`). */
+/** Lets a design's nodes start out knowing each other (`start: 'converged'`). */
 export interface ConvergedStart<C, M, E, P extends Protocol<M, E> & Membership> {
   /** Changes the configuration for a node that does not have to join. */
   withoutJoin(config: C): C;
-  /** Adds all nodes to the member lists of all. They have started. */
+  /** Adds every node to every member list. Called after the nodes have started. */
   introduce(hosts: readonly SimHost<P, M, E>[]): void;
 }

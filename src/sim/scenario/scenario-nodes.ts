@@ -3,7 +3,7 @@ import type { Address } from '../../core/index.ts';
 import type { Scenario, ScenarioNode } from './scenario.ts';
 import { addressOf } from '../simulation.ts';
 
-/** The configuration that a scenario gives to one node: that of the scenario and its own. */
+/** One node's configuration: the scenario's options merged with its own. */
 export type GivenConfig = Readonly<Record<string, unknown>> & {
   readonly name: string;
   readonly seeds: readonly Address[];

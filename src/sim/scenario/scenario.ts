@@ -15,16 +15,16 @@ export interface Scenario {
   readonly seed: number;
   /** Name of the design. */
   readonly design: string;
-  /** Options of the design for all nodes. */
+  /** Design options for all nodes. */
   readonly config: Readonly<Record<string, unknown>>;
-  /** A number starts the nodes n0, n1, … at once, with n0 as seed. */
+  /** A number starts nodes n0, n1, … simultaneously, with n0 as the seed. */
   readonly nodes: number | readonly ScenarioNode[];
   /**
-   * `seeded`: the nodes join by their seeds. `converged`: all nodes without `atMs` know each other.
-   * Default: `seeded`.
+   * `seeded`: nodes join through their seeds. `converged`: all nodes without `atMs` already know
+   * each other. Default: `seeded`.
    */
   readonly start?: 'seeded' | 'converged';
-  /** Sets `node.peers` of a user's own protocol. Default: `full`. */
+  /** Sets `node.peers` in a custom protocol. Default: `full`. */
   readonly topology?: Topology;
   readonly network: NetworkModel;
   readonly faults: readonly ScenarioFault[];
@@ -32,7 +32,7 @@ export interface Scenario {
   readonly checks: readonly ScenarioCheck[];
   /** Encodes every message. The trace hash stays the same. */
   readonly wire?: boolean;
-  /** Adds the replay protection of encryption. */
+  /** Adds the replay protection used with encryption. */
   readonly security?: boolean;
   /** Mean interval at which each log is replaced with a snapshot. Default: never. */
   readonly snapshotEveryMs?: number;
@@ -46,13 +46,13 @@ export interface ScenarioNode {
   readonly atMs?: number;
   readonly address?: Address;
   readonly cluster?: string;
-  /** Zone for latencies by zone. Default: no zone. */
+  /** Zone for per-zone latencies. Default: none. */
   readonly zone?: string;
-  /** Options of this node, in addition to those of the scenario. */
+  /** Options for this node, on top of the scenario's. */
   readonly config?: Readonly<Record<string, unknown>>;
 }
 
-/** A fault, or a command of the design, with its time after the start. */
+/** A fault or design command, with its time since the start. */
 export type ScenarioFault = { readonly atMs: number } & (
   | Fault
   | {

@@ -4,8 +4,8 @@ import { ByteWriter } from '../../core/bytes/writer.ts';
 import type { Counters } from '../counters.ts';
 
 /**
- * Changes the bytes of a message on its way; may return the same array. The checksum is corrected,
- * so the changed bytes reach the codec.
+ * Corrupts a message in transit; may return the same array. The checksum is recomputed, so the
+ * corrupted bytes reach the codec.
  */
 export type Corrupt = (bytes: Uint8Array, random: Random) => Uint8Array;
 

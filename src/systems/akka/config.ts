@@ -7,7 +7,7 @@ export interface AkkaConfig {
   readonly name: string;
   /** Nodes to join. Without any, the node starts a cluster. */
   readonly seeds: readonly Address[];
-  /** Interval of gossip, heartbeats and the actions of the leader. */
+  /** Interval for gossip, heartbeats and leader actions. */
   readonly intervalMs: number;
   /** `failure-detector.threshold`. */
   readonly phiThreshold: number;
@@ -23,7 +23,7 @@ export const AKKA_DEFAULTS: Omit<AkkaConfig, 'name'> = {
 };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

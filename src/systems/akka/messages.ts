@@ -2,7 +2,7 @@ import type { Peer } from '../../core/index.ts';
 import type { CommonEvent } from '../member-event.ts';
 import type { VectorClock } from '../vector-clock.ts';
 
-/** In rising order: if two nodes know different statuses of a member, the later one wins. */
+/** In ascending precedence: if two nodes disagree about a status, the later one wins. */
 export const MEMBER_STATUSES = [
   'joining',
   'weakly-up',
@@ -13,7 +13,7 @@ export const MEMBER_STATUSES = [
 ] as const;
 export type AkkaStatus = (typeof MEMBER_STATUSES)[number];
 
-/** A member is one instance: after a restart, a node is another member. */
+/** A member is one instance, so a restarted node is a new member. */
 export interface AkkaMember {
   readonly peer: Peer;
   readonly name: string;
@@ -28,7 +28,7 @@ export interface Observation {
   readonly unreachable: ReadonlySet<Peer>;
 }
 
-/** State of the whole cluster. Never changed, because messages share it. */
+/** State of the whole cluster. Immutable, because messages share it. */
 export interface ClusterState {
   readonly members: ReadonlyMap<Peer, AkkaMember>;
   /** Members that have seen this version. */

@@ -36,7 +36,7 @@ export type AkkaEnv = Env<AkkaMessage, AkkaEvent>;
 
 const Timer = { Tick: 0, Gossip: 1 } as const;
 
-/** The cluster membership of Akka and Pekko. The README describes it, and what is left out. */
+/** Akka and Pekko cluster membership. See the README for details and omissions. */
 export class AkkaProtocol extends ListedMembers implements Protocol<AkkaMessage, AkkaEvent> {
   readonly #config: AkkaConfig;
   readonly #book: Book;
@@ -126,7 +126,7 @@ export class AkkaProtocol extends ListedMembers implements Protocol<AkkaMessage,
     env.after(this.#config.intervalMs, Timer.Tick);
   }
 
-  /** Akka finds a failed node only by its heartbeats. */
+  /** Akka detects failures only through heartbeats. */
   unreachable(_env: AkkaEnv, _peer: Peer, _token: number, _why: SendFailure): void {}
 
   /** The leader lets this node exit as soon as all members know of it. */
@@ -373,7 +373,7 @@ const WEAKLY_UP_AFTER_MS = 7000;
 /** `prune-gossip-tombstones-after` */
 const TOMBSTONE_MS = 86_400_000;
 
-/** The cluster membership of Akka and Pekko. */
+/** Akka and Pekko cluster membership. */
 export const akka: Design<AkkaConfig, AkkaMessage, AkkaEvent, Book, AkkaProtocol> = {
   name: 'akka',
   streamBytesMax: TCP_MESSAGE_BYTES_MAX,

@@ -36,7 +36,7 @@ const states = list(
   }),
 );
 
-/** A format of its own, because only simulations use it. */
+/** A custom format, since only simulations use it. */
 export const cassandraCodec = codecOf(
   byType<CassandraMessage>({
     syn: { digests },

@@ -5,12 +5,12 @@ import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 export interface CassandraConfig {
   /** 1 … 128 bytes, unique in the cluster. */
   readonly name: string;
-  /** Contacted at the start, and now and then afterwards. */
+  /** Contacted at startup, and occasionally afterwards. */
   readonly seeds: readonly Address[];
   readonly gossipIntervalMs: number;
-  /** `phi_convict_threshold`: a node with a greater φ is down. */
+  /** `phi_convict_threshold`: a node is marked down above this φ. */
   readonly phiThreshold: number;
-  /** `ring_delay_ms`: time for which a node that leaves still gossips. */
+  /** `ring_delay_ms`: how long a leaving node keeps gossiping. */
   readonly ringDelayMs: number;
 }
 
@@ -22,7 +22,7 @@ export const CASSANDRA_DEFAULTS: Omit<CassandraConfig, 'name'> = {
 };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

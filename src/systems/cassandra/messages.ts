@@ -1,7 +1,7 @@
 import type { Address, Peer } from '../../core/index.ts';
 import type { CommonEvent } from '../member-event.ts';
 
-/** State of one node. Each change at the node itself takes the next version. */
+/** State of one node. Each change that it makes increments the version. */
 export interface EndpointState {
   /** Address of the node, which identifies it in this protocol. */
   readonly address: Address;
@@ -12,7 +12,7 @@ export interface EndpointState {
   readonly details: EndpointDetails;
 }
 
-/** The application states: all that changes rarely. */
+/** The application states, which rarely change. */
 export interface EndpointDetails {
   readonly name: string;
   readonly peer: Peer;
@@ -22,7 +22,7 @@ export interface EndpointDetails {
 
 export type EndpointStatus = 'normal' | 'left';
 
-/** The version that a node knows of another, or after which it wants to know more. */
+/** The latest version that a node has of an endpoint. Also used to request newer ones. */
 export interface Digest {
   readonly address: Address;
   readonly generation: number;

@@ -36,7 +36,7 @@ type DigestAck = Extract<CassandraMessage, { type: 'ack' }>;
 
 const Timer = { Gossip: 0, ShadowRound: 1 } as const;
 
-/** The gossip of Apache Cassandra 5.0. The README describes it, and what is left out. */
+/** Apache Cassandra 5.0's gossip protocol. See the README for details and omissions. */
 export class CassandraProtocol
   extends ListedMembers
   implements Protocol<CassandraMessage, CassandraEvent>
@@ -114,7 +114,7 @@ export class CassandraProtocol
     env.after(this.#config.gossipIntervalMs, Timer.Gossip);
   }
 
-  /** Cassandra has no routes to instances, only connections to addresses. */
+  /** Cassandra connects to addresses, not to specific instances. */
   unreachable(env: CassandraEnv, peer: Peer, _token: number, why: SendFailure): void {
     const endpoint = this.#endpoints.get(this.#book.addressOf(peer));
     if (endpoint !== undefined) endpoint.echoSentMs = -Infinity;
@@ -378,7 +378,7 @@ const SHADOW_RETRY_MS = 5000;
 /** Both the shortest pause that counts, and the time without judgement after it. */
 const PAUSE_MS = 5000;
 
-/** The gossip of Apache Cassandra. */
+/** Apache Cassandra's gossip protocol. */
 export const cassandra: Design<
   CassandraConfig,
   CassandraMessage,

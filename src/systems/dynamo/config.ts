@@ -1,20 +1,20 @@
 import { UsageError, type Address } from '../../core/index.ts';
 import { checkConfig, type GivenOptions } from '../../core/check-config.ts';
 
-/** Times are in milliseconds. The defaults are those of the paper, where it has them. */
+/** Times are in milliseconds. The defaults come from the paper, where it gives them. */
 export interface DynamoConfig {
   /** 1 … 128 bytes, unique in the cluster. */
   readonly name: string;
   /** Nodes that all others know. */
   readonly seeds: readonly Address[];
   readonly gossipIntervalMs: number;
-  /** Time to answer. A node that needs longer counts as failed. */
+  /** Reply timeout. A slower node counts as failed. */
   readonly timeoutMs: number;
   /** Positions of each node on the ring. */
   readonly virtualNodes: number;
   /** N: number of nodes that store a value. */
   readonly replicas: number;
-  /** R: number of answers that a read needs. */
+  /** R: number of replies required for a read. */
   readonly reads: number;
   /** W: number of nodes that must have stored a write. */
   readonly writes: number;
@@ -31,7 +31,7 @@ export const DYNAMO_DEFAULTS: Omit<DynamoConfig, 'name'> = {
 };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

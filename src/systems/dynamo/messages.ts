@@ -2,7 +2,7 @@ import type { Peer, Env } from '../../core/index.ts';
 import type { CommonEvent } from '../member-event.ts';
 import type { VectorClock } from '../vector-clock.ts';
 
-/** An operator has added or removed a node. The latest change of a node counts. */
+/** Records that an operator added or removed a node. A node's latest change wins. */
 export interface MembershipChange {
   readonly name: string;
   readonly peer: Peer;

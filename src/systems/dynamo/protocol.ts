@@ -24,7 +24,7 @@ import type {
 import { DynamoStorage } from './storage.ts';
 import { dynamoCodec } from './codec.ts';
 
-/** Amazon's Dynamo, after its paper of 2007. The README describes it, and what is left open. */
+/** Amazon's Dynamo, based on the 2007 paper. See the README for details and open points. */
 export class DynamoProtocol extends ListedMembers implements Protocol<DynamoMessage, DynamoEvent> {
   readonly #config: DynamoConfig;
   readonly #book: Book;
@@ -105,7 +105,7 @@ export class DynamoProtocol extends ListedMembers implements Protocol<DynamoMess
     else if (name !== undefined && why !== 'local') this.#setFailed(env, name);
   }
 
-  /** Removes this node from the cluster, as an operator would do. */
+  /** Removes this node from the cluster, as an operator would. */
   leave(env: DynamoEnv): void {
     if (this.#stopAtMs < Infinity) return;
     this.#stopAtMs = env.now + LEAVE_MS;
@@ -113,12 +113,12 @@ export class DynamoProtocol extends ListedMembers implements Protocol<DynamoMess
     for (const { peer } of this.#others()) this.#sendHistory(env, peer);
   }
 
-  /** Writes a value, after a read of those that it replaces. `put-done` follows with the ID. */
+  /** Reads the versions to replace, then writes a value. Emits `put-done` with the returned ID. */
   put(env: DynamoEnv, key: string, value: string): number {
     return this.#storage.read(env, key, value);
   }
 
-  /** Reads a value. `get-done` follows with the returned ID. */
+  /** Reads a value. Emits `get-done` with the returned ID. */
   get(env: DynamoEnv, key: string): number {
     return this.#storage.read(env, key);
   }
@@ -262,7 +262,7 @@ export class DynamoProtocol extends ListedMembers implements Protocol<DynamoMess
 const RETRY_MS = 5000;
 const LEAVE_MS = 2000;
 
-/** Amazon's Dynamo, after its paper. */
+/** Amazon's Dynamo, based on the paper. */
 export const dynamo: Design<DynamoConfig, DynamoMessage, DynamoEvent, Book, DynamoProtocol> = {
   name: 'dynamo',
   streamBytesMax: TCP_MESSAGE_BYTES_MAX,

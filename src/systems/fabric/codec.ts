@@ -19,7 +19,7 @@ const alive = record<AliveMessage>({ type: oneOf('alive' as const), ...aliveFiel
 const block = record<LedgerBlock>({ type: oneOf('block' as const), ...blockFields });
 const height = { height: integer };
 
-/** A format of its own, because only simulations use it. */
+/** A custom format, since only simulations use it. */
 export const fabricCodec = codecOf(
   byType<FabricMessage>({
     push: { items: list(item) },

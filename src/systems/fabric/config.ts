@@ -27,7 +27,7 @@ export const FABRIC_DEFAULTS: Omit<FabricConfig, 'name'> = {
 };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

@@ -1,7 +1,7 @@
 import type { Peer } from '../../core/index.ts';
 import type { CommonEvent } from '../member-event.ts';
 
-/** Signed by its peer. The newest one by start and number counts. */
+/** Signed by its peer. The newest wins, by start time and then number. */
 export interface AliveMessage {
   readonly type: 'alive';
   readonly name: string;
@@ -9,7 +9,7 @@ export interface AliveMessage {
   /** Start time of the instance in milliseconds since 1970. */
   readonly start: number;
   readonly number: number;
-  /** True for the last message of a peer that leaves. */
+  /** True for a leaving peer's last message. */
   readonly isLast: boolean;
 }
 
@@ -20,7 +20,7 @@ export interface LedgerBlock {
   readonly text: string;
 }
 
-/** Each peer sends such a message once, to a few others, and never again. */
+/** Each peer forwards these only once, to a few others. */
 export type PushedItem = AliveMessage | LedgerBlock;
 
 export type FabricMessage =

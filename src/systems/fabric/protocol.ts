@@ -36,7 +36,7 @@ interface KnownPeer {
   heardMs: number;
 }
 
-/** The gossip of Hyperledger Fabric. The README describes it, and what is left out. */
+/** Hyperledger Fabric's gossip protocol. See the README for details and omissions. */
 export class FabricProtocol extends ListedMembers implements Protocol<FabricMessage, FabricEvent> {
   readonly #config: FabricConfig;
   readonly #book: Book;
@@ -332,7 +332,7 @@ const ELECTION_STEP_MS = 1000;
 /** Number of blocks in a response, and ahead of the ledger. */
 const BLOCKS_MAX = 10;
 
-/** The gossip of Hyperledger Fabric. */
+/** Hyperledger Fabric's gossip protocol. */
 export const fabric: Design<FabricConfig, FabricMessage, FabricEvent, Book, FabricProtocol> = {
   name: 'fabric',
   streamBytesMax: TCP_MESSAGE_BYTES_MAX,

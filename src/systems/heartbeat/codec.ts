@@ -59,7 +59,7 @@ export const heartbeatCodec: Codec<HeartbeatMessage> = {
 };
 
 /**
- * Splits a table into messages that fit a packet. Only the last one can want a reply.
+ * Splits a table into messages that each fit in a packet. Only the last can request a reply.
  *
  * @param bytesMax at least the size of the header and the largest entry
  */

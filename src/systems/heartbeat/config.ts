@@ -24,7 +24,7 @@ export interface HeartbeatConfig {
 export const HEARTBEAT_MODES = ['push', 'pull', 'push-pull'] as const;
 export type HeartbeatMode = (typeof HEARTBEAT_MODES)[number];
 
-/** Usual values in courses: one heartbeat per second, and a suspicion after five seconds. */
+/** Typical textbook values: one heartbeat per second, and suspicion after five seconds. */
 export const HEARTBEAT_DEFAULTS: Omit<HeartbeatConfig, 'name'> = {
   seeds: [],
   mode: 'push-pull',
@@ -37,7 +37,7 @@ export const HEARTBEAT_DEFAULTS: Omit<HeartbeatConfig, 'name'> = {
 };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

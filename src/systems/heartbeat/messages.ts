@@ -19,11 +19,11 @@ export type HeartbeatStatus = 'alive' | 'suspect' | 'dead' | 'left';
 export const INCARNATION_MAX = 2 ** 48 - 1;
 export const HEARTBEAT_MAX = 2 ** 48 - 1;
 
-/** The table of a node, or the part of it that fits a packet. */
+/** A node's table, or as much of it as fits in a packet. */
 export interface HeartbeatMessage {
   readonly type: 'gossip';
   readonly entries: readonly MemberEntry[];
-  /** True if the receiver sends its own table back. Only the last part of a table can have it. */
+  /** Asks the receiver to send its own table back. Only set on the last part of a table. */
   readonly wantsReply: boolean;
 }
 

@@ -41,11 +41,11 @@ const SEED_RETRY_ROUNDS = 10;
 const CONFLICTS_MAX = 5;
 
 /**
- * Gossip of heartbeats: van Renesse, Minsky and Hayden, "A Gossip-Style Failure Detection Service"
- * (Middleware 1998), in the form that courses teach. Other designs are compared with it.
+ * Heartbeat gossip: the textbook form of van Renesse, Minsky and Hayden, "A Gossip-Style Failure
+ * Detection Service" (Middleware 1998). It's the baseline for other designs.
  *
  * Each node counts its heartbeats and gossips its whole table. A member without a new heartbeat
- * becomes suspect, then dead, and is then removed. The README lists the differences to the paper.
+ * becomes suspect, then dead, and is then removed. The README lists the differences from the paper.
  */
 export class HeartbeatProtocol implements Protocol<HeartbeatMessage, HeartbeatEvent>, Membership {
   readonly #config: HeartbeatConfig;
@@ -161,7 +161,7 @@ export class HeartbeatProtocol implements Protocol<HeartbeatMessage, HeartbeatEv
     for (const entry of this.#table.entries) yield viewOf(entry);
   }
 
-  /** The timeout that ends the present status of another member. */
+  /** The timeout that will end another member's current status. */
   timeoutOf(name: string): MemberTimeout | undefined {
     const row = this.#table.rowNamed(name);
     if (row === undefined) return undefined;
@@ -368,7 +368,7 @@ function emitChange(
   }
 }
 
-/** Gossip of heartbeats, the baseline design. */
+/** Heartbeat gossip, the baseline design. */
 export const heartbeat: Design<
   HeartbeatConfig,
   HeartbeatMessage,

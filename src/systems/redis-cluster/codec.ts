@@ -41,7 +41,7 @@ const entries = list(
 const HEADER_BYTES_MORE = 171;
 const ENTRY_BYTES_MORE = 64;
 
-/** A format of its own, because only simulations use it. */
+/** A custom format, since only simulations use it. */
 export const redisClusterCodec = codecOf(
   byType<RedisClusterMessage>({
     ping: { header, entries },

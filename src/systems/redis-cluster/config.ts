@@ -13,8 +13,8 @@ export interface RedisClusterConfig {
   /** Name of the master, for a replica. */
   readonly replicaOf: string;
   /**
-   * Slots of a master, such as `0-5460`. Default: the slot of its own name, so that each master
-   * has a vote.
+   * A master's slots, such as `0-5460`. Defaults to the slot that its name hashes to, so every
+   * master has a vote.
    */
   readonly slots: string;
 }
@@ -27,7 +27,7 @@ export const REDIS_CLUSTER_DEFAULTS: Omit<RedisClusterConfig, 'name'> = {
 };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

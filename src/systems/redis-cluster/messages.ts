@@ -8,16 +8,16 @@ export interface ClusterHeader {
   readonly name: string;
   /** Start time of this instance in milliseconds since 1970. */
   readonly start: number;
-  /** Greatest epoch that the sender has seen. */
+  /** Highest epoch that the sender has seen. */
   readonly currentEpoch: number;
-  /** Epoch in which the slots were taken. A replica sends those of its master. */
+  /** Epoch in which the slots were claimed. A replica sends its master's. */
   readonly configEpoch: number;
   readonly slots: SlotSet;
-  /** Name of the master of a replica. Undefined: the sender is a master. */
+  /** Name of a replica's master; undefined if the sender is a master. */
   readonly master: string | undefined;
 }
 
-/** A few random nodes and all suspected ones travel with each ping and pong. */
+/** Each ping and pong carries entries for a few random nodes and all suspected ones. */
 export interface GossipEntry {
   readonly name: string;
   readonly peer: Peer;

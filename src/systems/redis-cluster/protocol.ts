@@ -31,7 +31,7 @@ import { redisClusterCodec } from './codec.ts';
 type MemberHeader = ClusterHeader & { readonly peer: Peer };
 export type RedisClusterEnv = Env<RedisClusterMessage, RedisClusterEvent>;
 
-/** The cluster bus of Redis 7. The README describes it, and what is left out. */
+/** The Redis 7 cluster bus. See the README for details and omissions. */
 export class RedisClusterProtocol
   extends ListedMembers
   implements Protocol<RedisClusterMessage, RedisClusterEvent>
@@ -123,13 +123,13 @@ export class RedisClusterProtocol
     env.after(TICK_MS, 0);
   }
 
-  /** Redis has no routes to instances, only connections to addresses. */
+  /** Redis connects to addresses, not to specific instances. */
   unreachable(env: RedisClusterEnv, peer: Peer, _token: number, why: SendFailure): void {
     for (const node of this.#nodes.values()) if (node.peer === peer) node.linkedMs = undefined;
     if (why === 'gone') this.#sendPing(env, this.#book.anyoneAt(peer));
   }
 
-  /** Asks all others to forget this node, as an operator would do, and stops. */
+  /** Asks all other nodes to forget this one, as an operator would, and stops. */
   leave(env: RedisClusterEnv): void {
     if (this.#hasLeft) return;
     this.#hasLeft = true;
@@ -158,7 +158,7 @@ export class RedisClusterProtocol
     return { ...this.#header, peer: this.#self };
   }
 
-  /** Number of seconds that this node has run, rounded up. */
+  /** Uptime in seconds, rounded up. */
   get rounds(): number {
     return Math.ceil(this.#ticks / 10);
   }
@@ -177,7 +177,7 @@ export class RedisClusterProtocol
     return this.#isAvailable && this.isMaster ? this.#role.slots : NO_SLOTS;
   }
 
-  /** Name of the node that a client is sent to for a key. Undefined: the cluster is down here. */
+  /** The node that clients are redirected to for a key; undefined if the cluster is down here. */
   nodeForKey(key: string): string | undefined {
     return this.#isAvailable ? this.#role.owners.ownerOf(keySlot(key)) : undefined;
   }
@@ -439,7 +439,7 @@ const FORGOTTEN_MS = 60_000;
 const MEET_RETRY_MS = 1000;
 const START_DELAY_MS = 2000;
 
-/** The cluster bus of Redis. */
+/** The Redis cluster bus. */
 export const redisCluster: Design<
   RedisClusterConfig,
   RedisClusterMessage,

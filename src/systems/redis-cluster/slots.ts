@@ -3,7 +3,7 @@ import { UsageError, ByteWriter, textBytes } from '../../core/index.ts';
 
 export const SLOTS = 16_384;
 
-/** A set of slots as a bitmap of 2 kB. Never changed, because messages share it. */
+/** A set of slots as a 2 kB bitmap. Immutable, because messages share it. */
 export type SlotSet = Uint8Array;
 
 export const NO_SLOTS: SlotSet = new Uint8Array(SLOTS / 8);
@@ -62,7 +62,7 @@ export function equalSlots(a: SlotSet, b: SlotSet): boolean {
   return true;
 }
 
-/** Share of all slots that are in one of these sets. */
+/** Fraction of all slots that these sets cover. */
 export function coveredShare(sets: readonly SlotSet[]): number {
   return new Set(sets.flatMap((set) => [...slotsOf(set)])).size / SLOTS;
 }

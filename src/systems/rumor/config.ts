@@ -18,20 +18,20 @@ export interface RumorConfig {
   /** Not used, because all nodes know each other. */
   readonly seeds: readonly Address[];
   readonly mode: RumorMode;
-  /** Number of nodes that a node contacts in each round. */
+  /** Number of peers each node contacts per round. */
   readonly fanout: number;
   /** Time from one round to the next, in milliseconds. */
   readonly intervalMs: number;
-  /** When a node stops to spread the news. */
+  /** When a node stops spreading the news. */
   readonly stop: StopRuleName;
   /** Parameter of the stop rule. Rules without one ignore it. */
   readonly k: number;
   /** Fraction of messages with room for the news, if they carry a sample of what is known. */
   readonly room: number;
   /**
-   * Makes the assumptions of the formulas: all rounds start together, and contacts are drawn with
-   * replacement from all nodes, including the sender. Default: rounds start at random times, and
-   * contacts are different other nodes.
+   * Matches the formulas' assumptions: rounds run in lockstep, and peers are sampled with
+   * replacement from all nodes, including the sender. By default, rounds start at random times and
+   * peers are distinct other nodes.
    */
   readonly asInTheory: boolean;
   /** Makes the news an update of the record with this key. Default: the news has no content. */
@@ -42,7 +42,7 @@ export interface RumorConfig {
   readonly newValue?: string;
 }
 
-/** Gossip of memberlist in a cluster of 100 to 999 nodes: 4 times the number of digits. */
+/** Matches memberlist in a cluster of 100 to 999 nodes: 4 times the number of digits. */
 export const RUMOR_DEFAULTS: Omit<RumorConfig, 'name'> = {
   seeds: [],
   mode: 'push',
@@ -58,7 +58,7 @@ export const RUMOR_DEFAULTS: Omit<RumorConfig, 'name'> = {
 };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

@@ -4,7 +4,7 @@ export interface RumorRecord {
   readonly version: number;
 }
 
-/** Only nodes with the option `key` send `record` and `held`. */
+/** Only nodes with the `key` option send `record` and `held`. */
 export type RumorMessage =
   /** The news itself. */
   | { readonly type: 'rumor'; readonly record?: RumorRecord }

@@ -25,10 +25,10 @@ const feedback: { -readonly [K in keyof RoundFeedback]: number } = {
 const NEVER = -1;
 
 /**
- * Spreads one piece of news. A node that has nothing to send and never asks sets no timer.
+ * Spreads a single update. A node that has nothing to send and never pulls sets no timer.
  *
- * A node spreads the news from the round after it learned it. Options are copied to fields, because
- * with 50,000 nodes the time goes into fetching objects from memory.
+ * A node starts spreading the update in the round after it arrives. Options are copied to fields,
+ * because memory access dominates the run time at 50,000 nodes.
  */
 export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Membership {
   readonly #nodes: AllNodes;
@@ -53,7 +53,7 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
   #useless = 0;
   /** Rounds that the timer started. */
   rounds = 0;
-  /** Messages with the news that this node has sent. */
+  /** Number of times this node has sent the news. */
   transmissions = 0;
   /** Rounds begin at this time and at whole intervals after it. */
   #firstRoundMs = 0;
@@ -72,7 +72,7 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
     if (key !== '') this.#record = { key, value, version: 1 };
   }
 
-  /** Undefined without the option `key`. */
+  /** Undefined without the `key` option. */
   get record(): RumorRecord | undefined {
     return this.#record;
   }
@@ -133,7 +133,7 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
     env.after(this.#intervalMs, 0);
   }
 
-  /** Failed nodes remain contacts. */
+  /** Failed nodes can still be picked as peers. */
   unreachable(): void {}
 
   members(): Iterable<MemberView> {
@@ -192,7 +192,7 @@ export class RumorProtocol implements Protocol<RumorMessage, RumorEvent>, Member
   }
 }
 
-/** One piece of news among nodes that all know each other. */
+/** Spreads a single update among nodes that all know each other. */
 export const rumor: Design<RumorConfig, RumorMessage, RumorEvent, AllNodes, RumorProtocol> = {
   name: 'rumor',
   share: (book) => new AllNodes(book),

@@ -79,7 +79,7 @@ export const serfCodec = codecOf(
   },
 );
 
-/** Size of an update in a packet, at most. */
+/** Maximum size of an update in a packet. */
 export function updateBytes(item: SerfUpdate): number {
   const texts = item.name.length + ('payload' in item ? item.payload.length : 0);
   const meta = 'meta' in item ? item.meta.length : 0;

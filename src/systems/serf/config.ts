@@ -9,7 +9,7 @@ export interface SerfConfig {
   readonly seeds: readonly Address[];
   readonly probeIntervalMs: number;
   readonly probeTimeoutMs: number;
-  /** Number of members that ping a silent one in place of this node. */
+  /** Number of members asked to ping an unresponsive one on this node's behalf. */
   readonly indirectChecks: number;
   /** A suspicion lasts at least this many probe intervals, times log10 of the cluster size. */
   readonly suspicionMult: number;
@@ -20,7 +20,7 @@ export interface SerfConfig {
   readonly gossipIntervalMs: number;
   readonly gossipNodes: number;
   readonly pushPullIntervalMs: number;
-  /** Time after which a dead name can have another address. 0: only after it was removed. */
+  /** Time until a new address can reuse a dead node's name. 0: only once it's removed. */
   readonly deadNodeReclaimMs: number;
   /** Tags, encoded, at most 512 bytes. */
   readonly meta: Uint8Array;
@@ -62,7 +62,7 @@ const NO_META = new Uint8Array(0);
 export const SERF_DEFAULTS: Omit<SerfConfig, 'name'> = { ...LAN, seeds: [], meta: NO_META };
 
 /**
- * Completes the given options with defaults.
+ * Fills in missing options with defaults.
  *
  * @throws UsageError BAD_OPTION
  */

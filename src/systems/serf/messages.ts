@@ -5,16 +5,16 @@ import type { CommonEvent } from '../member-event.ts';
 export type SerfUpdate =
   | ({ readonly type: 'alive' } & MemberRecord)
   | {
-      /** A member that is `dead` by its own word has left. */
+      /** A member that declares itself `dead` has left. */
       readonly type: 'suspect' | 'dead';
       readonly name: string;
       readonly incarnation: number;
       readonly from: string;
     }
   | {
-      /** Serf's intents. So a member that leaves is not taken for a failed one. */
+      /** Serf's intents, which distinguish a member that leaves from one that fails. */
       readonly type: 'joining' | 'leaving';
-      /** Lamport time. The later intent counts. */
+      /** Lamport time. The later intent wins. */
       readonly time: number;
       readonly name: string;
     }
@@ -27,17 +27,17 @@ export interface MemberRecord {
   /** Start time of the instance in milliseconds since 1970. */
   readonly start: number;
   readonly incarnation: number;
-  /** Tags and versions of the member. Others pass them on unchanged. */
+  /** The member's tags and versions. Others forward them unchanged. */
   readonly meta: Uint8Array;
 }
 
 export interface UserEvent {
   readonly type: 'event';
-  /** Lamport time: events of one cause are in order. */
+  /** Lamport time, which orders causally related events. */
   readonly time: number;
   readonly name: string;
   readonly payload: string;
-  /** Only among real members: an agent may skip it for a later event of the same name. */
+  /** Real clusters only: lets an agent drop it in favour of a later event with the same name. */
   readonly coalesce?: boolean;
 }
 
@@ -47,11 +47,11 @@ export interface SerfQuery {
   readonly id: number;
   readonly name: string;
   readonly payload: string;
-  /** The member that asks, and gets the answers. */
+  /** The member that sent the query and receives the answers. */
   readonly origin: Peer;
-  /** True if each member confirms that it has the query. */
+  /** True if each member should acknowledge the query. */
   readonly wantsAck: boolean;
-  /** Only among real members: time for an answer, from the arrival of the query. */
+  /** Real clusters only: time limit for an answer, from when the query arrives. */
   readonly timeoutMs?: number;
 }
 
@@ -102,7 +102,7 @@ export type SerfMessage =
   | { readonly type: 'gossip'; readonly updates: readonly SerfUpdate[] }
   | {
       readonly type: 'push-pull';
-      /** `join`: the first one of an instance. */
+      /** `join`: an instance's first push-pull. */
       readonly step: 'join' | 'sync' | 'reply';
       readonly clocks: SerfClocks;
       readonly members: readonly PushedMember[];

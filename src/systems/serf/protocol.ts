@@ -45,7 +45,7 @@ import { UserMessages } from './user-messages.ts';
 
 type UpdateOf<T extends SerfUpdate['type']> = Extract<SerfUpdate, { readonly type: T }>;
 
-/** memberlist and Serf. The README describes them, and what is left out. */
+/** memberlist and Serf. See the README for details and omissions. */
 export class SerfProtocol
   extends ListedMembers
   implements Protocol<SerfMessage, SerfEvent>, ProbeContext
@@ -68,7 +68,7 @@ export class SerfProtocol
   #rounds = 0;
   #stopAtMs = Infinity;
 
-  /** @param bytesOf size of an update in the packets of the host */
+  /** @param bytesOf size of an update in the host's packets */
   constructor(
     config: SerfConfig,
     book: Book,
@@ -155,12 +155,12 @@ export class SerfProtocol
     }
   }
 
-  /** memberlist has no routes to instances, only addresses. */
+  /** memberlist sends to addresses, not to specific instances. */
   unreachable(env: SerfEnv, peer: Peer, _token: number, why: SendFailure): void {
     if (why === 'gone') this.#prober.handleReplaced(env, peer, this.#book.anyoneAt(peer));
   }
 
-  /** Broadcasts the intent to leave, then that this node is dead by its own word, and stops. */
+  /** Broadcasts a leave intent, then declares this node dead, and stops. */
   leave(env: SerfEnv): void {
     if (this.#stopAtMs < Infinity) return;
     this.#stopAtMs = env.now + 2 * LEAVE_MS;
@@ -169,7 +169,7 @@ export class SerfProtocol
     env.after(LEAVE_MS, Timer.Leave);
   }
 
-  /** Announces other tags. */
+  /** Announces new tags. */
   setMeta(meta: Uint8Array): void {
     this.#self.meta = meta;
     this.#self.incarnation++;

@@ -8,14 +8,14 @@ import type { NodeId } from '../../../core/index.ts';
 import { EVENT_PATHS, type EventPath } from '../published-event.ts';
 
 export interface TraceReport {
-  /** NodeId of the sender; the node's own for an event that it published. */
+  /** The sender's nodeId, or this node's if it published the event. */
   readonly parent: NodeId;
   readonly path: EventPath;
   /** Time between receipt and forwarding at the parent, in ms. */
   readonly heldMs: number;
   /** Number of nodes on the path before this one. */
   readonly hops: number;
-  /** Time of receipt, ms since 1970 by the local clock. */
+  /** Time of receipt on the local clock, in ms since 1970. */
   readonly wallMs: number;
 }
 
@@ -60,7 +60,7 @@ export function decodeTraceReport(bytes: Uint8Array): TraceReport | undefined {
   return from.ok && path !== undefined ? { ...report, path } : undefined;
 }
 
-/** Name of the query. Each node answers it without a handler of the application. */
+/** Name of the trace query. Every node has a built-in handler for it. */
 export const TRACE_QUERY = 'hearsay:trace';
 
 const BYTES_FOLLOW = 0;
