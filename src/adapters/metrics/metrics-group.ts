@@ -24,7 +24,7 @@ const REPLY_MS = 2000;
 
 const UP = metrics<boolean>({
   hearsay_member_up: {
-    help: '1 if a member of the group has given its metrics, otherwise 0. Absent without a group.',
+    help: '1 if the group member returned its metrics, otherwise 0. Absent without a group.',
     read: Number,
   },
 })[0]!;

@@ -8,12 +8,12 @@ const BLOCKERS_MAX = 16;
 
 export const LOCK_METRICS = metrics<LockStatus>({
   hearsay_locks_state: {
-    help: '1 for the state of locks at this node: unavailable, idle (not used), blocked or ready.',
+    help: '1 for the current lock state: unavailable, idle (not used), blocked or ready.',
     labels: ['state'],
     read: (status) => STATES.map((state) => [state === status.state ? 1 : 0, state]),
   },
   hearsay_locks_blocker: {
-    help: `Always 1, for at most ${BLOCKERS_MAX} addresses that block all locks. Absent otherwise.`,
+    help: `1 for each address that is blocking all locks, up to ${BLOCKERS_MAX}. Otherwise absent.`,
     labels: ['address'],
     read: ({ blockers }) =>
       [...new Set(blockers.map(({ address }) => address))]
@@ -22,23 +22,23 @@ export const LOCK_METRICS = metrics<LockStatus>({
   },
   hearsay_locks_held: { help: 'Locks that this node holds.', read: ({ held }) => held },
   hearsay_locks_waiting: {
-    help: 'Calls at this node that wait for a lock.',
+    help: 'Calls waiting for a lock on this node.',
     read: ({ waiting }) => waiting,
   },
 });
 
 export const CALL_METRICS = metrics<CallCounts>({
   hearsay_lock_calls_total: {
-    help: 'Calls of lock by result: granted, busy (with ifAvailable) or timeout.',
+    help: 'Calls to lock by result: granted, busy (with ifAvailable) or timeout.',
     labels: ['result'],
     read: ({ locks }) => samplesOf(locks),
   },
   hearsay_lock_wait_seconds: {
-    help: 'Time from a call of lock until it was granted.',
+    help: 'Time taken to acquire a lock.',
     durations: ({ lockWaits }) => lockWaits,
   },
   hearsay_lock_losses_total: {
-    help: 'Leases that could not be renewed, so that their functions were told to stop.',
+    help: 'Leases that could not be renewed, so their functions were told to stop.',
     read: ({ leases }) => leases.lost,
   },
   hearsay_lock_overruns_total: {
@@ -46,24 +46,24 @@ export const CALL_METRICS = metrics<CallCounts>({
     read: ({ leases }) => leases.overrun,
   },
   hearsay_locks_overdue: {
-    help: 'Locks of this node that have long kept other calls out, and have no holdMsMax.',
+    help: 'Locks held here without holdMsMax that have blocked other callers for a long time.',
     read: ({ leases }) => leases.overdue,
   },
   hearsay_singletons_running: {
-    help: 'Singletons that run on this node.',
+    help: 'Singletons running on this node.',
     read: ({ singletons }) => singletons.running,
   },
   hearsay_singleton_failures_total: {
-    help: 'Runs of singletons that ended with an error.',
+    help: 'Singleton runs that ended with an error.',
     read: ({ singletons }) => singletons.failed,
   },
   hearsay_jobs_total: {
-    help: 'Calls of runOnce by result: ran, failed (it threw), elsewhere or skipped (no decision).',
+    help: 'Calls to runOnce by result: ran, failed (it threw), elsewhere or skipped (no decision).',
     labels: ['result'],
     read: ({ jobs }) => samplesOf(jobs),
   },
   hearsay_jobs_running: {
-    help: 'Jobs that run on this node.',
+    help: 'Jobs running on this node.',
     read: ({ runningJobs }) => runningJobs,
   },
 });

@@ -12,30 +12,30 @@ export interface JoinedCluster extends ClusterCounters {
 
 export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
   hearsay_members: {
-    help: 'Members that this node knows, itself included, by status.',
+    help: 'Known members by status, including this node.',
     labels: ['status'],
     read: ({ cluster }) => membersByStatus(cluster),
   },
   hearsay_members_unsound: {
-    help: 'Live members that many others suspect again and again.',
+    help: 'Live members that many others repeatedly suspect.',
     read: ({ cluster }) => cluster.members.where({}, { quality: 'unsound' }).length,
   },
   hearsay_members_checksum: {
-    help: 'Checksum of the live members. It is equal on nodes with the same member list.',
+    help: 'Checksum of the live members. Nodes with the same member list have the same value.',
     read: ({ cluster }) => cluster.checksum,
   },
   hearsay_probes_total: {
-    help: 'Pings of this node, by path. An indirect one asks another member to ping.',
+    help: 'Pings sent, by path. An indirect ping goes through another member.',
     labels: ['path'],
     read: ({ protocol }) => probeSamples(protocol, 'sent'),
   },
   hearsay_probe_replies_total: {
-    help: 'Replies to these pings.',
+    help: 'Ping replies received, by path.',
     labels: ['path'],
     read: ({ protocol }) => probeSamples(protocol, 'answered'),
   },
   hearsay_probe_failures_total: {
-    help: 'Members that did not reply on any path, by result.',
+    help: 'Probes that got no reply on any path, by reason.',
     labels: ['reason'],
     read: ({ protocol }) => {
       const { silence, refused, gone } = protocol.probes.failed;
@@ -43,17 +43,17 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     },
   },
   hearsay_probe_round_trip_seconds: {
-    help: 'Round trips of direct pings.',
+    help: 'Round-trip time of direct pings.',
     durations: ({ protocol }) => protocol.probes.roundTrips,
   },
   hearsay_suspicions_total: {
-    help: 'Suspicions of other members, by the node that reported them first.',
+    help: 'Suspicions of other members, by who reported them first.',
     labels: ['by'],
     read: ({ protocol: { suspicions } }) =>
       samplesOf({ 'this-node': suspicions.raised, others: suspicions.heard }),
   },
   hearsay_suspicions_confirmed_total: {
-    help: 'Further members that confirmed a suspicion.',
+    help: 'Confirmations of a suspicion by additional members.',
     read: ({ protocol }) => protocol.suspicions.confirmed,
   },
   hearsay_suspicions_refuted_total: {
@@ -61,26 +61,26 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     read: ({ protocol }) => protocol.suspicions.refuted,
   },
   hearsay_deaths_total: {
-    help: 'Members declared dead, by the node that did it.',
+    help: 'Members declared dead, by who declared it.',
     labels: ['by'],
     read: ({ protocol: { deaths } }) =>
       samplesOf({ 'this-node': deaths.declared, others: deaths.heard }),
   },
   hearsay_deaths_wrong_total: {
-    help: 'Members declared dead that were alive.',
+    help: 'Members declared dead that turned out to be alive.',
     read: ({ protocol }) => protocol.deaths.wrong,
   },
   hearsay_deaths_postponed_total: {
-    help: 'Deaths not declared in time, because this node itself was paused or cut off.',
+    help: 'Death declarations postponed because this node was paused or cut off.',
     labels: ['reason'],
     read: ({ protocol: { held } }) => samplesOf({ paused: held.paused, 'cut-off': held.deaf }),
   },
   hearsay_refutations_total: {
-    help: 'Suspicions of this node that it refuted.',
+    help: 'Times this node refuted a suspicion about itself.',
     read: ({ protocol }) => protocol.refutations,
   },
   hearsay_broadcasts_queued_total: {
-    help: 'Member updates put into the broadcast queue.',
+    help: 'Member updates added to the broadcast queue.',
     read: ({ protocol }) => protocol.updates.queued,
   },
   hearsay_broadcasts_sent_total: {
@@ -92,11 +92,11 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     read: ({ protocol }) => protocol.updates.received,
   },
   hearsay_broadcasts_duplicate_total: {
-    help: 'Received member updates that were known already.',
+    help: 'Member updates received that were already known.',
     read: ({ protocol: { updates } }) => updates.received - updates.applied,
   },
   hearsay_push_pulls_total: {
-    help: 'Comparisons of the member list with another member, by result.',
+    help: 'Member list comparisons (push-pulls) with another member, by result.',
     labels: ['result'],
     read: ({ protocol: { exchanges } }) =>
       samplesOf({ equal: exchanges.equal, different: exchanges.differing }),
@@ -106,7 +106,7 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     read: ({ protocol }) => protocol.events?.published ?? 0,
   },
   hearsay_events_delivered_total: {
-    help: 'Events of other members that this node received.',
+    help: 'Events received from other members.',
     read: ({ protocol }) => protocol.events?.delivered ?? 0,
   },
   hearsay_events_sent_total: {
@@ -114,15 +114,15 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     read: ({ protocol }) => protocol.events?.sent ?? 0,
   },
   hearsay_events_duplicate_total: {
-    help: 'Events received again.',
+    help: 'Duplicate events received.',
     read: ({ protocol }) => protocol.events?.duplicates ?? 0,
   },
   hearsay_events_missed_total: {
-    help: 'Gaps in the events of a publisher.',
+    help: 'Gaps in the events received from a publisher.',
     read: ({ protocol }) => protocol.events?.gaps ?? 0,
   },
   hearsay_listener_errors_total: {
-    help: "Errors of the program's listeners and singletons.",
+    help: 'Errors thrown by application listeners and singletons.',
     read: ({ listenerErrors }) => listenerErrors,
   },
   hearsay_queue_length: {
@@ -131,7 +131,7 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     read: ({ resources }) => usageSamples(resources, false, ({ count }) => count),
   },
   hearsay_queue_length_max: {
-    help: 'Limits of these queues and tables.',
+    help: 'Capacity of each queue or table.',
     labels: ['queue'],
     read: ({ resources }) => usageSamples(resources, false, ({ countMax }) => countMax),
   },
@@ -141,7 +141,7 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     read: ({ resources }) => usageSamples(resources, true, ({ count }) => count),
   },
   hearsay_buffer_max_bytes: {
-    help: 'Limits of these bytes.',
+    help: 'Capacity of each buffer in bytes.',
     labels: ['buffer'],
     read: ({ resources }) => usageSamples(resources, true, ({ countMax }) => countMax),
   },

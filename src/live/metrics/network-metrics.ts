@@ -6,7 +6,7 @@ import { samplesOf, metrics, type Sample } from './metric.ts';
 /** Traffic of this node. `in` is received, `out` is sent. */
 export const NETWORK_METRICS = metrics<HostCounters>({
   hearsay_network_bytes_total: {
-    help: 'Bytes on the network, without headers of IP, UDP and TCP.',
+    help: 'Bytes sent and received, excluding IP, UDP and TCP headers.',
     labels: ['direction', 'transport'],
     read: (counters) => [
       [counters.packetBytesIn, 'in', 'udp'],
@@ -16,7 +16,7 @@ export const NETWORK_METRICS = metrics<HostCounters>({
     ],
   },
   hearsay_packets_total: {
-    help: 'UDP packets by kind. All but "message" find out which node is at an address.',
+    help: 'UDP packets by kind. All but "message" are used to identify the node at an address.',
     labels: ['direction', 'kind'],
     read: ({ packetsIn, packetsOut }) => [
       ...inDirection('in', samplesOf({ ...packetsIn })),
@@ -29,12 +29,12 @@ export const NETWORK_METRICS = metrics<HostCounters>({
     read: (counters) => messageSamples(counters, (counts) => counts.packets + counts.streamed),
   },
   hearsay_message_bytes_total: {
-    help: 'Bytes of messages by type, without envelopes and encryption.',
+    help: 'Message bytes by type, excluding envelopes and encryption.',
     labels: ['direction', 'type'],
     read: (counters) => messageSamples(counters, bytesOf),
   },
   hearsay_sync_bytes_total: {
-    help: 'Bytes of the messages that compare and repair the member list, state and events.',
+    help: 'Anti-entropy traffic: bytes used to compare and repair members, state and events.',
     labels: ['direction', 'of'],
     read: ({ messagesIn, messagesOut }) =>
       Object.entries(SYNC_MESSAGES).flatMap(([what, types]) => [
@@ -43,7 +43,7 @@ export const NETWORK_METRICS = metrics<HostCounters>({
       ]),
   },
   hearsay_connections_total: {
-    help: 'TCP connections with other members that were opened.',
+    help: 'TCP connections opened to or from other members.',
     labels: ['direction'],
     read: ({ accepts, dialsOpened }) => samplesOf({ in: accepts, out: dialsOpened }),
   },
@@ -53,7 +53,7 @@ export const NETWORK_METRICS = metrics<HostCounters>({
     read: ({ dialsFailed }) => samplesOf(dialsFailed),
   },
   hearsay_connection_troubles_total: {
-    help: 'TCP connections that this node replaced, gave up or did not dial, by reason.',
+    help: 'TCP connections that this node replaced, abandoned or did not dial, by reason.',
     labels: ['reason'],
     read: ({ streamTroubles }) => samplesOf(streamTroubles),
   },
@@ -73,7 +73,7 @@ export const NETWORK_METRICS = metrics<HostCounters>({
     read: ({ rejected }) => samplesOf({ ...NOTHING_REJECTED, ...rejected }),
   },
   hearsay_event_loop_delay_seconds: {
-    help: 'Time by which the event loop ran the timers of this node too late.',
+    help: 'Event loop delay, measured by how late timers ran.',
     durations: ({ loopDelays }) => loopDelays,
   },
   hearsay_timers_late_total: {

@@ -29,15 +29,15 @@ export const NODE_METRICS = metrics<MeasuredNode>({
     read: ({ live: { options } }) => [[1, options.name, options.cluster, version]],
   },
   hearsay_node_joined: {
-    help: '1 if this node is in its cluster, 0 while it joins or leaves.',
+    help: '1 if this node is in its cluster, 0 while it is joining or leaving.',
     read: ({ cluster }) => (cluster.phase === 'running' ? 1 : 0),
   },
   hearsay_node_ready: {
-    help: '1 if this node is in its cluster and can work.',
+    help: '1 if this node is in its cluster and ready to work.',
     read: ({ cluster }) => (cluster.isReady ? 1 : 0),
   },
   hearsay_node_trouble: {
-    help: '1 while this node has a trouble with this cause.',
+    help: '1 while this node has a problem with this cause.',
     labels: ['cause'],
     read: ({ cluster: { troubles } }) =>
       Object.keys(TROUBLES).map((cause) => [
@@ -46,7 +46,7 @@ export const NODE_METRICS = metrics<MeasuredNode>({
       ]),
   },
   hearsay_processes_missing: {
-    help: 'Processes that run, but are no live members here. Each is missing briefly at its start.',
+    help: 'Running processes that are not live members here. Each counts briefly at startup.',
     read: ({ live }) => live.missing.length,
   },
   hearsay_health_score: {
@@ -69,7 +69,7 @@ export const NODE_METRICS = metrics<MeasuredNode>({
       credentials.grant ? [[1, grantInfo(credentials.grant).publicKey]] : [],
   },
   hearsay_certificate_expiry_timestamp_seconds: {
-    help: 'End of a certificate or its authority, in seconds since 1970: identity, tls, https.',
+    help: 'Expiry of a certificate or its CA as a Unix timestamp: identity, tls, https.',
     labels: ['kind'],
     read: ({ live, httpsExpiresMs: https }) => {
       const { grant, tls } = live.credentials;
@@ -78,12 +78,12 @@ export const NODE_METRICS = metrics<MeasuredNode>({
     },
   },
   hearsay_commands_total: {
-    help: 'Commands of the option --on that have ended, by result.',
+    help: 'Finished --on commands, by result.',
     labels: ['result'],
     read: ({ commands = {} }) => samplesOf(commands),
   },
   hearsay_zone_members: {
-    help: 'Live members of at most 64 zones; 0 for a lost zone. Absent if zones are off.',
+    help: 'Live members per zone, for up to 64 zones; 0 for a lost zone. Absent if zones are off.',
     labels: ['zone'],
     read: ({ cluster, live: { options } }) => {
       if (options.tuning.zones !== true) return [];
@@ -104,15 +104,15 @@ export const PROCESS_METRICS = metrics<NodeJS.Process>({
     },
   },
   process_resident_memory_bytes: {
-    help: 'Memory of this process (RSS).',
+    help: 'Resident memory of this process (RSS).',
     read: (process) => process.memoryUsage.rss(),
   },
   process_start_time_seconds: {
-    help: 'Start of this process, in seconds since 1970.',
+    help: 'Start time of this process as a Unix timestamp.',
     read: () => performance.timeOrigin / 1000,
   },
   nodejs_heap_size_used_bytes: {
-    help: 'Memory of JavaScript objects.',
+    help: 'JavaScript heap in use.',
     read: (process) => process.memoryUsage().heapUsed,
   },
 });

@@ -7,7 +7,7 @@ const SERVICES_MAX = 256;
 
 export const SERVICE_METRICS = metrics<Cluster>({
   hearsay_service_instances: {
-    help: `Instances on live members of the ${SERVICES_MAX} least healthy services.`,
+    help: `Service instances on live members, for the ${SERVICES_MAX} least healthy services.`,
     labels: ['service', 'health'],
     read: ({ services }) =>
       byService(services.all())
