@@ -53,13 +53,8 @@ test.for([
     /for \(const name of table.*|'alive'/g,
     (old: string) => (old === "'alive'" ? "isDead(name) ? undefined : 'alive'" : ''),
   ],
-  ['2-count', /started again.* lists it as dead/, /count = 0/, () => 'count = node.now'],
-  [
-    '3-spare',
-    /partition.* whole again.* lists it as dead/,
-    /pick\(living/,
-    () => 'pick(node.peers',
-  ],
+  ['2-count', /restarted.* lists it as dead/, /count = 0/, () => 'count = node.now'],
+  ['3-spare', /partition.* healed.* lists it as dead/, /pick\(living/, () => 'pick(node.peers'],
   [
     '4-once',
     /was lost.* but missing/,
@@ -105,7 +100,7 @@ test('replicas at which the older version wins do not count as right', async () 
 test('a short timeout is told as such', async () => {
   const design = await load('heartbeat', { fanout: 1, suspectMs: 1000 });
   const story = storyOf(search(design)!.recording, 'en');
-  expect(story.at(-2)!.text).toContain('false alarms on a calm network');
+  expect(story.at(-2)!.text).toContain('false positives on a calm network');
 });
 
 test('a table in the module is refused, although each run overwrites it', async () => {

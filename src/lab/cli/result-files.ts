@@ -38,7 +38,7 @@ export function checkOutputFlags(
 ): void {
   const { lang, out } = flags;
   const [first, second] = onStdout(flags);
-  if (second) exitWithUsageError(command, `--${second}`, `--${first} uses stdout already`);
+  if (second) exitWithUsageError(command, `--${second}`, `--${first} already uses stdout`);
   if (out === '-') exitWithUsageError(command, '--out', 'use a file, or --json for stdout');
   const [csv, chart, report] = FORMATS.map((name) => (name === first ? undefined : flags[name]));
   const { topology = [] } = command.opts<OwnFlags>();

@@ -171,7 +171,7 @@ function complete(setting: ConvergeSetting): ConvergeSetting {
   const auto = hasModel && !hasLatency && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';
   const engine = setting.engine === 'auto' ? auto : setting.engine;
   if (classic && !hasModel && !isOwn(design))
-    refuse('classic: it runs the design heartbeat: leave out --design');
+    refuse('classic: it always runs the heartbeat design: leave out --design');
   if (engine === 'model' && !hasModel) refuse('engine: only the heartbeat design has a model');
   if (hasLatency && (engine === 'model' || (hasModel && nodes > NODES_MAX)))
     refuse(`latency: the model has none: use --engine packets, with up to ${NODES_MAX} nodes`);

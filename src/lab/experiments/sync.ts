@@ -51,7 +51,7 @@ export const sync: Experiment<SyncSetting, MeasuredSync[]> = {
     if (differences > 2 * facts)
       refuse(`differences: expected at most ${2 * facts}, twice the number of --facts`);
     if (waysOf(setting).length > 0) return setting;
-    return refuse(`mode: ${strategy} has no push, but pull and push-pull`);
+    return refuse(`mode: ${strategy} does not support push, only pull and push-pull`);
   },
 };
 

@@ -40,7 +40,7 @@ export class SimulatorBenchmark {
   constructor(options: SpeedOptions) {
     const { design, seed, nodes = 2000, loss = 0.05, crash = 10, seconds = 120 } = options;
     if (crash >= nodes || seconds <= QUIET_SECONDS) {
-      throw new UsageError('BAD_OPTION', `crash fewer than all, run above ${QUIET_SECONDS} s`);
+      throw new UsageError('BAD_OPTION', `expected crash < nodes and seconds > ${QUIET_SECONDS}`);
     }
     const { tuning = {} } = options;
     this.#crash = crash;

@@ -34,7 +34,7 @@ export function configsOf(
   complete: (options: OwnOptions) => OwnOptions,
 ): (given: GivenConfig) => OwnConfig {
   const names = nodesOf(scenario).map(({ member, name }) =>
-    member === undefined ? name : refuse('member: the nodes of a file cannot share a name'),
+    member === undefined ? name : refuse('member: nodes of a custom protocol cannot share a name'),
   );
   const indexes = new Map(names.map((name, index) => [name, index]));
   const roster = { names, indexes, copiedNames: 0 };

@@ -115,7 +115,7 @@ export class OwnNode {
     this.run(() => {
       this.#agent.write!(key, value);
       if (kindOf(this.#agent.values?.()?.[key]) === 'Object')
-        throw new Error(`values() must give only the value for ${key}, without its version`);
+        throw new Error(`values() must return only the value for ${key}, without its version`);
     });
   }
 
@@ -221,8 +221,8 @@ export class OwnNode {
     const countMax = EFFECTS_MAX + EFFECTS_PER_NODE_MAX * this.#config.roster.names.length;
     if (this.#effects <= countMax) return;
     throw new Error(
-      `it ${verb} without end, over ${countMax} times in a second: ` +
-        'look for a loop, or for an answer that gets an answer',
+      `it ${verb} endlessly, over ${countMax} times in a second: ` +
+        'look for a loop, or for replies that trigger more replies',
     );
   }
 }
@@ -251,5 +251,5 @@ function isLabel(type: unknown): type is string {
 function checkTimer(name: string, ms: number, msMin: number, run: unknown): void {
   if (Number.isFinite(ms) && ms >= msMin && typeof run === 'function') return;
   const hint = ms === undefined ? ': give each option a default, as in { intervalMs = 500 }' : '';
-  throw new Error(`node.${name} needs milliseconds from ${msMin}, and then a function${hint}`);
+  throw new Error(`node.${name} needs a time of at least ${msMin} ms, then a function${hint}`);
 }

@@ -38,7 +38,7 @@ export function ownProtocolDesign(
 }
 
 function noWire(): never {
-  throw new Error('the messages of a file are text already, so its runs do not use `wire`');
+  throw new Error('`wire` does not apply to a custom protocol, whose messages are already text');
 }
 
 export class OwnProtocol

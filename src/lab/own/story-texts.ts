@@ -11,14 +11,14 @@ const en = {
     const length = Math.abs(seconds);
     const texts: FaultSentences = {
       crash: `${node} crashed`,
-      restart: `${node} started again, with an empty memory`,
+      restart: `${node} restarted and lost its state`,
       pause: `${node} was paused`,
-      resume: `${node} ran again`,
+      resume: `${node} resumed`,
       partition: `a partition cut off ${group.join(' and ')}`,
-      heal: 'the network was whole again',
+      heal: 'the network healed',
       loss:
         percent > 0 ? `the network began to lose ${percent} % of the messages` : 'the loss ended',
-      reordering: percent > 0 ? 'messages began to overtake each other' : 'the overtaking ended',
+      reordering: percent > 0 ? 'messages began to arrive out of order' : 'the reordering ended',
       duplication: percent > 0 ? 'some messages began to arrive twice' : 'the duplication ended',
       'pair-cut': `the link between ${pair.join(' and ')} was cut`,
       'wall-jump': `${node}'s clock jumped ${seconds < 0 ? 'back' : 'ahead'} ${length} s`,
@@ -37,7 +37,7 @@ const en = {
       ? `${member} has sent nothing since.`
       : `So ${member} came back ${count === 1 ? 'once' : `${count} times`} without running again.`,
   falseAlarms: (count: number): string =>
-    `That was ${count === 1 ? 'a false alarm' : `one of ${count} false alarms`} on a calm ` +
+    `That was ${count === 1 ? 'a false positive' : `one of ${count} false positives`} on a calm ` +
     'network: news of a member can take longer than the timeout.',
   messages: (from: string, to: string, count: number): string =>
     count === 0

@@ -54,7 +54,7 @@ export function checkSize(
   if (settings > settingsMax)
     refuse(`the lists make ${settings} combinations, and the limit is ${settingsMax}`);
   if (settings * seeds > RUNS_MAX)
-    refuse(`${settings} settings with ${seeds} seeds are over ${RUNS_MAX} runs`);
+    refuse(`${settings} settings with ${seeds} seeds exceed the limit of ${RUNS_MAX} runs`);
 }
 
 /** Each setting is a row of the table. */

@@ -56,7 +56,7 @@ export function recordTimeline(
   designs: ScenarioDesigns = SCENARIO_DESIGNS,
 ): Timeline {
   if (!hasMemberLists(scenario)) {
-    throw new UsageError('BAD_OPTION', `design: nodes of ${scenario.design} list no members`);
+    throw new UsageError('BAD_OPTION', `design: ${scenario.design} has no member lists`);
   }
   const changes: Change[] = [];
   let names: readonly string[] = [];

@@ -163,7 +163,7 @@ export class SyncTrial {
     if (!strategy.modes.includes(mode)) {
       throw new UsageError(
         'BAD_OPTION',
-        `${name} has no ${mode}, but ${strategy.modes.join(' and ')}`,
+        `${name} does not support ${mode}, only ${strategy.modes.join(' and ')}`,
       );
     }
     const random = new Xoshiro128(seed, 'sync');

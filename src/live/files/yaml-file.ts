@@ -115,8 +115,8 @@ const STRING_OR_COMMENT =
 /** Says what to do, because the parser's own messages use the terms of the YAML specification. */
 function syntaxAdvice({ code, message }: { code: ErrorCode; message: string }): string {
   const [, bracket] = /end with a ([\]}])/.exec(message) ?? [];
-  if (bracket !== undefined) return `a closing ${bracket} is missing before this place`;
-  if (/closing .?quote/.test(message)) return 'a closing quote is missing before this place';
+  if (bracket !== undefined) return `a closing ${bracket} is missing before this point`;
+  if (/closing .?quote/.test(message)) return 'a closing quote is missing before this point';
   return (
     SYNTAX_ADVICE[code] ??
     'this is not YAML or JSON: check indentation, commas, colons and brackets here'
@@ -125,12 +125,12 @@ function syntaxAdvice({ code, message }: { code: ErrorCode; message: string }): 
 
 const SYNTAX_ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
   BAD_DQ_ESCAPE: 'write a backslash as \\\\ inside double quotes',
-  BAD_INDENT: 'indent this line like the others of its list or object',
+  BAD_INDENT: 'indent this line like the others in its list or object',
   BAD_SCALAR_START: 'put this value in quotes',
   BLOCK_AS_IMPLICIT_KEY:
     'check the indentation of the next line, or put a value with ": " in quotes',
-  BLOCK_IN_FLOW: 'a comma is missing near this place',
-  DUPLICATE_KEY: 'this name is given twice: keys must be unique',
+  BLOCK_IN_FLOW: 'a comma is missing near here',
+  DUPLICATE_KEY: 'this key appears twice: keys must be unique',
   MULTILINE_IMPLICIT_KEY:
     'write `name: value`, with a space after the colon; comments begin with #',
   MULTIPLE_DOCS: 'a second document begins here: keep only one',

@@ -62,7 +62,7 @@ function checkTimes(entries: readonly TimelineEntry[], { untilMs }: Scenario, ke
   if (late < 0) return;
   throw new FieldError(
     [key, late, 'atMs'],
-    `the run ends before, at ${untilMs} ms: see \`untilMs\``,
+    `the run ends earlier, at ${untilMs} ms: see \`untilMs\``,
   );
 }
 

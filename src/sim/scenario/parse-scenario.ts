@@ -86,7 +86,7 @@ function expandNodes(nodes: WrittenScenario['nodes']): Scenario['nodes'] {
     for (const [step, name] of (rangeOf(node.name, NODES_MAX) ?? [node.name]).entries()) {
       const atMs = (node.atMs ?? 0) + step * stepMs;
       if (expanded.has(name))
-        throw new FieldError(['nodes', i, 'name'], `"${name}" exists already`);
+        throw new FieldError(['nodes', i, 'name'], `"${name}" already exists`);
       expanded.set(name, { ...node, name, ...(atMs > 0 && { atMs }) });
     }
     if (expanded.size > NODES_MAX) fail(['nodes'], `at most ${NODES_MAX} nodes`, expanded.size);

@@ -91,7 +91,7 @@ describe('bad input', () => {
   test.for([
     ['null.x', 'TypeError'],
     ['for (;;);', 'endless loop'],
-    ['for (;;) node.send("n1", 1)', 'sends without end'],
+    ['for (;;) node.send("n1", 1)', 'sends endlessly'],
     ['node.send("n1", new Map())', 'Object.fromEntries'],
     ['try { Date.now() } catch {}', 'use node.now'],
     ['Math.random()', 'use node.random()'],
@@ -110,7 +110,7 @@ describe('bad input', () => {
 
   test.for([
     ['', 'export default function'],
-    ['pick(peers，3)', 'type ， as a plain ASCII mark'],
+    ['pick(peers，3)', 'type ， as ASCII punctuation'],
     ['\n\nlet = = 1', 'bad.mjs:3: SyntaxError'],
     [
       'let n = 0; export default (node) => (node.send("n0", n++), { receive() {} })',

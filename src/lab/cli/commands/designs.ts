@@ -107,7 +107,7 @@ function optionsText(options: readonly ListedOption[], lang: Language): string {
 const en = {
   title: 'Which options do the systems have?',
   summary:
-    'Each option has its default, and beside it its name in the real system. ' +
+    'Each option is shown with its default and its name in the real system. ' +
     'Set it under `config` in a scenario, or with --vary.',
   commands: 'Commands: ',
   others: 'Explained in docs/reference/protocol.md: ',

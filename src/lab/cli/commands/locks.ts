@@ -122,7 +122,7 @@ function violationText({ seed, kind, violation }: LockRun, lang: Language): stri
 }
 
 const EXCUSED = {
-  en: `excused: runs in which a token fell or a job repeated, because a wall clock was
-set back or had been ahead when a founding took place.`,
+  en: `excused: runs in which a token decreased or a job repeated, because a wall clock
+was set back or had been ahead when locks were bootstrapped.`,
   zh: '豁免：因系统时钟被回拨或在建组时偏快，导致令牌变小或任务重复的运行。',
 };

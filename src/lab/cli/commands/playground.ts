@@ -40,7 +40,7 @@ Examples:
     .action(async ({ design, open = false, out, port, run }: PlaygroundFlags) => {
       const { servePlayground, writePlayground } = await import('../playground-server.ts');
       if (design !== undefined && out !== undefined)
-        exitWithUsageError(command, '--out', 'a file of --design needs this program as its server');
+        exitWithUsageError(command, '--out', 'a --design file cannot be exported as static files');
       const own = design === undefined ? undefined : await routesFor(command, design, run);
       // A lesson prints this command while its own playground has the default port.
       const isAnyPort = own !== undefined && command.getOptionValueSource('port') === 'default';

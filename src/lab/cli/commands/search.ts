@@ -65,7 +65,7 @@ export function registerSearch(sim: Command): void {
     .addOption(
       new Option(
         '--faults <set>',
-        'half-broken: only a minority has faults; cache: short runs of a cache; ' +
+        'half-broken: only a minority has faults; cache: short cache-only runs; ' +
           'bursts: many of 36 to 64 members change at once; ' +
           'application: deploys of a program that uses discovery. ' +
           `For your own protocol, none or a list of: ${FAULT_NAMES.join(', ')}`,

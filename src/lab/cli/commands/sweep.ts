@@ -132,7 +132,7 @@ export function planSweepOf(
       .find((name) => Object.hasOwn(own?.options ?? {}, name)) ??
     (own?.topology && names.find((name) => name === 'topology'));
   if (fixed !== undefined)
-    exitWithUsageError(command, '--vary', `another flag sets ${fixed} already`);
+    exitWithUsageError(command, '--vary', `another flag already sets ${fixed}`);
   return readScenarioFile(command, file, (data) =>
     planSweep({
       data: withOwnDesign(data),

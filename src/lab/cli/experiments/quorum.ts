@@ -27,7 +27,7 @@ const en = {
   },
   merged: (merged: number, all: number): string =>
     `A minute after the last write, ${merged} of ${all} writes are on all nodes.` +
-    (merged < all ? ' The rest wait for their repair over TCP, which is slow at this loss.' : ''),
+    (merged < all ? ' The rest await repair over TCP, which is slow at this loss rate.' : ''),
 };
 
 const zh: typeof en = {

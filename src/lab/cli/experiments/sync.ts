@@ -19,7 +19,7 @@ const en = {
   >,
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
-    `Fewest bytes: ${parts.join(', ')}. These limits are rough: few numbers were tried.`,
+    `Fewest bytes: ${parts.join(', ')}. These thresholds are rough: few values were tried.`,
 };
 
 const zh: typeof en = {

@@ -16,19 +16,19 @@ export function checkLive(scenario: Scenario, data: object): void {
   const refuse = (path: FieldPath, why: string): never => {
     throw new FieldError(path, `--live cannot do this: ${why}`);
   };
-  if (design !== 'hearsay') refuse(['design'], 'real agents run hearsay');
+  if (design !== 'hearsay') refuse(['design'], 'real agents only run hearsay');
   if (scenario.start === 'converged') refuse(['start'], 'real agents have to join');
   const nodes = nodesOf(scenario);
   if (nodes.length > NODES_MAX) {
     refuse(['nodes'], `each agent is a 70 MB process, so use at most ${NODES_MAX} nodes`);
   }
   const renamed = nodes.findIndex(({ member }) => member !== undefined);
-  if (renamed >= 0) refuse(['nodes', renamed, 'member'], 'each agent has a name of its own');
+  if (renamed >= 0) refuse(['nodes', renamed, 'member'], 'real agents need unique names');
   for (const option of ['bandwidth', 'duplication', 'reordering'] as const) {
     if (network[option] !== undefined) refuse(['network', option], IN_SIMULATOR);
   }
   const fixed = NOT_TUNABLE.find((option) => option !== 'seeds' && Object.hasOwn(config, option));
-  if (fixed !== undefined) refuse(['config', fixed], 'real agents decide it themselves');
+  if (fixed !== undefined) refuse(['config', fixed], 'real agents set this option themselves');
   if ('identities' in config) refuse(['config', 'identities'], 'real agents need key files');
   const [key, entries] = timelineOf(data);
   const impossible = entries.findIndex((entry) => !isPossible(entry));

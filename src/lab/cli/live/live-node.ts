@@ -176,7 +176,7 @@ export class LiveNode implements ObservedHost {
     try {
       await process.ready;
     } catch (error) {
-      const text = `${this.name} does not start: ${(error as Error).message}`;
+      const text = `${this.name} failed to start: ${(error as Error).message}`;
       throw new HearsayError('FAILED', text, { cause: error });
     }
   }

@@ -87,8 +87,8 @@ export class DemoProcesses {
       else if (notice.type === 'failed') this.#failure ??= notice.text;
       else this.#views.apply(name, notice);
     });
-    child.on('error', ({ message }) => (this.#failure ??= `the process of ${name}: ${message}`));
-    child.on('exit', () => (this.#failure ??= `the process of ${name} has ended by itself`));
+    child.on('error', ({ message }) => (this.#failure ??= `process ${name}: ${message}`));
+    child.on('exit', () => (this.#failure ??= `process ${name} exited unexpectedly`));
   }
 
   #kill(name: string): void {

@@ -110,7 +110,7 @@ async function importFile(
   } = { ...module, ...Object(module.default) } as GossipModule;
   if (typeof program !== 'function') {
     const example = 'export default function agent(node, options) { … }';
-    throw new FileError(path, `it has no function as its default export: write \`${example}\``);
+    throw new FileError(path, `its default export is not a function: write \`${example}\``);
   }
   return { check, done, faults, measure, program };
 }
@@ -154,7 +154,7 @@ function textOf(thrown: unknown): string {
   const text = thrownText(thrown);
   const mayBeCommonJs = thrown.stack?.includes('wrapSafe') && text.includes("token 'export'");
   if (text.includes('module is not defined')) return 'write `export default`, not `module.exports`';
-  return mayBeCommonJs ? `${text}: let the name of the file end in .mjs` : text;
+  return mayBeCommonJs ? `${text}: rename the file to end in .mjs` : text;
 }
 
 /** The innermost line of the file in the stack of an error. */
@@ -190,7 +190,7 @@ function typingAdvice(path: string, line: number): string {
   const [mark] =
     /[\uFFFD，；：（）“”‘’。]/.exec(text.replace(/\/\/.*|'.*?'|".*?"|`.*?`/g, '')) ?? [];
   if (mark === undefined) return '';
-  return mark === '\uFFFD' ? ': save it as UTF-8 text' : `: type ${mark} as a plain ASCII mark`;
+  return mark === '\uFFFD' ? ': save it as UTF-8 text' : `: type ${mark} as ASCII punctuation`;
 }
 
 /** Keeps `console.log` out of the results, and adds the node and the time. */
@@ -200,7 +200,7 @@ function redirectConsole(activity: Activity): void {
     if (++lines > CONSOLE_LINES_MAX) return;
     const { moment } = activity;
     const start = moment ? `${momentText(moment)}: ` : '';
-    const text = lines < CONSOLE_LINES_MAX ? format(...parts) : '(further lines are left out)';
+    const text = lines < CONSOLE_LINES_MAX ? format(...parts) : '(further lines omitted)';
     for (const line of text.split('\n')) process.stderr.write(`${printable(start + line)}\n`);
   };
   Object.assign(console, { log: print, info: print, debug: print, warn: print, error: print });

@@ -7,7 +7,7 @@ const en = {
     `A round is ${ms} ms. If your protocol uses another period, pass --interval.`,
   onlyRounds: (file: string): string =>
     `${file} never reads intervalMs, so --interval only sets how rounds are counted`,
-  skipped: (check: string): string => `the check ${check} could not be made with this file and run`,
+  skipped: (check: string): string => `the check ${check} was skipped for this file and run`,
   allPeers: 'At first, node.peers has all other nodes. --peers gives it fewer.',
   noMembers: 'For more figures, return members(), or return state() and export measure(world).',
   found: (seed: number, size: string): string =>
@@ -55,7 +55,7 @@ const en = {
     unmeasured: 'needs members()',
     inside: 'All measured times are within one round of the simulated range.',
     outside: '"!" marks a time outside the simulated range, widened by one round.',
-    unfinished: 'A step did not end. `hearsay sim search --design FILE` can say why.',
+    unfinished: 'A step did not finish. `hearsay sim search --design FILE` can say why.',
   },
 };
 

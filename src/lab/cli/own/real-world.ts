@@ -33,7 +33,7 @@ export function watchRealWorld(onUse: (advice: string) => void): void {
       (outer, key) => (outer as Holder)[key]!,
       globalThis,
     ) as Holder;
-    const advice = `${path} would falsify the run: use ${instead}`;
+    const advice = `${path} would invalidate the run: use ${instead}`;
     holder[name] = new Proxy(holder[name]!, {
       apply(real, self, args): unknown {
         onUse(advice);
@@ -49,6 +49,6 @@ export function watchRealWorld(onUse: (advice: string) => void): void {
 
 /** Calls `onUse` for each new promise. It must not throw. */
 export function watchPromises(onUse: (advice: string) => void): void {
-  const advice = `async and promises would falsify the run: use plain functions and ${LATER}`;
+  const advice = `async and promises would invalidate the run: use plain functions and ${LATER}`;
   v8.promiseHooks.onInit(() => onUse(advice));
 }

@@ -48,7 +48,7 @@ export async function supervise(
       }, CHECK_MS);
       worker.on('exit', (exitCode) => {
         if (activity.call === 0) resolve({ exitCode, result });
-        else fail('it waits for ever while it loads: remove `await`');
+        else fail('it never finishes loading: remove `await`');
       });
       worker.on('error', (error: NodeJS.ErrnoException) => {
         if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') fail(TOO_LARGE);
@@ -64,7 +64,7 @@ export async function supervise(
 
 const ENDLESS =
   `it has not returned for ${CALL_MS_MAX / 1000} s: look for an endless loop. ` +
-  'node.now stands still inside a function, so wait with node.after(ms, run)';
+  'node.now does not advance inside a function, so wait with node.after(ms, run)';
 const TOO_LARGE =
   `the run needs over ${HEAP_MB_MAX} MB of memory: ` +
-  'look for a list that only grows, or give fewer nodes';
+  'look for a list that keeps growing, or use fewer nodes';

@@ -70,7 +70,7 @@ export async function readResults(paths: readonly string[]): Promise<Saved | und
         fail('is not a result of --out');
       } else {
         if (traceOf(rows.get(value.run) ?? value) !== traceOf(value)) {
-          fail(`run ${value.run} is there with another result: use one version of hearsay`);
+          fail(`run ${value.run} already has a different result: use one version of hearsay`);
         }
         rows.set(value.run, value);
         for (const release of measuredBy) releases.add(release);

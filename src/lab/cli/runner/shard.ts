@@ -16,7 +16,7 @@ export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): 
   const { index, count } =
     number === 'auto' ? shardOfJob(given, env) : { index: Number(number) - 1, count: given ?? 0 };
   if (Number.isInteger(index) && index >= 0 && index < count) return { index, count };
-  const why = number === 'auto' ? ' No job array gives the number.' : '';
+  const why = number === 'auto' ? ' No job array index was found.' : '';
   throw new InvalidArgumentError(`Expected a shard such as 3/8.${why}`);
 }
 
@@ -30,6 +30,6 @@ function shardOfJob(total: number | undefined, env: NodeJS.ProcessEnv): Shard {
   const hasGaps = slurm('MAX', first + tasks - 1) >= first + tasks;
   const isClear = total === undefined ? first <= 1 && !hasGaps : first === 0 || tasks === total;
   if (isClear) return { index: slurm('ID') - first, count: total ?? tasks };
-  const advice = 'Give the part as "$SLURM_ARRAY_TASK_ID/8", counted from 1';
-  throw new InvalidArgumentError(`This job array has only some of the parts. ${advice}.`);
+  const advice = 'Pass the shard as "$SLURM_ARRAY_TASK_ID/8", counting from 1';
+  throw new InvalidArgumentError(`This job array has only some of the shards. ${advice}.`);
 }

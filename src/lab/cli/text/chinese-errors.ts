@@ -23,11 +23,11 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'Allowed choices are {0}.': '可选值：{0}。',
 
   // A user's file:
-  'let the name of the file end in .mjs': '请把扩展名改为 .mjs',
+  'rename the file to end in .mjs': '请把扩展名改为 .mjs',
   'save it as UTF-8 text': '请保存为 UTF-8 编码',
-  'type {0} as a plain ASCII mark': '请把 {0} 改成英文半角符号',
+  'type {0} as ASCII punctuation': '请把 {0} 改成英文半角符号',
   'write `export default`, not `module.exports`': '请用 `export default`，而不是 `module.exports`',
-  '{0} would falsify the run: use {1}': '{0} 会让模拟失真：请改用 {1}',
+  '{0} would invalidate the run: use {1}': '{0} 会让模拟失真：请改用 {1}',
   'declare all variables inside the exported function': '请把所有变量都声明在导出的函数里',
   '"{0}" is {1}: return finite numbers': '“{0}”是 {1}：请返回有限的数值',
   'check() remembers other runs: reset its variables in round 0':
@@ -82,14 +82,16 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} needs a value, such as {1}': '{0} 需要一个值，例如 {1}',
   '{0} needs the design hearsay': '{0} 需要 hearsay 协议',
   '{0} needs the design hearsay and at least {1} nodes': '{0} 需要 hearsay 协议和至少 {1} 个节点',
-  '{0} has no {1}, but {2} and {3}': '{0} 不支持 {1}，只支持 {2} 和 {3}',
-  '{0} has no {1}, but {2}': '{0} 不支持 {1}，只支持 {2}',
-  'it runs the design heartbeat: leave out --design': '它固定使用 heartbeat 协议：请去掉 --design',
+  '{0} does not support {1}, only {2} and {3}': '{0} 不支持 {1}，只支持 {2} 和 {3}',
+  '{0} does not support {1}, only {2}': '{0} 不支持 {1}，只支持 {2}',
+  'it always runs the heartbeat design: leave out --design':
+    '它固定使用 heartbeat 协议：请去掉 --design',
   'the file lists its nodes by name: change it there': '文件按名称列出了节点：请在文件中修改',
   'the nodes published {0} events, so there is no number {1}':
     '节点共发布了 {0} 个事件，没有第 {1} 个',
-  'nodes of {0} list no members': '{0} 的节点没有成员列表',
-  '{0} settings with {1} seeds are over {2} runs': '{0} 组设置乘 {1} 个随机种子，超过了 {2} 次运行',
+  '{0} has no member lists': '{0} 的节点没有成员列表',
+  '{0} settings with {1} seeds exceed the limit of {2} runs':
+    '{0} 组设置乘 {1} 个随机种子，超过了 {2} 次运行',
   'this run needs {0} of memory, the limit is {1}: use a smaller size, or set {2}':
     '这次运行需要 {0} 内存，但上限为 {1}：请缩小规模，或设置 {2}',
   'expected megabytes, such as {0}': '请给出以 MB 为单位的整数，例如 {0}',
@@ -120,7 +122,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '只有 1 个时，大型网络多半会分成互不相识的孤岛，永远无法收敛：请用 2',
 
   // Files:
-  '{0} uses stdout already': '{0} 已占用标准输出',
+  '{0} already uses stdout': '{0} 已占用标准输出',
   'use a file, or --json for stdout': '请指定文件；要写到标准输出请用 --json',
   '{0} cannot be read: ENOENT{1}': '文件 {0} 不存在',
   '{0} cannot be read: {1}: {2}': '无法读取 {0}（{1}）',
@@ -145,15 +147,15 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '这不是 YAML 或 JSON：请检查此处的缩进、逗号、冒号和括号',
   'this character is not valid UTF-8 (it may be Latin-1): save the file as UTF-8':
     '此字符不是 UTF-8 编码：请将文件另存为 UTF-8',
-  'a closing quote is missing before this place': '此处之前缺少右引号',
-  'a closing {0} is missing before this place': '此处之前缺少 {0}',
-  'a comma is missing near this place': '此处附近缺少逗号',
-  'indent this line like the others of its list or object': '此行的缩进应与同级各行一致',
+  'a closing quote is missing before this point': '此处之前缺少右引号',
+  'a closing {0} is missing before this point': '此处之前缺少 {0}',
+  'a comma is missing near here': '此处附近缺少逗号',
+  'indent this line like the others in its list or object': '此行的缩进应与同级各行一致',
   'indent with spaces, not with tabs': '请用空格缩进，不要用制表符',
   'put this value in quotes': '请给这个值加上引号',
   'check the indentation of the next line, or put a value with ": " in quotes':
     '请检查下一行的缩进，或给含有 ": " 的值加上引号',
-  'this name is given twice: keys must be unique': '此名称出现了两次：键不能重复',
+  'this key appears twice: keys must be unique': '此名称出现了两次：键不能重复',
   'expected options, each as `name: value`': '每个选项应写成 `名称: 值`，使用半角冒号',
   'write `name: value`, with a space after the colon; comments begin with #':
     '请写成 `名称: 值`，使用半角冒号并在其后加空格；注释以 # 开头',
@@ -173,9 +175,9 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'choose one of {0}': '可选值：{0}',
   'there are {0}, from {1} to {2}': '共有 {0} 个，从 {1} 到 {2}',
   'there are {0}': '可选值：{0}',
-  '{0} exists already': '{0} 已存在',
+  '{0} already exists': '{0} 已存在',
   '{0} is more than the {1} nodes': '{0} 超过了节点数 {1}',
-  'the run ends before, at {0} ms: see {1}': '运行在此之前（{0} 毫秒）就已结束：参见 {1}',
+  'the run ends earlier, at {0} ms: see {1}': '运行在此之前（{0} 毫秒）就已结束：参见 {1}',
   'set both {0} and {1}, or neither of them': '{0} 和 {1} 须同时给出，或都不给出',
   'expected <0>, not nothing': '缺少此项，应为<0>',
   'expected <0>, not {1}': '应为<0>，而不是 {1}',

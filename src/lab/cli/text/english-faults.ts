@@ -22,7 +22,7 @@ export const englishFaults: FaultTexts = {
     `TCP listener of ${node} restarts, closed for ${forMs} ms`,
   'forget-flows': ({ node }) => `a firewall forgets the TCP flows${of(node)}`,
   'wall-jump': ({ byMs, node }) => `wall clock of ${node} jumps by ${byMs} ms`,
-  drift: ({ node, rate }) => `clock of ${node} runs ${rate} times as fast as time`,
+  drift: ({ node, rate }) => `clock of ${node} runs ${rate} times as fast as real time`,
   move: ({ address, node }) => `${node} moves to ${address}`,
   partition: (fault) =>
     `${cutText(fault)} ${fault.groups.map((group) => group.join(' ')).join(' | ')} | the rest`,

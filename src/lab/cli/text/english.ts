@@ -31,14 +31,14 @@ const opinions: Readonly<Record<Opinion, string>> = {
   suspect: 'suspect',
   dead: 'dead',
   left: 'left',
-  down: 'does not run itself',
+  down: 'viewer is down',
   unknown: 'unknown',
 };
 
 const formulas: Readonly<Record<Formula, string>> = {
   'ping-ack': 'one ping and one ack for each node and probe interval (SWIM, Das et al. 2002)',
   flooding:
-    'ln n / ln 7 hops if all links are equally fast, up to 1.25 ln n if they differ much (random ' +
+    'ln n / ln 7 hops if all links are equally fast, up to 1.25 ln n if they vary widely (random ' +
     'graph with 6 to 8 links, Bhamidi et al. 2010)',
   'first-probe':
     'one probe interval until a node probes the member, and one until the probe fails ' +
@@ -85,7 +85,7 @@ export const english = {
     jobDecidedMs: 'job decided, ms',
     refusedCalls: 'refused calls',
     stoppedNodes: 'stopped nodes',
-    separatedMs: 'other side given up, ms',
+    separatedMs: 'gave up on other side, ms',
     healedMs: 'partition healed, ms',
     falseSuspicions: 'false suspicions',
     falseDeaths: 'false deaths',
@@ -174,7 +174,7 @@ export const english = {
       `No majority: ${left} of ${nodes} nodes are left, so the split brain resolver stops them.`,
     onlySuspects: 'A side without a majority of the masters can only suspect the other side.',
     healedEarly: (time: string) =>
-      `The partition healed after ${time}, before each side had given up the other.`,
+      `The partition healed after ${time}, before each side had given up on the other.`,
     restarted: (node: string, time: string) =>
       `${node} restarted ${time} after its crash. A node that returns before the timeout is ` +
       'not declared dead or replaced.',
@@ -185,38 +185,38 @@ export const english = {
     noLock:
       'A lock or job was not granted. It needs a majority of the voters, and no other holder.',
     noWrite: 'A write was not stored, because too few replicas confirmed it.',
-    noReply: 'A message got no answer. Its receiver must run and be reachable.',
+    noReply: 'A message got no answer. Its receiver must be running and reachable.',
     missed: 'A node never gets an update if all others have stopped passing it on. ',
     ended: (time: string) =>
       `The run ended ${time} after its last change. ` +
       'To give it more time, raise `untilMs` in the scenario, or --rounds for your own protocol.',
     unfinished: 'A run ended before it happened. `hearsay sim run` with these settings says why.',
     noCrash: 'No node crashed, so there are no times. Pass --crash 1 to measure them.',
-    noSuspicion: 'There is no time of suspicion if a node is declared dead without that step.',
+    noSuspicion: 'There is no suspicion time if a node is declared dead without being suspected.',
   },
 
   run: {
     question: 'What does this scenario do to a cluster?',
     answers: {
-      healed: 'After the partition, all member lists were right again',
+      healed: 'After the partition, all member lists were correct again',
       crash: 'All live nodes knew of a failed node',
       leave: 'All other nodes knew that a node had left',
       join: 'All nodes knew of a new node',
-      event: 'All nodes had an event',
+      event: 'All nodes had received an event',
       start: 'All nodes knew each other',
-      state: 'All nodes had a write to the state',
-      map: 'All nodes had a write to the map',
-      value: 'All nodes had a written value',
+      state: 'All nodes had received a state write',
+      map: 'All nodes had received a map write',
+      value: 'All nodes had received a written value',
       tags: 'All nodes had the new tags',
       evict: 'All nodes knew of an eviction',
-      query: 'All nodes had a query',
+      query: 'All nodes had received a query',
       slots: 'All nodes knew the new owner of the slots',
       failover: 'All live nodes knew that a replica had replaced its master',
       writeStored: 'Enough replicas had stored a write',
       sendAnswered: 'A message was answered',
       lockGranted: 'A lock was granted',
       jobDecided: 'A due job was decided',
-      separated: 'Each side of the partition had given up the other',
+      separated: 'Each side of the partition had given up on the other',
     },
     answer: (what: string, median: string, slowest?: string) =>
       `${what} after ${median}${slowest ? `, or ${slowest} in the slowest run` : ''}.`,
@@ -227,17 +227,17 @@ export const english = {
       (formed === undefined
         ? 'never knew each other. '
         : `knew each other only after ${formed}. `) +
-      'So its effect is measured wrongly: let it happen later, or look for false alarms.',
+      'This skews the measurement: schedule it later, or look for false positives.',
     explanation:
       '"known to 90 %" is the time until 90 % of the live nodes knew of a change, for the ' +
       'slowest such change in each run.',
-    resurrection: 'A resurrection is an ended process that a node lists as alive again.',
-    powerOff: 'The rows for "crash" include a loss of power.',
+    resurrection: 'A resurrection is a stopped process that a node lists as alive again.',
+    powerOff: 'The rows for "crash" include power failures.',
     bytes: (shares: readonly string[]) => `Bytes by message, in %: ${shares.join(', ')}`,
     otherMessages: 'others',
     theory: (measure: string, formula: Formula) => `Theory for "${measure}": ${formulas[formula]}.`,
     contradiction: (isAbove: boolean) =>
-      ` The mean is ${isAbove ? 'above' : 'below'} that. More --runs show if this is chance.`,
+      ` The mean is ${isAbove ? 'above' : 'below'} that. Use more --runs to rule out chance.`,
     violations: (count: number) => counted(count, 'violation'),
     checked: (checks: readonly string[]) =>
       `Checked: ${checks.map((name) => (name === 'check' ? 'your check()' : name)).join(', ')}.`,
@@ -326,8 +326,8 @@ export const english = {
       `${nodes} nodes, ${percent} of packets lost, round trips of ${rttMs} ms`,
     paste: (file: string) => `For ${file}`,
     young:
-      'These nodes have run for 30 s, as after a restart. After some minutes they know ' +
-      'the intervals better, and detect a failure a few seconds sooner.',
+      'These nodes have run for 30 s, as after a restart. After a few minutes they estimate ' +
+      'heartbeat intervals better, and detect a failure a few seconds sooner.',
     orInCode: ', or joinCluster({ tuning: { … } })',
     knobs: {
       probeIntervalMs: 'probe interval',
@@ -339,14 +339,14 @@ export const english = {
         ? 'some members did not know of a failed machine for minutes'
         : `all members knew of a failed machine after ${slowest} ` +
           `in the slowest of ${counted(runs, 'run')}`) +
-      `, for ${bytes} bytes per node and second.`,
+      `, using ${bytes} bytes per node per second.`,
     confirmed: (kept: number, runs: number, seconds: number) =>
-      ` ${kept} of ${counted(runs, 'fresh run')} kept the limit of ${seconds} s.`,
-    choice: 'Marked: the advice. A greater value can pass a few runs, but miss the limit in many.',
+      ` ${kept} of ${counted(runs, 'fresh run')} met the limit of ${seconds} s.`,
+    choice: 'Marked: recommended. A higher value may pass a few runs, yet often miss the limit.',
     possible: (knob: string, value: string) => `Set the ${knob} to ${value}. With that, `,
     tooSlow: (seconds: number, knob: string, floor: string) =>
       `Not possible: no ${knob} down to ${floor} detects it within ${seconds} s. With that, `,
-    keepsLimits: 'keeps the limits',
+    keepsLimits: 'meets the limits',
     floors: {
       probeIntervalMs:
         'The search ends at 50 ms or 1.3 round trips, because an ack must arrive in the interval.',
@@ -357,13 +357,13 @@ export const english = {
     tight:
       'This leaves less than three round trips for a reply, so a busy member is soon suspected.',
     falseDeaths: (count: number) =>
-      `Take care: these runs had ${counted(count, 'false death')} of healthy members.`,
+      `Warning: these runs had ${counted(count, 'false death')} of healthy members.`,
     tooCostly: (bytes: number) =>
-      `Not possible: ${bytes} bytes per second are too few for that. With the nearest settings, `,
+      `Not possible: ${bytes} bytes per second is not enough. With the closest settings, `,
     chart: {
       title: (nodes: number) => `Detection time and traffic of ${nodes} nodes`,
-      caption: 'Each point is a setting, the large one the advice. Dashed: your limits.',
-      bytes: 'bytes per node and second',
+      caption: 'Each point is a setting; the large one is recommended. Dashed: your limits.',
+      bytes: 'bytes per node per second',
       seconds: 'slowest detection, seconds',
     },
   },

@@ -54,7 +54,7 @@ const WORDS: readonly [Untimed, string][] = [
   [{ type: 'bandwidth', bitsPerSecond: 0 }, 'bandwidth unlimited'],
   [{ type: 'slow', node: 'a', byMs: 15 }, 'traffic of a slower by 15 ms'],
   [{ type: 'wall-jump', node: 'a', byMs: -9 }, 'wall clock of a jumps by -9 ms'],
-  [{ type: 'drift', node: 'a', rate: 1.5 }, 'clock of a runs 1.5 times as fast as time'],
+  [{ type: 'drift', node: 'a', rate: 1.5 }, 'clock of a runs 1.5 times as fast as real time'],
   [{ type: 'move', node: 'a', address: '10.0.0.9:1' }, 'a moves to 10.0.0.9:1'],
   [
     {

@@ -10,14 +10,14 @@ const en = {
   left: (ms: number) => `${estimateText(ms)} left`,
   violations: (count: number) => counted(count, 'violation'),
   reducing: (seed: number, run: number, runsMax: number) =>
-    `reducing the violation of seed ${seed}: run ${run} of at most ${runsMax}`,
+    `shrinking the scenario for seed ${seed}: run ${run} of at most ${runsMax}`,
   starting: 'starting the agents',
   estimate: (ms: number, cores: number) =>
     `this takes about ${estimateText(ms)} on ${counted(cores, 'core')}`,
   remedies: {
-    smaller: '; smaller or fewer runs take less',
-    fewer: '; a smaller --runs takes less',
-    shorter: '; fewer nodes or a smaller untilMs take less',
+    smaller: '; smaller or fewer runs are faster',
+    fewer: '; a smaller --runs is faster',
+    shorter: '; fewer nodes or a smaller untilMs are faster',
     resume: '; after Ctrl-C, continue with --resume',
     save: '; add --out FILE to be able to resume',
   },

@@ -25,16 +25,16 @@ export async function askNode(contact: Contact, options: AskNodeOptions): Promis
   const { signal, timeoutMs } = options;
   const place = placeText(contact.to);
   const tls = tlsTo(contact, options.tls);
-  const question = `is this its port for clients, ${tls === undefined ? 'without' : 'with'} TLS?`;
+  const question = `is this its client port, ${tls === undefined ? 'without' : 'with'} TLS?`;
   const exchange = await TcpExchange.open(contact.to, timeoutMs, { signal, tls, question });
   try {
     const view = parseClusterView(await listNodes(exchange, place, options), contact.to);
     if (view === undefined) {
-      const text = `${place} does not answer like a node of a Redis Cluster: ${question}`;
+      const text = `${place} does not answer like a Redis Cluster node: ${question}`;
       throw new HearsayError('BAD_ANSWER', text);
     }
     if (contact.id === undefined || contact.id === view.from) return view;
-    throw new HearsayError('BAD_ANSWER', `another node than before answers at ${place}`);
+    throw new HearsayError('BAD_ANSWER', `a different node now answers at ${place}`);
   } finally {
     exchange.close();
   }
@@ -111,7 +111,7 @@ const REFUSALS: readonly (readonly [pattern: RegExp, code: ErrorCode, text: stri
   [
     /^DENIED /,
     'WRONG_KEY',
-    'accepts only clients of its own machine (protected mode): set a password on each node',
+    'accepts only local clients (protected mode): set a password on each node',
   ],
   [/^LOADING /, 'NO_ANSWER', 'is still loading its data: try again later'],
   [/^BUSY /, 'NO_ANSWER', 'is busy with a script: try again later'],

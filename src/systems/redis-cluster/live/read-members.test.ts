@@ -51,10 +51,10 @@ test.each([
   ['-ERR max number of clients reached\r\n', 'NO_ANSWER', 'raise its `maxclients`'],
   ['-BUSY Redis is busy running a script\r\n', 'NO_ANSWER', 'busy with a script'],
   ["-ERR unknown command 'CLUSTER'\r\n", 'BAD_ANSWER', 'not a Sentinel'],
-  ['-ERR unknown command\r\n', 'BAD_ANSWER', 'is this its port for clients, without TLS?'],
-  ['HTTP/1.1 400 Bad Request\r\n\r\n', 'BAD_ANSWER', 'is this its port for clients'],
+  ['-ERR unknown command\r\n', 'BAD_ANSWER', 'is this its client port, without TLS?'],
+  ['HTTP/1.1 400 Bad Request\r\n\r\n', 'BAD_ANSWER', 'is this its client port'],
   ['$100\r\n07c37dfeb235213a872192d90877d0cd55635b91', 'NO_ANSWER', 'closed the connection'],
-  ['', 'NO_ANSWER', 'closed the connection: is this its port for clients, without TLS?'],
+  ['', 'NO_ANSWER', 'closed the connection: is this its client port, without TLS?'],
 ])('the answer %j is explained', async (text, code, advice) => {
   const port = await startServer((socket) => socket.end(text));
   const message = expect.stringContaining(advice) as string;

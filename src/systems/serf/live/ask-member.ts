@@ -39,4 +39,4 @@ export async function askMember(
 /** First byte of a connection that carries a stream and no packet. */
 const DSKIT_STREAM = 2;
 
-const HINT = 'is this the gossip port of Serf or memberlist, and has the cluster a label or TLS?';
+const HINT = 'is this a Serf or memberlist gossip port, and does it use a label or TLS?';

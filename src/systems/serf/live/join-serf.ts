@@ -78,7 +78,7 @@ const labelSetting = checkedTextSetting(
 );
 
 const schema = settingsObject({
-  name: requiredText('give the node a name, such as api-1'),
+  name: requiredText('set a node name, such as api-1'),
   seeds: listSetting(
     checkedText(
       (text) => (parseHostPort(text, PORT)?.port ?? 0) > 0,

@@ -124,11 +124,11 @@ const RETRY_MS = 500;
 function checkProgram({ members, userState }: MemberlistMessage): void {
   if (userState[0] !== SerfType.PushPull) {
     const advice = 'it uses memberlist for another program: observe it with `observeCluster`';
-    throw new HearsayError('WRONG_CLUSTER', `this is not a cluster of Serf; ${advice}`);
+    throw new HearsayError('WRONG_CLUSTER', `this is not a Serf cluster; ${advice}`);
   }
   const foreign = members.map(programOf).find((program) => program !== undefined);
   if (foreign !== undefined) {
-    const why = `${foreign} expects that each member is one of its agents`;
+    const why = `${foreign} expects every member to be one of its agents`;
     throw new HearsayError('WRONG_CLUSTER', `${why}: observe it with \`observeCluster\``);
   }
 }

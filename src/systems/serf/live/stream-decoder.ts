@@ -144,7 +144,7 @@ export class StreamDecoder {
     const label = hasLabel ? textOf(from.bytes(from.u8())) : '';
     if (!from.ok) return false;
     if (label !== this.#secrets.label)
-      throw new HearsayError('WRONG_CLUSTER', 'the label is that of another cluster');
+      throw new HearsayError('WRONG_CLUSTER', 'the label belongs to another cluster');
     this.#needsLabel = false;
     this.#offset = this.#data.length - from.left;
     return true;
@@ -213,7 +213,7 @@ export class StreamDecoder {
     const from = new ByteReader(rest);
     const struct = Struct.read(from);
     if (!from.ok) {
-      if (rest.length === MEMBER_BYTES_MAX) throw badMessage('is not one of memberlist');
+      if (rest.length === MEMBER_BYTES_MAX) throw badMessage('is not a memberlist message');
       return this.#incomplete();
     }
     this.#offset += rest.length - from.left;
