@@ -1,7 +1,7 @@
 /** Draws points as lines, with their confidence intervals and their theory. */
 import { groupBy } from '../../../core/group-by.ts';
+import { ANY_SCALE } from '../../runner/experiment.ts';
 import type { ShownMeasure } from '../text/measures.ts';
-import { ANY_SCALE } from '../text/results.ts';
 import { PAPER } from './chart.ts';
 import { scalesOf, symlogTicks, xScaleOf, type Scale, type Scales } from './scales.ts';
 import { byLine, type Point } from './setting-points.ts';

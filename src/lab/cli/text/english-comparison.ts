@@ -1,7 +1,4 @@
-/** `a`, `a and b`, `a, b and c` */
-function listed(names: readonly string[]): string {
-  return [names.slice(0, -1).join(', '), names.at(-1)].filter(Boolean).join(' and ');
-}
+import { listed } from './finding-texts.ts';
 
 /** Texts of `hearsay sim compare` without a file. */
 export const englishComparison = {

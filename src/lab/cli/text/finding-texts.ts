@@ -100,6 +100,6 @@ function sentence(text: string): string {
 }
 
 /** `a`, `a and b`, `a, b and c`. */
-function listed(items: readonly string[]): string {
+export function listed(items: readonly string[]): string {
   return [items.slice(0, -1).join(', '), items.at(-1)].filter(Boolean).join(' and ');
 }

@@ -1,13 +1,13 @@
 /** States the result of an experiment or a sweep in a sentence. */
 import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
-import { pick } from '../../runner/experiment.ts';
+import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import { differsClearly, directionOf, growthOf, type TrendPoint } from '../../sweep/trend.ts';
 import { unitsOf, valueText as settingText, type Units } from '../charts/setting-units.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
-import { ANY_SCALE, numberText, spanText } from './results.ts';
+import { numberText, spanText } from './results.ts';
 import { outcomeText } from './run-summary.ts';
 import { settingsText } from './settings-table.ts';
 

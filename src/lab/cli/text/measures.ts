@@ -1,7 +1,7 @@
 import { KNOWN_PERCENTS } from '../../scenario/change-spread.ts';
 import type { SimTexts } from './english.ts';
 import { printable } from '../../../core/printable.ts';
-import { ANY_SCALE } from './results.ts';
+import { ANY_SCALE } from '../../runner/experiment.ts';
 
 /** Digits after the point, in the order of the table. */
 const DIGITS: Readonly<Record<keyof SimTexts['measures'], number>> = {

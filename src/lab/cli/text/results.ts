@@ -23,8 +23,6 @@ export function narrowTable(rows: readonly Row[]): string {
 /** Fits the longest words in titles, and a mean with its interval. */
 const TITLE_COLUMNS = 11;
 
-export { ANY_SCALE };
-
 /** Formats a mean with a fixed number of digits. Null if no run has a value. */
 export function numberText(value: number, digits: number): string | null {
   if (!Number.isFinite(value)) return null;
