@@ -60,7 +60,7 @@ const MEASURES: Readonly<Record<string, string>> = {
   crash50: 'a crash is known to 50 %',
   crash100: 'a crash is known to 100 %',
   healed: 'a partition has healed',
-  bytes: 'bytes per node and second',
+  bytes: 'bytes per node per second',
 };
 
 export async function* reality(options: BenchOptions): AsyncIterable<Measurement> {

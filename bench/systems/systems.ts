@@ -23,7 +23,7 @@ const MEASURES: Readonly<Record<string, string>> = {
   crash: 'a crash is known to all',
   failover: 'a replica has the slots of its master',
   join: 'a join is known to all',
-  idle: 'idle: bytes per node and second',
+  idle: 'idle: bytes per node per second',
 };
 
 /** The first run records the real programs for an hour. With `quick`, it uses the saved times. */
