@@ -45,8 +45,19 @@ function method() {
 
 /** A row for each measure, and a column for each system or prediction. */
 function fleet(group) {
-  const lines = linesOf(group);
+  const all = linesOf(group);
+  const lines = all.filter((line, i) => {
+    const values = numbersOf(line);
+    if (line.what.includes('false failure')) return values.some((value) => value > 0);
+    if (!line.what.includes('99%')) return true;
+    // The previous line has the time until all lists are right.
+    return numbersOf(all[i - 1]).some((value, column) => value > 1.5 * values[column]);
+  });
   return `Measured with ${lines[0].on}.\n\n${columnTable('phase', lines)}`;
+}
+
+function numbersOf(line) {
+  return Object.values(namedFigures(line)).map((cell) => Number(cell.replaceAll(',', '')));
 }
 
 function detection() {
@@ -66,15 +77,11 @@ function falseFailures() {
   ]);
 }
 
-/** The whole run and its last minute, for each number of processes. */
+/** Two columns for each number of processes. */
 function application() {
-  const pattern = /^(CPU time|loads|last minute)/;
+  const pattern = /^(CPU time|loads|first minute: p99|last minute)/;
   const [small, large] = ['application', 'application-12'].map((group) => linesOf(group, pattern));
-  const rows = small.map((line, i) => [
-    line.what.replace('last minute: ', '').replace(/^CPU time, /, 'CPU time of the last minute, '),
-    ...ownAndRedis(line),
-    ...ownAndRedis(large[i]),
-  ]);
+  const rows = small.map((line, i) => [line.what, ...ownAndRedis(line), ...ownAndRedis(large[i])]);
   const [_own, redis] = Object.keys(namedFigures(small[0]));
   const head = ['measure', '4 × hearsay', `4 × ${redis}`, '12 × hearsay', `12 × ${redis}`];
   const [four, twelve] = [small, large].map(([{ on }]) => on.split(':')[0]);

@@ -64,6 +64,7 @@ const SERF_ROWS = [
     zh: '分区两侧稳定下来',
   },
   { line: /^merge: until/, unit: 's', en: 'the sides merge again', zh: '两侧重新合并' },
+  { line: /^merge: 99%/, unit: 's', en: '99% of that merge is done', zh: '合并完成 99%' },
   {
     line: /^start: until/,
     unit: 's',
