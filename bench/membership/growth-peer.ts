@@ -41,17 +41,13 @@ function measure(nodes: number, seed: number) {
     return { ms, bytes: (counters.bytes - before - idleBytesPerMs * (ms + SETTLE_MS)) / nodes };
   };
 
-  let seedBytes = 0;
   const join = costOf('member-joined', 'new', () => {
-    const traffic = simulation.measureTraffic();
-    simulation.add('new', hearsayAdapter.config('new', [addressOf(0)], {})).on(({ type }) => {
-      if (type === 'joined') seedBytes = traffic.bytesOf(0);
-    });
+    simulation.add('new', hearsayAdapter.config('new', [addressOf(0)], {}));
   });
   const crash = costOf('member-failed', 'node-1', () => {
     simulation.apply({ type: 'crash', node: 'node-1' });
   });
-  return { listBytes, seedBytes, idleBytesPerSecond: (1000 * idleBytesPerMs) / nodes, join, crash };
+  return { listBytes, idleBytesPerSecond: (1000 * idleBytesPerMs) / nodes, join, crash };
 }
 
 /** All nodes run the whole protocol. Their member tables share the entries of the start. */

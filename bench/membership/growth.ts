@@ -28,7 +28,6 @@ export function* growth({ quick }: BenchOptions): Iterable<Measurement> {
       `at rest: ${count(idle)} B/s`,
       `join and crash: ${count(replacement)} B`,
       `daily churn: ${count(idle + (replacement * nodes) / DAY_SECONDS)} B/s`,
-      `list sent: ${(middle(({ seedBytes }) => seedBytes) / 1000).toFixed(1)} kB`,
       `list in memory: ${count(middle(({ listBytes }) => listBytes) / 1000)} kB`,
       `join known: ${seconds(middle(({ join }) => join.ms))}`,
       `crash known: ${seconds(middle(({ crash }) => crash.ms))}`,
