@@ -1,7 +1,7 @@
 /**
  * Leader election without messages: the leader is the live member with the first name.
  *
- * The first version has a bug. `test/sim/leader.test.ts` finds it in simulated clusters with
+ * The first version has a bug. `test/sim/leader.long.test.ts` finds it in simulated clusters with
  * random faults.
  */
 import type { Cluster, Io } from 'hearsay';
