@@ -40,7 +40,10 @@ export class SimulatorBenchmark {
   constructor(options: SpeedOptions) {
     const { design, seed, nodes = 2000, loss = 0.05, crash = 10, seconds = 120 } = options;
     if (crash >= nodes || seconds <= QUIET_SECONDS) {
-      throw new UsageError('BAD_OPTION', `some nodes must survive a run of over ${QUIET_SECONDS} s`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `some nodes must survive a run of over ${QUIET_SECONDS} s`,
+      );
     }
     const { tuning = {} } = options;
     this.#crash = crash;
