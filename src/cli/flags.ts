@@ -29,7 +29,7 @@ export function integerBetween(low: number, high: number): (text: string) => num
 export function parseFraction(text: string): number {
   const value = parseShare(text) ?? Number.NaN;
   if (value >= 0 && value < 1) return value;
-  throw new InvalidArgumentError('Expected a fraction from 0 to below 1, such as 0.05 or 5%.');
+  throw new InvalidArgumentError('Expected at least 0 and less than 1, such as 0.05 or 5%.');
 }
 
 /** Parses `20ms`, `0.5s`, or a number of milliseconds. */

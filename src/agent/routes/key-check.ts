@@ -22,9 +22,9 @@ export async function checkUse(parts: CheckedParts, fingerprint: string): Promis
   if (failed.length === 0) return unknown;
   throw new UsageError(
     'BAD_KEY',
-    `${listedNames(failed)} could not decrypt this agent's messages without the key ` +
-      `${fingerprint}: add it there first, with \`hearsay keys add\` or, in a program, ` +
-      'as another `secret`; or set `force`',
+    `${listedNames(failed)} would be unable to decrypt this agent's messages without the key ` +
+      `${fingerprint}: first add it to them with \`hearsay keys add\` (in a program, ` +
+      'as another `secret`), or set `force`',
   );
 }
 

@@ -74,7 +74,7 @@ export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSa
     }
   }
   if (!(loss >= 0 && loss < 1)) {
-    throw new UsageError('BAD_OPTION', `loss: expected a fraction from 0 to below 1, not ${loss}`);
+    throw new UsageError('BAD_OPTION', `loss: expected at least 0 and less than 1, not ${loss}`);
   }
   if (latency !== undefined) checkLatency(latency);
   const rule = stopRule(stop, options.k);

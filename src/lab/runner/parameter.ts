@@ -69,7 +69,7 @@ export function fanouts(max: number, defaults?: readonly number[]): Parameter<nu
 export const LOSS: Parameter<number> = {
   help: 'packet loss, such as 0.05 or 5%',
   placeholder: 'p',
-  advice: 'Expected a fraction from 0 to below 1, such as 0.05 or 5%.',
+  advice: 'Expected at least 0 and less than 1, such as 0.05 or 5%.',
   defaults: [0],
   step: 0.1,
   read: (text) => below(1, parseShare(text)),

@@ -114,5 +114,5 @@ export class SimEnv<P, M, E> implements Env<M, E> {
 }
 
 function throwDetached(): never {
-  throw new InvariantError('an Env was used after its handler returned: never keep it');
+  throw new InvariantError('an Env was used after its handler returned: do not store it');
 }

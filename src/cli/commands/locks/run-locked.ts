@@ -39,7 +39,7 @@ export async function runLocked(
     });
     const stop = (): void => {
       command?.stop();
-      writeError(`${(signal.reason as Error).message}; the command is stopped`);
+      writeError(`${(signal.reason as Error).message}; stopping the command`);
     };
     signal.addEventListener('abort', stop);
     const code = await command.ended;

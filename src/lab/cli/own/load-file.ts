@@ -59,7 +59,8 @@ export async function loadFile(design: string, activity = new Activity()): Promi
   const freshUrl = freshUrls(url);
   const exported = await importFile(path, url, activity, errorOf);
   const reload = async (): Promise<Exports> => {
-    if (sourceOf(path) !== source) throw new FileError(path, 'it was edited between two runs');
+    if (sourceOf(path) !== source)
+      throw new FileError(path, 'it changed while the command was running');
     return importFile(path, freshUrl(), activity, errorOf);
   };
 

@@ -43,7 +43,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '模型不考虑延迟：请用 --engine packets，最多 {0} 个节点',
   'Pass one file or example at a time.': '一次只能指定一个文件或示例。',
   'Expected a file such as ./agent.mjs.': '请给出文件，例如 ./agent.mjs。',
-  'it was edited between two runs': '文件在两次运行之间被修改了',
+  'it changed while the command was running': '文件在两次运行之间被修改了',
   'return the same keys every round': '每轮必须返回相同的键',
   'it modifies its input, which is read-only: copy it first, as in {0}':
     '它修改了只读的输入：请先复制，例如 {0}',
@@ -65,7 +65,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} only applies to {1} and {2}': '{0} 只适用于 {1} 和 {2}',
   '{0} has no effect with {1}': '使用 {1} 时，{0} 不起作用',
   'Write the list without spaces.': '列表中不要加空格。',
-  'Expected a fraction from 0 to below 1, such as {0} or {1}.':
+  'Expected at least 0 and less than 1, such as {0} or {1}.':
     '请给出不小于 0 且小于 1 的比例，例如 {0} 或 {1}。',
   'Expected a duration such as {0} or {1}.': '请给出时间，例如 {0} 或 {1}。',
   'Expected rounds such as {0}, from 0 to {1}.': '请给出 0 到 {1} 的轮数，例如 {0}。',

@@ -145,7 +145,10 @@ function checkName(members: readonly WireMember[], name: string, address: Addres
   const owner = members.find((member) => member.name === name && isLive(member));
   if (owner === undefined || owner.address === address) return;
   const where = `${owner.address} already has the name ${name}`;
-  throw new HearsayError('NAME_TAKEN', `${where}: choose another one, or wait until it is dead`);
+  throw new HearsayError(
+    'NAME_TAKEN',
+    `${where}: use another name, or wait until that member is dead`,
+  );
 }
 
 /** Consul and Nomad route requests to members by their tags. Both announce their version, too. */
