@@ -12,7 +12,7 @@ import { isGuest } from '../membership/members/guest.ts';
 import { checkCluster } from './check-cluster.ts';
 import { KeyvNamespaces } from './keyv-namespaces.ts';
 
-/** Options of {@link createKeyvStore}. */
+/** Options for {@link createKeyvStore}. */
 export interface KeyvStoreOptions {
   /** Name of the cache. Default: `keyv`. */
   readonly name?: string | undefined;

@@ -159,7 +159,8 @@ export class Cluster implements AsyncDisposable {
   /**
    * True if this node can accept work. Use it for readiness probes. It's false if the node isn't
    * `running`, its certificate or identity is invalid, or the process has too many open files. For
-   * up to 60 s after startup, it's also false while the node waits for an earlier process's data.
+   * up to 60 s after startup, it's also false while the node waits to receive data from an older
+   * process.
    */
   get isReady(): boolean {
     const { last, troubles } = this.#node;
@@ -224,9 +225,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves once this node has copied the cluster's state and map, has found that no running
-   * process has them, or has left. `joinCluster` waits for this for up to `joinTimeoutMs`. Never
-   * rejects.
+   * Resolves once this node has loaded the cluster's state and map. Also resolves if no running
+   * process has a copy, or if the node leaves. `joinCluster` waits up to `joinTimeoutMs` for it.
+   * Never rejects.
    */
   get synced(): Promise<void> {
     return this.#node.wrapPromise(this.#node.synced);
@@ -277,9 +278,9 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Rejoins the cluster after `leave()`, keeping this node's listeners, handlers, tags and state.
-   * Resolves once it has the member list and, unless it times out first, the state and the map. If
-   * the node is already running, it contacts the given seeds and resolves once it knows a member at
-   * one of them.
+   * Resolves once it has received the member list, the state and the map. It stops waiting for the
+   * state and map on timeout. If the node is already running, it contacts the given seeds and
+   * resolves once one of them is known to be a live member.
    *
    * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
    * IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE

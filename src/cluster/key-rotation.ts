@@ -3,7 +3,7 @@
 /** Steps in their order. Each begins after all live members have confirmed the one before. */
 export const ROTATION_STEPS = ['prepare', 'install', 'use', 'remove'] as const;
 
-/** Options of `rotateKeys`. */
+/** Options for `rotateKeys`. */
 export interface RotateKeysOptions {
   /**
    * The new secret. Default: a random one, provided every member can save it to its `secretFile`.
@@ -21,7 +21,7 @@ export interface RotateKeysOptions {
 
 /** Passed to `onProgress` during `rotateKeys`. */
 export interface RotationProgress {
-  /** The step that has finished: `prepare`, `install`, `use` or `remove`, in this order. */
+  /** The step that just finished: `prepare`, `install`, `use` or `remove`, in that order. */
   readonly step: (typeof ROTATION_STEPS)[number];
   /** Number of members that have confirmed the step. */
   readonly members: number;

@@ -1,4 +1,4 @@
-/** The API of the client for agents, in Node.js and in browsers. */
+/** Client for the agent's HTTP API, for Node.js and browsers. */
 export type {
   AgentInfo,
   IdentityInfo,

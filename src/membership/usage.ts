@@ -13,29 +13,29 @@ export interface ResourceCounts {
   readonly suspicions: number;
   /** Tombstones: dead, left and evicted members. */
   readonly certificates: number;
-  /** Members in the broadcast queue. */
+  /** Members with an update waiting to be gossiped. */
   readonly hot: number;
   /** Indirect pings on behalf of other nodes; at most 1,024. */
   readonly relays: number;
   /** Pending join requests; at most 1,024. */
   readonly admissions: number;
-  /** Updates in incomplete push-pulls; at most 131,072. */
+  /** Updates buffered from partially received member lists; at most 131,072. */
   readonly told: number;
-  /** Members to which this node recently opened a stream; at most 4,096. */
+  /** Members this node recently connected to over TCP; at most 4,096. */
   readonly dialled: number;
   /** Item counts for the features in use. */
   readonly parts: Readonly<Record<string, number>>;
   /** Items rejected since this instance started. */
   readonly turnedAway: {
-    /** Updates with a generation more than a day in the future. */
+    /** Updates whose member start time is more than a day in the future. */
     readonly starts: number;
     /** Updates about members that didn't fit in the address table. */
     readonly members: number;
     readonly relays: number;
     readonly admissions: number;
-    /** Push-pull requests. */
+    /** Member list sync (push-pull) requests that exceeded the rate limit. */
     readonly exchanges: number;
-    /** Push-pulls dropped because the incomplete ones were too many or too large. */
+    /** Partially received member lists dropped after a timeout or because the buffer was full. */
     readonly readings: number;
     /** Rejected by the features. */
     readonly [what: string]: number;

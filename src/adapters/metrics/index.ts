@@ -11,7 +11,7 @@ import { checkCluster } from '../check-cluster.ts';
 import { GROUP_NAME_BYTES_MAX } from '../peer-group.ts';
 import { GROUP_METRICS, groupOf } from './metrics-group.ts';
 
-/** Options of {@link createMetrics}. */
+/** Options for {@link createMetrics}. */
 export interface MetricsOptions {
   /**
    * Group name for processes that share an HTTP port. Whichever one is scraped reports metrics for

@@ -8,7 +8,7 @@ import { LOCK_NAME_BYTES_MAX } from '../../features/locks/limits.ts';
 import { expectModule } from './missing-module.ts';
 import { Schedule } from './schedule.ts';
 
-/** Options of {@link ClusterJob}. */
+/** Options for {@link ClusterJob}. */
 export interface ClusterJobOptions {
   /**
    * Time zone of the cron expression, such as `Europe/Berlin`. Default: the process's time zone,
@@ -39,7 +39,7 @@ type DecoratorFor<Argument> = <Method extends (argument: Argument) => unknown>(
 ) => void;
 
 /**
- * Runs a method on a cron schedule, in at most one process each time.
+ * Runs a method on a cron schedule, in at most one process per scheduled run.
  *
  * @param name identifies the job across processes and releases; 1 to 128 bytes
  * @param cron five fields, or six with the seconds first
@@ -60,7 +60,7 @@ export function ClusterJob(
 }
 
 /**
- * Runs a method in one process at a time. It must run until its lease's signal is aborted.
+ * Runs a method in one process at a time. It must keep running until its lease's signal is aborted.
  *
  * @throws UsageError BAD_OPTION
  */

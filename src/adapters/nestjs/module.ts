@@ -11,7 +11,7 @@ import { ClusterHealthIndicator } from './health-indicator.ts';
 import { Lifecycle, type LifecycleOptions } from './lifecycle.ts';
 import { noteModule } from './missing-module.ts';
 
-/** Options of {@link HearsayModule.forRootAsync}. */
+/** Options for {@link HearsayModule.forRootAsync}. */
 export interface HearsayModuleAsyncOptions {
   /** Modules that export the providers listed in `inject`. */
   readonly imports?: ModuleMetadata['imports'];
@@ -24,7 +24,7 @@ export interface HearsayModuleAsyncOptions {
 /** Provides `Cluster` and `ClusterHealthIndicator` to all modules, and runs jobs and singletons. */
 // oxlint-disable-next-line typescript/no-extraneous-class -- NestJS knows a module by its class.
 export class HearsayModule {
-  /** Joins the cluster when the application starts. Takes the options of `joinCluster`. */
+  /** Joins the cluster when the application starts. Takes the same options as `joinCluster`. */
   static forRoot(options: DiscoveryOptions = {}): DynamicModule {
     return HearsayModule.forRootAsync({ useFactory: () => options });
   }

@@ -16,7 +16,7 @@ import { stayJoined } from './stay-joined.ts';
 import { checkRole } from './update-sender.ts';
 import { createUseCacheHandler, type UseCacheHandler } from './use-cache-handler.ts';
 
-/** Options of {@link createCacheHandler} for a node with a fixed `name`. */
+/** Options for {@link createCacheHandler} with a fixed `name`. */
 export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> {
   /** Memory limit for each of the two caches, in bytes. Default: 50 MiB. */
   readonly cacheBytesMax?: number | undefined;
@@ -24,7 +24,10 @@ export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> 
 
 type Options = ShareOptions & Pick<CacheHandlerOptions, 'cacheBytesMax'>;
 
-/** Class for `cacheHandler`. Its static methods are the handler for `cacheHandlers`. */
+/**
+ * Class for the Next.js `cacheHandler` option. Through its static methods, it also works in
+ * `cacheHandlers`.
+ */
 export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
   /** Resolves to this process's node, or to undefined during a build or while it isn't joined. */
   getCluster(): Promise<Cluster | undefined>;
@@ -37,7 +40,7 @@ export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
  * It joins the cluster like `shareCluster`, and uses the same node. It doesn't join during a build.
  * Later calls return the first handler, because Next.js loads a module once per bundle.
  *
- * @throws UsageError if an option is invalid, Next.js is too old, or the role may not update tags
+ * @throws UsageError if an option is invalid, Next.js is too old, or the role forbids tag updates
  */
 export function createCacheHandler(options?: Options): CacheHandler;
 /** Creates a Next.js cache handler whose node has a fixed `name`, and therefore needs `seeds`. */

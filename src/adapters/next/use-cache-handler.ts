@@ -15,7 +15,10 @@ export interface UseCacheEntry {
 
 /** Handler for the results of `'use cache'`. Next.js calls its methods. */
 export interface UseCacheHandler {
-  /** Resolves to this process's entry, unless it's missing or one of its tags has expired. */
+  /**
+   * Resolves to the locally cached entry, or to undefined if it's missing or one of its tags has
+   * expired.
+   */
   get(key: string, softTags: readonly string[]): Promise<UseCacheEntry | undefined>;
   /** Stores an entry in this process. If `entry` rejects, the previous one is kept. */
   set(key: string, entry: Promise<UseCacheEntry>): Promise<void>;

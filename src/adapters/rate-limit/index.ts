@@ -8,20 +8,20 @@ import { counterOf, totalHits, type ClientHits } from './hit-table.ts';
 import { OwnerCalls, type Call, type Count } from './owner-calls.ts';
 import { HASH_LENGTH, SharedHits, WINDOW_MS_MAX } from './shared-hits.ts';
 
-/** Options of a rate limit store. */
+/** Options for a rate limit store. */
 export interface RateLimitStoreOptions {
   /** Stores with the same name share counts. Each limiter needs its own. Default: `default`. */
   readonly name?: string | undefined;
   /** How often new counts are sent to the other processes: 1 to 60,000 ms. Default: 100. */
   readonly syncMs?: number | undefined;
   /**
-   * Maximum number of counters in memory. A client needs one for each process that has served it.
-   * Default: 100,000.
+   * Maximum number of counters in memory. Each client uses one counter per process that has served
+   * it. Default: 100,000.
    */
   readonly countersMax?: number | undefined;
 }
 
-/** Options of {@link createStore} for a limit that must be exact, such as for logins. */
+/** Options for {@link createStore} when a limit must be exact, such as on logins. */
 export interface ExactStoreOptions extends RateLimitStoreOptions {
   /**
    * If true, one process counts all of a client's requests, at the cost of a round trip per
@@ -34,9 +34,9 @@ export interface ExactStoreOptions extends RateLimitStoreOptions {
 type Result<T, Exact extends boolean> = Exact extends true ? Promise<T> : T;
 
 interface Counting<Exact extends boolean> {
-  /** Returns a client's count and the end of its window, without counting a request. */
+  /** Returns a client's hit count and reset time, without counting a request. */
   get(key: string): Result<ClientRateLimitInfo | undefined, Exact>;
-  /** Counts a request. Returns the client's new count and the end of its window. */
+  /** Counts a request. Returns the client's new hit count and reset time. */
   increment(key: string): Result<ClientRateLimitInfo, Exact>;
   /** Undoes one counted request. */
   decrement(key: string): Result<void, Exact>;
@@ -54,13 +54,13 @@ export interface RateLimitStore<Exact extends boolean = false> extends Counting<
   readonly localKeys: false;
   /**
    * Sets the window length, in ms. If it's invalid, all other methods fail too, because the limiter
-   * only logs errors from this one.
+   * merely logs errors thrown by `init`.
    */
   init(options: { readonly windowMs: number | string }): void;
 }
 
 /**
- * Returns a store for express-rate-limit that counts exactly across all processes. Its methods
+ * Returns a store for express-rate-limit that keeps exact counts across all processes. Its methods
  * return promises.
  *
  * @throws UsageError BAD_OPTION, HANDLER_TAKEN or NOT_PERMITTED

@@ -5,7 +5,7 @@ import { checkCluster } from '../check-cluster.ts';
 import { healthOf } from '../../cluster/health.ts';
 import { createMetrics, type MetricsOptions } from '../metrics/index.ts';
 
-/** Options of `clusterRoutes`. */
+/** Options for `clusterRoutes`. */
 export interface ClusterRoutesOptions {
   /** Set to false to omit `/v1/members`, which exposes addresses and tags. Default: true. */
   readonly members?: boolean | undefined;

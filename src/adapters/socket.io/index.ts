@@ -8,9 +8,9 @@ import { NamespaceAdapter } from './namespace-adapter.ts';
 import { Namespaces } from './namespaces.ts';
 import { throttledWarning } from './throttled-warning.ts';
 
-/** Options of the socket.io adapter. */
+/** Options for the socket.io adapter. */
 export interface SocketAdapterOptions {
-  /** Servers with the same name are connected. Default: `default`. */
+  /** Servers with the same name share broadcasts. Default: `default`. */
   readonly name?: string | undefined;
   /**
    * Called if a live server may have missed a message: MESSAGE_TOO_LARGE, VALUE_UNUSABLE,

@@ -18,7 +18,7 @@ export interface HearsayClientOptions {
 /** Emitted once when a stream loses its connection. The next event means it has reconnected. */
 export interface Disconnected {
   readonly type: 'disconnected';
-  /** Reason, as a sentence. */
+  /** Human-readable reason. */
   readonly message: string;
 }
 

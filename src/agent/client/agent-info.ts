@@ -16,7 +16,7 @@ export interface AgentInfo {
   /** Set if the node is a guest, such as the one that `hearsay dashboard` starts. */
   readonly isGuest?: true;
   readonly phase: Cluster['phase'];
-  /** This and other fields are null while the node is joining. */
+  /** The node's IP address and port; null while it's joining or after it has stopped. */
   readonly address: string | null;
   readonly nodeId: NodeId | null;
   /** Start time of the instance, in ms since 1970. */
@@ -30,14 +30,16 @@ export interface AgentInfo {
   /** See `Cluster.isReady`. Older agents omit this field, `troubles` and `https`. */
   readonly isReady?: boolean;
   readonly troubles?: readonly Trouble[];
-  /** This node's `zone` tag, or null. Agents running 0.1.0 omit this and the next two fields. */
+  /**
+   * This node's `zone` tag, or null. Agents running 0.1.0 omit `zone`, `zones` and `zonesOmitted`.
+   */
   readonly zone?: string | null;
   /**
    * Up to 64 zones: its own, then lost ones (with 0 members), then the rest. Null if zones are
    * disabled.
    */
   readonly zones?: readonly ZoneSummary[] | null;
-  /** Number of zones beyond that limit. */
+  /** Number of zones left out of `zones`. */
   readonly zonesOmitted?: number;
   /** See `Cluster.lockStatus`. Older agents omit it. */
   readonly locks?: LockStatus;
@@ -53,7 +55,7 @@ export interface AgentInfo {
   /** Null without a signed identity. */
   readonly identity: IdentityInfo | null;
   /**
-   * When the certificate for member connections, or its CA, expires, in ms since 1970; null without
+   * Expiry time of the member-to-member TLS certificate or its CA, in ms since 1970; null without
    * TLS.
    */
   readonly tls: { readonly expires: number } | null;
@@ -67,16 +69,17 @@ export interface AgentInfo {
   readonly dataDir: DataDirInfo | null;
   /** Results of the commands set with `--on`. */
   readonly handlers: CommandCounts;
-  /** Probes, suspicions, deaths and push-pulls since the instance started. */
+  /** Probes, suspicions, failures and member list syncs since the instance started. */
   readonly protocol: ProtocolCounters | null;
   /** Network traffic since the instance started. */
   readonly counters: HostCounters;
 }
 
+/** An agent's signed identity. */
 export interface IdentityInfo {
   readonly publicKey: string;
   readonly role: Role;
-  /** In ms since 1970; null if it never expires. */
+  /** Expiry time in ms since 1970; null if it never expires. */
   readonly expires: number | null;
 }
 

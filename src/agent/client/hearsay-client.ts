@@ -67,7 +67,7 @@ export class HearsayClient {
 
   /**
    * Summarizes the cluster's health: what failed, and what the failures have in common. Failures
-   * older than `recentMs` (default: 15 minutes) are counted, but don't decide the verdict.
+   * older than `recentMs` (default: 15 minutes) are counted, but don't affect the verdict.
    */
   async status(options: { readonly recentMs?: number | undefined } = {}): Promise<ClusterStatus> {
     const { recentMs = RECENT_MS } = options;
@@ -78,7 +78,7 @@ export class HearsayClient {
     return (await status.catch(ignoreUnknownRoute)) ?? olderAgentStatus(this, recentMs);
   }
 
-  /** Lists the live members or, with `all`, every member that the agent knows. */
+  /** Lists the live members or, with `all`, every member the agent knows about. */
   async members(all = false): Promise<ListedMember[]> {
     return this.#connection.request('GET', all ? '/v1/members?all' : '/v1/members');
   }
@@ -103,7 +103,10 @@ export class HearsayClient {
     return this.#connection.request('GET', '/v1/history');
   }
 
-  /** Makes the agent join these seeds. Resolves once it knows a member at one of them. */
+  /**
+   * Tells the agent to join via these seeds. Resolves once one of them is known to be a live
+   * member.
+   */
   async join(seeds: readonly string[]): Promise<{ readonly members: number }> {
     return this.#connection.request('POST', '/v1/join', { seeds });
   }

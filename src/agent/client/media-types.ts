@@ -1,4 +1,4 @@
-/** Media types of bodies. All other bodies are JSON. */
+/** Media type of binary HTTP bodies. Other bodies are JSON or event streams. */
 export const BYTES_TYPE = 'application/octet-stream';
 export const EVENTS_TYPE = 'text/event-stream';
 

@@ -32,8 +32,8 @@ export interface MemberDetails {
   /** The member that recorded `history`, if it isn't the responding node. */
   readonly recordedBy?: string;
   /**
-   * When the member's process was paused for over a second, by its own account, in ms since 1970.
-   * Missing if it didn't answer.
+   * Process pauses of over a second, as reported by the member, in ms since 1970. Absent if it
+   * didn't answer.
    */
   readonly pauses?: readonly { readonly from: number; readonly to: number }[];
   /** Sentences that explain the last suspicion and what to check. */

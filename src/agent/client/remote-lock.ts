@@ -11,7 +11,10 @@ import { onAbort } from '../../membership/api/subscription.ts';
 import { SILENCE_MS_MAX, type AgentConnection } from './agent-connection.ts';
 import type { LockNotice } from './messages.ts';
 
-/** The agent renews the lease for as long as the client keeps renewing, so there's no `leaseMs`. */
+/**
+ * Options for `client.lock`. There's no `leaseMs`: the agent renews the lease as long as the client
+ * does.
+ */
 export type LockOptions = Omit<NodeLockOptions, 'holdMsMax' | 'leaseMs'>;
 
 /** One call of `HearsayClient.lock`. */

@@ -20,7 +20,7 @@ export type Contract<C> = {
       : Refused<'a contract has topics, messages, queries, state, map and caches'>;
 };
 
-/** Non-JSON types that a cache preserves. A Buffer has `toJSON`, so it comes back in that form. */
+/** Non-JSON types that a cache preserves. A Buffer comes back as its `toJSON` result. */
 type Cacheable =
   | DateLike
   | bigint

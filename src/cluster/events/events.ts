@@ -26,7 +26,10 @@ export type ClusterEvent =
       readonly member: Member;
       /** Name of the latest member to suspect it. `accusers` lists them all, with their reasons. */
       readonly accuser: string;
-      /** The members whose probes failed, and how. Empty while verifying a reported death. */
+      /**
+       * The members whose probes failed, and how. Empty while this node double-checks a reported
+       * failure.
+       */
       readonly accusers: readonly Accusation[];
       /** This node's failed probe; undefined if another member reported the suspicion. */
       readonly path: ProbePath | undefined;
@@ -78,7 +81,7 @@ export type ClusterEvent =
       readonly key: string;
       /** How far ahead the writer's clock is, in ms. */
       readonly aheadMs: number;
-      /** Member that sent the write or, if `own`, rejected it. */
+      /** The member that sent the write, or the one that rejected it if `own` is true. */
       readonly source: Address;
       /** True if this node was the writer. */
       readonly own: boolean;
@@ -113,7 +116,7 @@ export type ClusterEvent =
   /** This node has left or stopped. */
   | ({ readonly type: 'closed' } & Closed);
 
-/** Why the node has stopped. */
+/** Why the node stopped. */
 export interface Closed {
   /**
    * `left` after `leave()`, `evicted` after an `evict()`, `name-taken` if another node won a name
@@ -123,7 +126,7 @@ export interface Closed {
   /** The error, if the reason is `failed`. */
   readonly error?: unknown;
   /**
-   * What this node published or wrote that no other member received in time. When the last member
+   * Events and writes from this node that no other member received in time. When the last member
    * leaves, anything saved in its data directory is excluded.
    */
   readonly undelivered?: Undelivered;

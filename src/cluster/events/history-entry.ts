@@ -27,11 +27,16 @@ export type HistoryEvent =
       readonly suspects: number;
       /** Number of live members at the time. */
       readonly members: number;
-      /** Number of other suspects with a closed port or a different instance. Omitted if 0. */
+      /**
+       * Number of other suspects whose port was closed or taken over by another process. Omitted if
+       * 0.
+       */
       readonly refusing?: number;
       /** Health score of the recording node, from 0 (healthy) to 8. */
       readonly health: number;
-      /** True if that node had just rejected the member's packets because of their key. */
+      /**
+       * True if the recording node had just rejected the member's packets for using the wrong key.
+       */
       readonly otherKey?: boolean;
       /** Set if the member's identity had expired by then. */
       readonly expired?: Expiry;
@@ -39,8 +44,11 @@ export type HistoryEvent =
   | (EventFields<'member-refuted', 'afterMs'> & { readonly type: 'refuted' })
   | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs'> & {
       readonly type: 'failed';
-      /** `otherKey` and `expired` mean the same as for a suspicion. */
+      /**
+       * True if the recording node had just rejected the member's packets for using the wrong key.
+       */
       readonly otherKey?: boolean;
+      /** Set if the member's identity had expired by then. */
       readonly expired?: Expiry;
     })
   | { readonly type: 'left' | 'evicted' }
@@ -66,7 +74,7 @@ export interface RecordedView {
 }
 
 export interface RecordedStatus {
-  /** Time on that member, in ms since 1970. */
+  /** Time on the recording member's clock, in ms since 1970. */
   readonly at: number;
   readonly status: Status;
 }

@@ -48,8 +48,8 @@ export const OPTION_DEFAULTS = {
 } as const satisfies Partial<JoinClusterOptions>;
 
 /**
- * Options of `joinCluster` for a node with a fixed `name`, which ignores environment variables. To
- * join without a name, see {@link DiscoveryOptions}.
+ * Options for `joinCluster` with a fixed `name`. Environment variables are ignored. To join without
+ * a name, see {@link DiscoveryOptions}.
  */
 export interface JoinClusterOptions {
   /** Name of the node, unique in the cluster: 1 to 128 bytes. Setting it disables discovery. */
@@ -146,7 +146,7 @@ export interface JoinClusterOptions {
 }
 
 /**
- * Options of `joinCluster`. Without `name`, discovery derives the node's name, `cluster`, `bind`,
+ * Options for `joinCluster`. Without `name`, discovery derives the node's name, `cluster`, `bind`,
  * `seeds` and `secret` from the environment. Any options you pass take precedence. Unknown options
  * are rejected with BAD_OPTION.
  */
@@ -231,7 +231,7 @@ export type CheckedOptions = Pick<JoinClusterOptions, WithoutDefault> & {
   readonly guest?: boolean | undefined;
 };
 
-/** Options of a {@link Cluster}. */
+/** Options for a {@link Cluster}. */
 export interface ClusterOptions
   extends
     Pick<
@@ -253,7 +253,7 @@ export interface ClusterOptions
   readonly onListenerError?: OnListenerError | undefined;
 }
 
-/** Options of `cluster.join`. */
+/** Options for `cluster.join`. */
 export interface JoinRequest {
   /** Extra seeds, in addition to those passed to `joinCluster`. */
   readonly seeds?: readonly string[];

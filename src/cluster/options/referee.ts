@@ -16,7 +16,7 @@ export interface Referee {
   read(request: RefereeRequest): PromiseLike<RefereeAnswer>;
   /**
    * Stores `text` if the record still has this `version`, or if there's no record and `version` is
-   * undefined. Among calls with the same version, at most one succeeds. The others return no
+   * undefined. If several calls pass the same version, at most one succeeds. The others return no
    * `record`.
    */
   replace(request: RefereeRequest & RefereeChange): PromiseLike<RefereeAnswer>;

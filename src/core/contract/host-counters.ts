@@ -13,7 +13,7 @@ export interface MessageCounts {
   streamedBytes: number;
 }
 
-/** Packet counts by envelope kind. */
+/** Packet counts by packet type. */
 export interface PacketCounts {
   message: number;
   hello: number;
@@ -22,11 +22,11 @@ export interface PacketCounts {
 }
 
 /**
- * Why a connection was abandoned or never dialled:
+ * Why a TCP connection was abandoned or couldn't be opened:
  *
- * - `silent`: a reply on it was outstanding, and a new connection opened in the meantime.
+ * - `silent`: it stopped responding, and was replaced by a new connection.
  * - `unread`: the other node read no data for ten seconds.
- * - `descriptors`: this process has too many open files. A periodic check also counts.
+ * - `descriptors`: this process has too many open files. Also detected by a periodic check.
  * - `limit`: this node has too many connections in use.
  */
 export type StreamTrouble = 'silent' | 'unread' | 'descriptors' | 'limit';
@@ -61,7 +61,7 @@ export interface HostCounters {
   readonly dialsFailed: Readonly<Record<SendFailure, number>>;
   /** Incoming TCP connections. */
   readonly accepts: number;
-  /** Connections that were abandoned or never dialled, by reason. */
+  /** TCP connections that were abandoned or couldn't be opened, by reason. */
   readonly streamTroubles: Readonly<Record<StreamTrouble, number>>;
   /** Sends known to have failed, by reason. */
   readonly failures: Readonly<Record<SendFailure, number>>;
@@ -69,17 +69,17 @@ export interface HostCounters {
   readonly rejected: Readonly<Record<string, number>>;
   /** Packets addressed to a previous instance at this address, which is normal after a restart. */
   readonly misdirected: number;
-  /** `gone` replies for a route that is unknown or was not used recently. */
+  /** `gone` replies ignored because this node hadn't recently sent anything to that peer. */
   readonly goneIgnored: number;
-  /** Unknown senders that had to answer a hello before their packets were accepted. */
+  /** Unknown senders that had to complete a handshake before their packets were accepted. */
   readonly challenges: number;
-  /** Packets dropped because no node answered the hello at their address. */
+  /** Packets dropped because no node at their address answered the handshake. */
   readonly heldDropped: number;
   /** Packets dropped because the socket's or stream's queue was full. */
   readonly packetsDropped: number;
   /** Packets dropped deliberately, by faults injected on this node. */
   readonly packetsImpaired: number;
-  /** Packets sent over a stream because UDP does not work. Also counted as frames. */
+  /** Packets sent over TCP because UDP isn't working. Also counted in `framesOut`. */
   readonly packetsStreamed: number;
   /** Packets for an address that none of this node's sockets can reach. */
   readonly unroutable: number;

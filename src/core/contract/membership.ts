@@ -16,7 +16,7 @@ export function isLive(status: Status): boolean {
   return status === 'alive' || status === 'suspect';
 }
 
-/** A member, in the form that every design exposes to the API, checkers and conformance suite. */
+/** A protocol-independent view of a member, used by the API, checkers and conformance suite. */
 export interface MemberView {
   readonly name: string;
   readonly peer: Peer;
@@ -29,20 +29,20 @@ export interface MemberView {
 
 /** How much of one resource a node uses, and its limit. */
 export interface ResourceUsage {
-  /** Name of the resource, in the plural, such as 'indirect pings'. */
+  /** Plural name of the resource, such as 'indirect pings'. */
   readonly what: string;
   readonly count: number;
   readonly countMax: number;
 }
 
-/** A node's copy of one key, in the form that every design exposes to the checkers. */
+/** A node's copy of one key, in the protocol-independent form that checkers use. */
 export interface HeldEntry {
   /** Owner of the state that contains the entry; undefined for the shared map. */
   readonly owner: NodeId | undefined;
   /** True if the entry is in this node's own state. */
   readonly isOwn: boolean;
   readonly key: string;
-  /** Among entries with the same owner and key, the one with the greater string wins. */
+  /** Resolves conflicts: for the same owner and key, the rank that sorts last wins. */
   readonly rank: string;
   /** Undefined if the entry is a tombstone. */
   readonly content: string | undefined;

@@ -5,7 +5,7 @@ import { latency, type Latency, type LatencyModel } from './latency.ts';
 /** Latencies within and between zones, equal in both directions. */
 export interface ZoneLatency {
   readonly type: 'zones';
-  /** Latency within a zone. Machines without a zone together form one extra zone. */
+  /** Latency within a zone. Machines with no zone are treated as one extra zone. */
   readonly within: LatencyModel;
   /** Latency between different zones. */
   readonly between: LatencyModel;

@@ -2,7 +2,7 @@ import { Fifo } from '../../core/limits/fifo.ts';
 import type { NodeHandle, WrapPromise } from '../../membership/api/node-handle.ts';
 import { onAbort, type SubscribeOptions } from '../../membership/api/subscription.ts';
 
-/** Stands in for events that were dropped because the consumer was too slow. */
+/** Emitted in place of events that were dropped because the consumer was too slow. */
 export interface Overflow {
   /** Distinguishes this notice from regular events. */
   readonly type: 'overflow';
@@ -111,7 +111,7 @@ export class EventStream<T> implements AsyncIterableIterator<T | Overflow> {
     return { done: true, value: undefined };
   }
 
-  /** Lets `for await` read the events. */
+  /** Lets you iterate over the events with `for await`. */
   [Symbol.asyncIterator](): this {
     return this;
   }

@@ -11,7 +11,7 @@ import type { MissingFeature } from './protocol.ts';
  */
 export type WatchPort = (address: Address, report: (isOpen: boolean) => void) => () => void;
 
-/** A missing process, as reported by the API and the CLI. */
+/** A process that is running but isn't a live member, as reported by the API and the CLI. */
 export interface ShownProcess {
   readonly address: string;
   /** Null if the reporting node has never seen it as a member. */

@@ -55,7 +55,10 @@ export type QueryEvent =
       readonly counts: QueryCounts;
     };
 
-/** `complete`: every member answered or refused. `enough`: `limit` answers arrived. */
+/**
+ * Why a query ended. `complete`: every member answered or refused. `enough`: `limit` answers
+ * arrived.
+ */
 export type QueryEnd = 'complete' | 'enough' | 'deadline' | 'cancelled';
 
 /** Results of one query so far. */

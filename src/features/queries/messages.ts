@@ -58,7 +58,8 @@ export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
  * - `failed`: the handler threw an error, or its command failed.
  * - `no-handler`: the member has no handler for this name.
  * - `busy`: the member has too many open queries.
- * - `too-large`: the answer exceeds the limit, or there's no path for a large payload or answer.
+ * - `too-large`: the answer exceeds the limit, or a large payload or answer can't be sent because
+ *   TCP is blocked or `tuning.channels` is off.
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 

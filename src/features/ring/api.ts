@@ -8,7 +8,7 @@ import type { Member } from '../../membership/api/member.ts';
 import { ringOwners, weightIn } from './owners.ts';
 import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
-/** Options of `cluster.ring`. Use the same options in every process. */
+/** Options for `cluster.ring`. Use the same options in every process. */
 export interface RingOptions {
   /** Only members with all of these tags own keys. Default: all live members. */
   readonly where?: Tags | undefined;

@@ -16,7 +16,7 @@ import type { FeatureHandle } from '../kit/feature-handle.ts';
 import type { JobDecider, JobDecision, JobRun } from '../kit/job-decision.ts';
 import type { RunOnceFeature } from './protocol.ts';
 
-/** Options of `cluster.runOnce` with a fixed list of voters. */
+/** Options for `cluster.runOnce` with a fixed list of voters. */
 export interface RunOnceOptions {
   /**
    * When the job is scheduled to run: a Date, or ms since 1970. It must be the same in every
@@ -32,12 +32,12 @@ export interface RunOnceOptions {
   /**
    * How long to wait for a process to be chosen before resolving to `no-majority`: 1 to 600,000 ms,
    * measured from the call or from `due`, whichever is later. Default: 30,000. Without `voters`,
-   * the time a new cluster needs to grant its first lock is added.
+   * it's extended by the time a new cluster needs to grant its first lock.
    */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Options of `cluster.runOnce`. Without `voters`, the lock leader chooses who runs the job. */
+/** Options for `cluster.runOnce`. Without `voters`, the lock leader chooses who runs the job. */
 export type JobOptions = Omit<RunOnceOptions, 'voters'> & {
   readonly voters?: readonly string[] | undefined;
 };

@@ -28,7 +28,7 @@ import { decodeError, encodeError, Handlers } from '../kit/handlers.ts';
 import type { SendFeature } from './protocol.ts';
 import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
-/** Options of `cluster.send` and `cluster.notify`. */
+/** Options for `cluster.send` and `cluster.notify`. */
 export interface SendOptions {
   /**
    * How long to wait for the reply, or for delivery with `notify`: 1 to 600,000 ms. After that,

@@ -8,7 +8,7 @@ import type { Member } from '../../membership/api/member.ts';
 import { ADAPTER_PREFIX } from '../../membership/trust/rights.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 
-/** One address where a service is available. The object is frozen, because callers share it. */
+/** One instance of a service. The object is frozen, because callers share it. */
 export interface ServiceInstance {
   /** Name of the service. */
   readonly service: string;
@@ -20,13 +20,13 @@ export interface ServiceInstance {
   readonly host: string;
   /** Port on which it listens. */
   readonly port: number;
-  /** The offer's labels. */
+  /** Tags passed to `services.offer`. */
   readonly tags: Tags;
   /** Relative share of `pick` results. */
   readonly weight: number;
   /** Last reported load; 0 if none was reported. */
   readonly load: number;
-  /** True if `list` includes it. Otherwise `why` has the reason. */
+  /** True if the instance is healthy, so `list` returns it. Otherwise, see `why`. */
   readonly isHealthy: boolean;
   /** Why it is not healthy. */
   readonly why?: string;

@@ -8,7 +8,7 @@ import type { PostgresQuery } from './statement.ts';
 import { tableSeeds } from './table-seeds.ts';
 import { Table, USES, type Use } from './table.ts';
 
-/** Options of {@link postgresReferee}. */
+/** Options for {@link postgresReferee}. */
 export interface PostgresRefereeOptions {
   /** Table name, as `table` or `schema.table`. Created if missing. Default: `hearsay_processes`. */
   readonly table?: string | undefined;
@@ -25,7 +25,7 @@ export interface PostgresConnectionOptions extends PostgresRefereeOptions {
   readonly connectionString: string | undefined;
 }
 
-/** Options of {@link postgresSeeds}. */
+/** Options for {@link postgresSeeds}. */
 export interface PostgresSeedsOptions {
   /** Table name, as `table` or `schema.table`. Created if missing. Default: `hearsay_processes`. */
   readonly table?: string | undefined;
@@ -96,8 +96,9 @@ export function tableReferee(
 }
 
 /**
- * Creates a `seeds` function backed by a Postgres table. It lists every process, so they can vote
- * on locks. `postgresReferee` has fewer requirements and recovers from crashes faster.
+ * Creates a `seeds` function backed by a Postgres table. The table lists every process, so the
+ * processes can vote on locks. `postgresReferee` has fewer requirements and recovers from crashes
+ * faster.
  *
  * @example
  * const seeds = postgresSeeds((text, values) => pool.query(text, values));

@@ -9,11 +9,9 @@ import { ADAPTER_PREFIX, OWN_PREFIX } from '../trust/rights.ts';
 export interface TracingContexts {
   /** A call to `topic.publish`. */
   publish: { readonly node: string; readonly topic: string; readonly value: unknown };
-  /**
-   * A call to `cluster.send`. A `start` subscriber may replace `payload`, here and in `receive`.
-   */
+  /** A call to `cluster.send`. A `start` subscriber may replace `payload`. */
   send: { readonly node: string; readonly name: string; readonly to: string; payload: unknown };
-  /** A call to a `cluster.receive` handler. */
+  /** A call to a `cluster.receive` handler. A `start` subscriber may replace `payload`. */
   receive: {
     readonly node: string;
     readonly name: string;

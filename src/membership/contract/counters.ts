@@ -24,7 +24,7 @@ export interface ProtocolCounters {
     readonly raised: number;
     /** First reported by other members. */
     readonly heard: number;
-    /** Accusers added to an open suspicion. */
+    /** Confirmations of an existing suspicion by additional members. */
     readonly confirmed: number;
     readonly refuted: number;
   };
@@ -34,10 +34,13 @@ export interface ProtocolCounters {
     readonly declared: number;
     /** Reported by other members. */
     readonly heard: number;
-    /** False positives: the same instance came back. */
+    /** False positives: the member came back without restarting. */
     readonly wrong: number;
   };
-  /** Deaths postponed because this node was paused, or received no messages. */
+  /**
+   * Times this node delayed declaring a member dead because it was itself paused (`paused`) or
+   * receiving no messages (`deaf`).
+   */
   readonly held: { readonly paused: number; readonly deaf: number };
   /** Suspicions about this node that it refuted. */
   readonly refutations: number;

@@ -21,7 +21,7 @@ export interface Member {
    * otherwise `sound`. Always set, except by agents running 0.1.
    */
   readonly quality?: Quality;
-  /** Why the member cannot work, if that is what makes it `unsound`. */
+  /** The problem that makes the member `unsound`, if it's unable to work. */
   readonly trouble?: DisablingTrouble;
   /** Labels that the member set with the `tags` option or `setTags`. */
   readonly tags: Tags;
@@ -64,7 +64,7 @@ export interface AskedHelper {
 
 /** Events that reach the application unchanged. `M` is the member type. */
 export type CommonEvent<M> =
-  /** A member with a new name has joined. */
+  /** A previously unknown member has joined. */
   | { readonly type: 'member-joined'; readonly member: M }
   /** A member was declared dead. */
   | {
@@ -107,13 +107,13 @@ export type CommonEvent<M> =
    * Emitted for the first such member, and with `blocked: false` once there are none left.
    */
   | { readonly type: 'packets-blocked'; readonly blocked: boolean; readonly address: Address }
-  /** This node knows no other live member. */
+  /** This node doesn't know of any other live members. */
   | { readonly type: 'isolated' }
   /**
-   * This node was suspended or offline for `forMs`, which is longer than dead members are
-   * remembered, or it had adopted an incorrect cluster time (`forMs` is 0). It has dropped all
-   * other members (`forgotten` counts the live ones) and is rejoining. It will then report the live
-   * members as joined.
+   * This node has cleared its member list and is rejoining. Either it was suspended or offline
+   * (`forMs`) for longer than dead members are remembered, or its cluster time was wrong (`forMs`
+   * is 0). `forgotten` is the number of live members it dropped. They're reported as joined again
+   * once it's back.
    */
   | { readonly type: 'slept'; readonly forMs: number; readonly forgotten: number }
   /** This node has joined the cluster. `members` is the number of live members. */
@@ -178,11 +178,13 @@ export type MembershipEvent =
 export interface Undelivered {
   /** Number of published events. */
   readonly events: number;
-  /** True if its tags were too large to spread by gossip, and no member has fetched them. */
+  /** True if this node's tags were too large to gossip, and no member fetched them. */
   readonly tags: boolean;
-  /** Keys in its own state. */
+  /** Keys in this node's own state. */
   readonly state: readonly string[];
-  /** Shared map keys that it wrote last, or for which only it has an earlier value. */
+  /**
+   * Shared map keys that this node was the last to write, or whose previous value only it holds.
+   */
   readonly map: readonly string[];
 }
 

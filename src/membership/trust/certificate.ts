@@ -28,15 +28,15 @@ export interface Role {
   /** Map key patterns. */
   readonly write: readonly string[];
   readonly evict: boolean;
-  /** Message name patterns. Here and in the fields below, undefined allows everything. */
+  /** Message name patterns. Undefined allows all. */
   readonly send?: readonly string[] | undefined;
-  /** Query name patterns. */
+  /** Query name patterns. Undefined allows all. */
   readonly query?: readonly string[] | undefined;
-  /** Job key and lock name patterns. */
+  /** Job key and lock name patterns. Undefined allows all. */
   readonly jobs?: readonly string[] | undefined;
-  /** Patterns for the rings in which it may own keys. */
+  /** Name patterns of the rings in which the node may own keys. Undefined allows all. */
   readonly rings?: readonly string[] | undefined;
-  /** Adapter name patterns, such as `socket.io/*`. */
+  /** Adapter name patterns, such as `socket.io/*`. Undefined allows all. */
   readonly adapters?: readonly string[] | undefined;
 }
 

@@ -5,8 +5,9 @@ import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 /**
  * Accuracy (Chandra and Toueg 1996): no healthy node lists a healthy member as dead.
  *
- * Both must have been fault-free for `graceMs`. A member accepted later than that may still be
- * listed as dead because of an earlier instance. It may also hold a faulty seed's tombstones.
+ * Both must have been fault-free for `graceMs`. A member that joined less than `graceMs` ago may
+ * still be listed as dead from a previous run, and may have inherited incorrect tombstones from its
+ * seed.
  */
 export class Accuracy implements Checker {
   readonly name = 'accuracy';

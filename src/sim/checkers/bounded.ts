@@ -1,9 +1,9 @@
 import type { Checker, Observed, Report } from './checker.ts';
 
 /**
- * Bounded resources: each count that a design reports in `holdings` stays within its limit, and
- * pending timers within `timersMax`. Timers are never cancelled, so a design that sets too many
- * would run out of memory.
+ * Bounded resources: each count reported by `holdings` stays within its limit, and pending timers
+ * never exceed `timersMax`. Timers are never cancelled, so a protocol that sets too many would run
+ * out of memory.
  */
 export class Bounded implements Checker {
   readonly name = 'bounded';

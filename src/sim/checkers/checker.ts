@@ -1,6 +1,6 @@
 import type { HeldEntry, ResourceUsage, MemberView, Peer } from '../../core/index.ts';
 
-/** A snapshot of a run. Times are in milliseconds since the start. */
+/** A snapshot of a simulation. Times are in ms since it began. */
 export interface Observed {
   /** Current simulated time. */
   readonly elapsedMs: number;
@@ -9,8 +9,8 @@ export interface Observed {
   /** All nodes, including those that are down. */
   readonly nodes: readonly ObservedNode[];
   /**
-   * Returns the node whose past or present instance this route points to. For a route without a
-   * nodeId, returns the node currently running at that address.
+   * Returns the node that a peer handle refers to, even if it has since restarted. For a handle
+   * without a nodeId, returns the node currently running at that address.
    */
   ownerOf(peer: Peer): ObservedNode | undefined;
 }
@@ -23,28 +23,28 @@ export interface ObservedNode {
   readonly member: string;
   /** Name of its cluster. */
   readonly cluster: string;
-  /** Route to the current or last instance. */
+  /** Peer handle of the node's current or most recent instance. */
   readonly self: Peer;
   /** True if the process exists, even if it is paused. */
   readonly isUp: boolean;
   /** Why the last instance stopped itself, if it did. */
   readonly stopReason: string | undefined;
-  /** Since when the node has been running without faults; undefined if it currently isn't. */
+  /** When the node's current fault-free period began; undefined if it's down or faulty. */
   readonly healthySinceMs: number | undefined;
-  /** Since when the node has had no process; undefined while it has one. */
+  /** When the node went down; undefined while it's up. */
   readonly downSinceMs: number | undefined;
   /**
-   * Returns its member list. If the design counts its changes, nodes in the same cluster with equal
-   * lists return the same array.
+   * Returns the node's member list. If the protocol tracks changes to the list, nodes in the same
+   * cluster with equal lists share one array.
    */
   members(): readonly MemberView[];
-  /** Resource usage as reported by the design. */
+  /** Resource usage as reported by the protocol. */
   holdings(): Iterable<ResourceUsage>;
   /** Number of times that the current instance dropped a dead member or its whole member list. */
   readonly forgettings: number;
   /** The node's copy of the shared state. */
   heldData(): Iterable<HeldEntry>;
-  /** Number of pending timers of the current instance. */
+  /** Returns the current instance's number of pending timers. */
   timers(): number;
   /** Returns the checksum of its member list. */
   checksum(): number;
@@ -54,7 +54,7 @@ export interface ObservedNode {
 export interface Violation {
   /** Name of the checker. */
   readonly checker: string;
-  /** Milliseconds since the start. */
+  /** Simulated time elapsed, in ms. */
   readonly atMs: number;
   /** Name of the node where it was observed. */
   readonly node: string;
@@ -62,20 +62,20 @@ export interface Violation {
   readonly text: string;
 }
 
-/** Reports a violation at a node. */
+/** Reports a violation found on a node. */
 export type Report = (node: string, text: string) => void;
 
 /** Checks a property of a simulated cluster. Pass it to `world.watch`. */
 export interface Checker {
   /** Name of the property, used in violation reports. */
   readonly name: string;
-  /** Inspects the run at intervals, and calls `report` for each violation. */
+  /** Called periodically to inspect the run. Calls `report` for each violation. */
   observe(run: Observed, report: Report): void;
 }
 
 /**
- * Returns the nodes that have run without faults for at least `ms`. Checkers require nothing of the
- * others.
+ * Returns the nodes that have run without faults for at least `ms`. Checkers exempt all other
+ * nodes.
  */
 export function healthyFor(run: Observed, ms: number): ObservedNode[] {
   return run.nodes.filter(
@@ -84,7 +84,8 @@ export function healthyFor(run: Observed, ms: number): ObservedNode[] {
 }
 
 /**
- * Returns the `healthyFor` nodes that have joined a cluster. A joining node shares no state yet.
+ * Returns the `healthyFor` nodes that have joined a cluster. Nodes that are still joining don't
+ * share state yet.
  */
 export function membersFor(run: Observed, ms: number): ObservedNode[] {
   return healthyFor(run, ms).filter((node) => node.isUp && isMember(node));

@@ -3,7 +3,7 @@ import type { Checker, Observed, Report } from './checker.ts';
 import { isLive } from '../../core/index.ts';
 
 /**
- * Strong completeness (Chandra and Toueg 1996) within a bound: `boundMs` after a process exits, no
+ * Strong completeness (Chandra and Toueg 1996) with a deadline: `boundMs` after a process exits, no
  * healthy node lists it as alive or suspect.
  */
 export class Completeness implements Checker {

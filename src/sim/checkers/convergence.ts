@@ -3,9 +3,9 @@ import { groupBy } from '../../core/group-by.ts';
 import { onceForEachList, type Checker, type Observed, type Report } from './checker.ts';
 
 /**
- * Convergence: in the absence of faults, a cluster's member lists differ in checksum or live
- * instances for at most `boundMs`. Brief differences are normal, because a suspicion and its
- * refutation take time to spread.
+ * Convergence: in the absence of faults, all member lists agree on their checksum and live
+ * instances within `boundMs`. Brief differences are normal, because a suspicion and its refutation
+ * take time to spread.
  */
 export class Convergence implements Checker {
   readonly name = 'convergence';
@@ -14,7 +14,10 @@ export class Convergence implements Checker {
   /** Time at which the member lists of each cluster last agreed. */
   readonly #agreedAtMs = new Map<string, number>();
 
-  /** With `counters`, incarnation numbers must also agree. Heartbeat counters never do. */
+  /**
+   * With `counters`, incarnation numbers must also agree. Leave it off for heartbeat counters,
+   * which never converge.
+   */
   constructor(options: { readonly boundMs: number; readonly counters?: boolean }) {
     this.#boundMs = options.boundMs;
     this.#counters = options.counters ?? false;

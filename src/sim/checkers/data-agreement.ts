@@ -3,11 +3,11 @@ import { OfflinePeriods, type OfflinePeriodsOptions } from './offline-periods.ts
 import { membersFor } from './checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
-/** Options of {@link DataAgreement}. Times are in ms. */
+/** Options for {@link DataAgreement}. Times are in ms. */
 export interface DataAgreementOptions extends OfflinePeriodsOptions {
   /** Maximum time until all nodes agree, once there are no faults and no writes. */
   readonly boundMs: number;
-  /** Allows state from stopped instances, because a forged member may claim one. Default: false. */
+  /** Allows state from stopped instances, which a forged member may impersonate. Default: false. */
   readonly ghosts?: boolean;
 }
 
@@ -50,7 +50,7 @@ export class DataAgreement implements Checker {
   /** Name of the node that wrote the state of each instance. */
   readonly #authors = new Map<string, string>();
 
-  /** @param mark called to record that a rarely reached check ran */
+  /** @param mark coverage hook, called when a rarely reached check runs */
   constructor(options: DataAgreementOptions, mark: (name: string) => void = () => {}) {
     this.#boundMs = options.boundMs;
     this.#rememberedMs = options.rememberedMs;

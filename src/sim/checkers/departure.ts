@@ -3,8 +3,8 @@ import { healthyFor, onceForEachList } from './checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 
 /**
- * A graceful leave isn't a failure: if a healthy member left, at least one healthy node that
- * remembers the instance doesn't list it as dead.
+ * A graceful leave isn't a failure: after a healthy member leaves, the healthy nodes that remember
+ * it must not all list it as dead.
  */
 export class Departure implements Checker {
   readonly name = 'departure';

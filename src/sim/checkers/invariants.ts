@@ -1,7 +1,7 @@
 import { BROKEN } from '../../core/index.ts';
 import type { Checker, Observed, Report } from './checker.ts';
 
-/** No code has reported a broken invariant with `invariantBroken`. */
+/** Fails if any code reports a violated invariant by calling `invariantBroken`. */
 export class Invariants implements Checker {
   readonly name = 'invariants';
   readonly #marks: ReadonlyMap<string, number>;

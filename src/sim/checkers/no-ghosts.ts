@@ -6,8 +6,8 @@ import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
  * No unknown members: every name in a member list belongs to a node in this cluster, and every live
  * entry refers to a past or present instance of that node.
  *
- * For runs with forged updates, set `boundMs`. A fake member may then be live for that long, and
- * listed as dead afterwards until it's dropped.
+ * For runs with forged updates, set `boundMs`. A fake member may then appear live for that long,
+ * and remain listed as dead until it's dropped.
  */
 export class NoGhosts implements Checker {
   readonly name = 'no-ghosts';

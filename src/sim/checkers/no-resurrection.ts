@@ -22,7 +22,8 @@ interface ViewHistory {
 /**
  * No resurrection by stale gossip: a member that a node listed as dead, left or evicted returns
  * only with a newer generation or a higher incarnation. Once the node has dropped the tombstone,
- * any running instance may return, as may one that other nodes can't know has stopped.
+ * the member may reappear if it's still running, or stopped too recently for others to have
+ * noticed.
  */
 export class NoResurrection implements Checker {
   readonly name = 'no-resurrection';

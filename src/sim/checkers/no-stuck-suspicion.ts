@@ -8,7 +8,7 @@ interface Suspected {
 }
 
 /**
- * Every suspicion ends: no healthy node suspects one incarnation of a member for longer than
+ * Every suspicion is resolved: no healthy node suspects one incarnation of a member for longer than
  * `boundMs`.
  */
 export class NoStuckSuspicion implements Checker {

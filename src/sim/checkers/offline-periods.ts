@@ -13,7 +13,7 @@ import { isMember, type Observed, type ObservedNode } from './checker.ts';
 export interface OfflinePeriodsOptions {
   /** How long nodes keep tombstones. */
   readonly rememberedMs: number;
-  /** Maximum error in a node's measurement of its own offline time. Default: 0. */
+  /** How far off a node's estimate of its own downtime may be. Default: 0. */
   readonly errorMs?: number;
 }
 

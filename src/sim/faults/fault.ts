@@ -4,7 +4,7 @@ import type { LatencyModel } from '../../core/network/latency.ts';
 import type { ZoneLatency } from '../../core/network/zone-latency.ts';
 import type { TcpFault } from '../engine/sim-node.ts';
 
-/** A fault, or the end of one, as JSON data. Nodes are identified by name. */
+/** A fault to inject or clear, as JSON data. Nodes are identified by name. */
 export type Fault =
   /** Kills the process. Its machine closes open connections and refuses new ones. */
   | { readonly type: 'crash'; readonly node: string }
@@ -15,7 +15,7 @@ export type Fault =
   | { readonly type: 'pause'; readonly node: string }
   /** Resumes a paused process. It handles queued messages first, then overdue timers. */
   | { readonly type: 'resume'; readonly node: string }
-  /** Holds back incoming and outgoing messages. Unlike in a pause, timers keep running. */
+  /** Holds back incoming and outgoing messages. Unlike `pause`, it keeps timers running. */
   | { readonly type: 'starve'; readonly node: string }
   /** Ends `starve`: releases the queued messages in order. */
   | { readonly type: 'feed'; readonly node: string }
@@ -32,13 +32,17 @@ export type Fault =
   | { readonly type: 'tcp-port'; readonly node: string; readonly is: TcpFault | 'sound' }
   /** Closes the TCP listener and all connections it accepted, and reopens it after `forMs`. */
   | { readonly type: 'listener-restart'; readonly node: string; readonly forMs: number }
-  /** Makes a firewall forget the open TCP flows of one node, or all. New connections still work. */
+  /**
+   * Simulates a firewall losing track of open TCP connections, for one node or all nodes. New
+   * connections still work.
+   */
   | { readonly type: 'forget-flows'; readonly node?: string }
   /**
-   * Exhausts file descriptors: dials fail immediately, which doesn't count against the other node.
+   * Exhausts file descriptors: outgoing connections fail immediately, without the remote node being
+   * blamed.
    */
   | { readonly type: 'descriptors'; readonly node: string; readonly are: 'short' | 'enough' }
-  /** Fills the address table, so `keep` returns false. */
+  /** Fills the node's address table, so it has no room for new members. */
   | { readonly type: 'book'; readonly node: string; readonly is: 'full' | 'roomy' }
   /** Drops a fraction of all packets. With `node`, adds loss to that node's traffic. */
   | { readonly type: 'loss'; readonly loss: number; readonly node?: string }
@@ -93,7 +97,7 @@ export interface OneWayCut {
   readonly to: readonly string[];
   /** Default: 'drop'. */
   readonly mode?: CutMode;
-  /** Partitions and cuts share one namespace. */
+  /** Name to pass to `heal`. Partitions and cuts share one namespace. */
   readonly name?: string;
 }
 
@@ -103,7 +107,7 @@ export interface PairCut {
   readonly pairs: readonly (readonly [string, string])[];
   /** Default: 'drop'. */
   readonly mode?: CutMode;
-  /** Partitions and cuts share one namespace. */
+  /** Name to pass to `heal`. Partitions and cuts share one namespace. */
   readonly name?: string;
 }
 
@@ -133,7 +137,9 @@ export interface Reordering {
 export interface LinkBandwidth {
   readonly type: 'bandwidth';
   readonly bitsPerSecond: number;
-  /** Drops packets if more bytes are queued. Default: 100 ms of traffic, at least 16 kB. */
+  /**
+   * Queue size in bytes; excess packets are dropped. Default: 100 ms of traffic, at least 16 kB.
+   */
   readonly queueBytesMax?: number;
   /** Default: all nodes that have no limit of their own. */
   readonly node?: string;

@@ -4,7 +4,7 @@ import { drawTroubles, type Trouble, type TroubleOptions } from './troubles.ts';
 import { describeWorld, faultText, WorldError, type TimedFault } from './world-error.ts';
 import { World } from './world.ts';
 
-/** Options of {@link explore}. */
+/** Options for {@link explore}. */
 export interface Exploration {
   /** Number of worlds to run, using random seeds 1, 2, 3 and so on, or a list of random seeds. */
   readonly seeds: number | readonly number[];
@@ -21,7 +21,7 @@ export interface Exploration {
 
 /** Result of a successful exploration. */
 export interface Explored {
-  /** Number of worlds. */
+  /** Number of worlds that were run. */
   readonly runs: number;
   /** Total simulated time across all worlds, in milliseconds. */
   readonly elapsedMs: number;
@@ -54,7 +54,7 @@ interface ExploreFailure {
   readonly seed: number;
   readonly troubles: readonly Trouble[];
   readonly error: unknown;
-  /** The error and the state of the world. */
+  /** The error and a dump of the simulation state. */
   readonly text: string;
   readonly trace: string;
 }

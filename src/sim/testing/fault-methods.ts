@@ -45,7 +45,7 @@ export abstract class FaultMethods {
     this.apply({ type: 'resume', node });
   }
 
-  /** Holds back incoming and outgoing messages. Unlike in a pause, timers keep running. */
+  /** Holds back incoming and outgoing messages. Unlike `pause`, it keeps timers running. */
   starve(node: string): void {
     this.apply({ type: 'starve', node });
   }
@@ -143,17 +143,22 @@ export abstract class FaultMethods {
     this.apply({ type: 'listener-restart', node, forMs });
   }
 
-  /** Makes a firewall forget the open TCP flows of one node, or all. New connections still work. */
+  /**
+   * Simulates a firewall losing track of open TCP connections, for one node or all nodes. New
+   * connections still work.
+   */
   forgetFlows(node?: string): void {
     this.apply({ type: 'forget-flows', ...(node === undefined ? {} : { node }) });
   }
 
-  /** With `short`, the process has too many open files to connect to others. `enough` ends it. */
+  /**
+   * `short` exhausts the process's file descriptors, so it can't connect. `enough` restores them.
+   */
   descriptors(node: string, are: 'short' | 'enough'): void {
     this.apply({ type: 'descriptors', node, are });
   }
 
-  /** With `full`, the node's address table has no room for new members. `roomy` ends it. */
+  /** `full` leaves no room for new members in the node's address table. `roomy` undoes this. */
   book(node: string, is: 'full' | 'roomy'): void {
     this.apply({ type: 'book', node, is });
   }

@@ -5,7 +5,7 @@ import { HearsayError } from '../../core/index.ts';
 import { mix32 } from '../../core/random.ts';
 import { createAbortController } from '../../membership/api/node-handle.ts';
 
-/** Options of {@link refereeTests}. */
+/** Options for {@link refereeTests}. */
 export interface RefereeTestOptions {
   /** Returns a new client, as if from a separate process. All clients must use the same store. */
   readonly connect: () => Referee | PromiseLike<Referee>;

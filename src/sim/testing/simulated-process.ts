@@ -26,7 +26,7 @@ export interface Process {
   readonly log: readonly LogLine[];
 }
 
-/** Options of `world.start`. */
+/** Options for `world.start`. */
 export interface StartOptions {
   /** The machine's zone, for per-zone latencies. */
   readonly zone?: string;

@@ -9,11 +9,11 @@ export type Trouble = readonly TimedFault[];
 export interface TroubleOptions {
   /** Number of faults in each run. Default: 5. */
   readonly count?: number;
-  /** Earliest start of a fault, in ms after the start of the world. Default: 10,000. */
+  /** Earliest start of a fault, in ms of simulated time. Default: 10,000. */
   readonly fromMs?: number;
-  /** Time by which all faults have ended, in ms after the start of the world. Default: 70,000. */
+  /** Time by which all faults have ended, in ms of simulated time. Default: 70,000. */
   readonly untilMs?: number;
-  /** Kinds of faults to draw from. Default: all. */
+  /** Kinds of faults to choose from. Default: all. */
   readonly kinds?: readonly TroubleKind[];
 }
 

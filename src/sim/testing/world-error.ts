@@ -2,7 +2,7 @@ import { RunError } from '../run-error.ts';
 import type { Fault } from '../faults/fault.ts';
 import { lineText, seconds, type LogLine } from './world-log.ts';
 
-/** A fault with its time in milliseconds after the start of the world. */
+/** A fault scheduled for `atMs` milliseconds into the simulation. */
 export type TimedFault = { readonly atMs: number } & Fault;
 
 /** A world's state, for error messages. */
@@ -25,11 +25,11 @@ const FAULTS_SHOWN = 30;
  */
 export class WorldError extends Error {
   override readonly name: string = 'WorldError';
-  /** The problem, without the state of the world. */
+  /** The error message, without the dump of the simulation state. */
   readonly summary: string;
   /** The world's random seed, for reproducing the failure. */
   readonly seed: number;
-  /** Milliseconds since the start of the world. */
+  /** Simulated time elapsed, in ms. */
   readonly elapsedMs: number;
 
   constructor(what: string, status: WorldStatus, cause?: unknown) {

@@ -3,7 +3,7 @@ import { hashText } from '../../core/index.ts';
 
 /** A line logged by a process. */
 export interface LogLine {
-  /** Milliseconds since the start of the world. */
+  /** Simulated time elapsed, in ms. */
   readonly atMs: number;
   /** Name of the process. */
   readonly by: string;

@@ -21,7 +21,7 @@ import { Registry } from './process-lists.ts';
 import { SimulatedProcess, type Process, type StartOptions } from './simulated-process.ts';
 import { WorldError, type WorldStatus, type TimedFault } from './world-error.ts';
 
-/** Options of a {@link World}. */
+/** Options for a {@link World}. */
 export interface WorldOptions {
   /**
    * Random seed, from 0 to 2^53 − 1. The same seed and programs always produce the same run.
@@ -87,7 +87,7 @@ export class World extends FaultMethods {
   #failure: Error | undefined;
 
   /**
-   * Creates a world without processes. Add them with `start`.
+   * Creates an empty world. Add processes with `start`.
    *
    * @param cleanUp for internal use: lets memory measurements free what real hosts would free
    */
@@ -113,7 +113,7 @@ export class World extends FaultMethods {
     return this.#simulation.seed;
   }
 
-  /** Milliseconds since the start. */
+  /** Simulated time elapsed, in ms. */
   get elapsedMs(): number {
     return this.#simulation.elapsedMs;
   }
@@ -226,7 +226,7 @@ export class World extends FaultMethods {
     throw this.#worldError(`the promise did not settle within ${maxMs / 1000} s`);
   }
 
-  /** Calls a function `atMs` milliseconds after the start of the world. */
+  /** Calls a function `atMs` milliseconds into the simulation. */
   at(atMs: number, run: () => void): void {
     this.#simulation.at(atMs, () => {
       this.#driver.noteProgramRun();
@@ -238,13 +238,13 @@ export class World extends FaultMethods {
     });
   }
 
-  /** Applies a fault `atMs` milliseconds after the start of the world. */
+  /** Applies a fault `atMs` milliseconds into the simulation. */
   schedule({ atMs, ...fault }: TimedFault): void {
     this.#simulation.at(atMs, () => this.apply(fault));
   }
 
   /**
-   * Adds an invariant. `holds` is called each time a program has run, and the run fails if it
+   * Adds an invariant. `holds` is called each time a program's code runs, and the run fails if it
    * returns false or throws.
    */
   always(name: string, holds: () => unknown): void {

@@ -1,4 +1,4 @@
-/** Options of `observeCluster`. */
+/** Options for `observeCluster`. */
 export interface ObserveOptions {
   /**
    * The system that the cluster runs. Use `serf` for Consul, Nomad, Alertmanager, Loki and other

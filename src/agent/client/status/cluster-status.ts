@@ -10,7 +10,7 @@ export interface ClusterStatus {
   readonly verdict: 'ok' | 'warning' | 'failing' | 'cut-off' | 'not-joined';
   /** How long an event counts as recent, in ms. */
   readonly recentMs: number;
-  /** How far back repeated failures are known, in ms. At most an hour. */
+  /** How far back the failure history goes, in ms. At most an hour. */
   readonly historyMs: number;
   /** False if the agent is too old to report lost service instances and all failure times. */
   readonly isComplete: boolean;
@@ -30,15 +30,15 @@ export interface ClusterStatus {
   readonly started: MemberGroup;
   /** Up to 20 members that failed at least three times in the last hour, most failures first. */
   readonly flapping: readonly FlappingMember[];
-  /** Number of flapping members beyond that limit. */
+  /** Number of members left out of `flapping`. */
   readonly flappingOmitted: number;
   /** Up to 20 tags, most informative first. Nearly unique tags, such as IDs, are left out. */
   readonly tags: readonly TagCounts[];
-  /** Number of tags beyond that limit. */
+  /** Number of tags left out of `tags`. */
   readonly tagsOmitted: number;
   /** Up to 1,000 services, least healthy first. */
   readonly services: readonly ServiceCounts[];
-  /** Number of services beyond that limit. */
+  /** Number of services left out of `services`. */
   readonly servicesOmitted: number;
 }
 
@@ -51,16 +51,16 @@ export interface StatusCounts {
   readonly evicted: number;
 }
 
-/** Members that the same thing happened to, and what they have in common. */
+/** A group of members affected in the same way, and what they have in common. */
 export interface MemberGroup {
   readonly count: number;
   /** Up to three names, most recent first. */
   readonly names: readonly string[];
   /** Time since the group's first member was affected, in ms; null if any time is unknown. */
   readonly firstAgoMs: number | null;
-  /** The same for the last of them. */
+  /** Time since the group's last member was affected, in ms; null if any time is unknown. */
   readonly lastAgoMs: number | null;
-  /** Up to three tags that they share more often than chance explains, strongest first. */
+  /** Up to three tags that they share more often than expected by chance, strongest first. */
   readonly common: readonly CommonTag[];
 }
 
@@ -70,7 +70,7 @@ export interface CommonTag {
   readonly value: string;
   /** Members of the group that have this tag. */
   readonly count: number;
-  /** Members that have this tag, apart from those that departed before or for another reason. */
+  /** Members that have this tag, counting both the group and all other live members. */
   readonly total: number;
 }
 
@@ -79,24 +79,26 @@ export interface FlappingMember {
   readonly name: string;
   /** Number of failures in the last hour. */
   readonly failures: number;
-  /** Time since the last one, in ms. */
+  /** Time since the last failure, in ms. */
   readonly lastAgoMs: number;
 }
 
 /** Member counts for each value of a tag. */
 export interface TagCounts {
   readonly key: string;
-  /** Up to 50 values, most affected first. Values that only departed cleanly are left out. */
+  /**
+   * Up to 50 values, most affected first. Omits values whose members have all left or been evicted.
+   */
   readonly values: readonly (StatusCounts & { readonly value: string })[];
-  /** Number of values beyond that limit. */
+  /** Number of values left out of `values`. */
   readonly valuesOmitted: number;
 }
 
-/** Instance counts of a service. */
+/** Instance counts for a service. */
 export interface ServiceCounts {
   readonly name: string;
   readonly healthy: number;
-  /** Instances on live members that aren't healthy. */
+  /** Unhealthy instances on live members. */
   readonly unhealthy: number;
   /** Instances on dead members. */
   readonly lost: number;

@@ -10,7 +10,7 @@ import { TAG_BYTES_MAX, TAGS_MAX, TTL_MS_MAX } from '../messages.ts';
 // oxlint-disable-next-line typescript/no-explicit-any
 type Untyped = any;
 
-/** Options of `cluster.cache`. */
+/** Options for `cluster.cache`. */
 export interface CacheOptions<T = Untyped> {
   /**
    * Time to live (TTL) of an entry, in ms. No entry is kept for more than a day. Default: 600,000
@@ -46,7 +46,7 @@ export interface CacheOptions<T = Untyped> {
   readonly serializer?: Serializer<T> | undefined;
 }
 
-/** Converts a cache's values, other than `null` and `undefined`. */
+/** Serializes and deserializes cache values. Not called for `null` or `undefined`. */
 export interface Serializer<T = Untyped> {
   /** Returns data that a cache could store without a serializer. */
   serialize(value: NonNullable<T>): unknown;
@@ -54,15 +54,15 @@ export interface Serializer<T = Untyped> {
   deserialize(data: Untyped): T;
 }
 
-/** Options of `cache.getOrLoad` and `cache.set`. */
+/** Options for `cache.getOrLoad` and `cache.set`. */
 export interface EntryOptions {
   /** Time to live of this entry, in ms. Default: the cache's `ttlMs`. */
   readonly ttlMs?: number | undefined;
-  /** Names for `deleteByTag`: up to 64 distinct strings of 1 to 256 bytes. */
+  /** Tags for use with `deleteByTag`: up to 64 distinct strings of 1 to 256 bytes. */
   readonly tags?: readonly string[] | undefined;
 }
 
-/** Options of `cache.getOrLoad`. */
+/** Options for `cache.getOrLoad`. */
 export interface LoadOptions extends EntryOptions {
   /** Rejects this call with the signal's reason. A load in progress continues for other callers. */
   readonly signal?: AbortSignalLike | undefined;

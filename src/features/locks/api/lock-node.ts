@@ -54,7 +54,7 @@ export interface LockStatus {
    * locks are in use.
    */
   readonly leader?: string;
-  /** Set if a referee chooses the lock leader. Then there are no voters. */
+  /** Set if a referee chooses the lock leader, in which case there are no voters. */
   readonly referee?: true;
   /** Names of the members that elect the lock leader, as far as this node knows. */
   readonly voters: string[];

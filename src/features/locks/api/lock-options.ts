@@ -3,7 +3,7 @@ import { checkOptionNames, isObject } from '../../../core/arguments.ts';
 import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../limits.ts';
 
-/** Options of `cluster.lock` and `cluster.acquire`. */
+/** Options for `cluster.lock` and `cluster.acquire`. */
 export interface LockOptions {
   /**
    * If true and the lock is already held, resolves to undefined without calling the function. The

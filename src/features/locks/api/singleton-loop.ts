@@ -6,7 +6,7 @@ import type { LockNode } from './lock-node.ts';
 import type { Lease, LockQueue, QueuedCall } from './lock-queue.ts';
 import { checkLease } from './lock-options.ts';
 
-/** Options of `cluster.singleton`. */
+/** Options for `cluster.singleton`. */
 export interface SingletonOptions {
   /**
    * How long the work may continue without a lease renewal, for example during a referee outage:

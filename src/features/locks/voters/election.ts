@@ -20,7 +20,7 @@ import { Vacancies } from './vacancies.ts';
 export interface LockBlocker {
   /** Address of the process. */
   readonly address: string;
-  /** What's wrong with it, phrased to follow the address in a sentence. */
+  /** What's wrong with the process, such as "is listed but does not answer: …". */
   readonly reason: string;
 }
 

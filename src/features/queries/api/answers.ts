@@ -90,7 +90,7 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
     return { done: true, value: undefined };
   }
 
-  /** Lets `for await` read the answers. */
+  /** Lets you iterate over the answers with `for await`. */
   [Symbol.asyncIterator](): this {
     return this;
   }

@@ -14,7 +14,7 @@ import { decodePayload, encodePayload, OWN_PREFIX } from '../../kit/payload.ts';
 import type { QueryFeature } from '../protocol.ts';
 import { onAbort, signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
-/** Options of `cluster.query`. */
+/** Options for `cluster.query`. */
 export interface QueryOptions {
   /** Queries only members that have all these tags (at most 512 bytes). Default: all members. */
   readonly where?: { readonly tags: Tags } | undefined;

@@ -19,7 +19,7 @@ import {
   type CheckRunner,
 } from './health-check.ts';
 
-/** Options of `cluster.services.offer`. */
+/** Options for `cluster.services.offer`. */
 export interface OfferOptions extends CheckOptions {
   /** Port on which the instance listens. A member can offer one service on several ports. */
   readonly port: number;
@@ -40,7 +40,7 @@ export interface OfferOptions extends CheckOptions {
 export interface Offer {
   /**
    * Reports the load, such as the number of open requests, so that `pick` prefers idle instances.
-   * All instances must use the same unit. It is sent at most every 50 ms.
+   * All instances must use the same unit. Updates are sent at most once every 50 ms.
    */
   setLoad(load: number): void;
   /** Changes the weight or replaces the tags. The instance keeps its health status. */

@@ -78,7 +78,7 @@ export class Services {
 
   /**
    * Picks a healthy instance for load balancing, or returns undefined if there is none. It samples
-   * two instances by weight and takes the less loaded one.
+   * two instances at random, by weight, and returns the one with less load.
    */
   pick(name: string, filter: ServiceFilter = {}): ServiceInstance | undefined {
     const { last, name: own } = this.#node;
@@ -87,8 +87,8 @@ export class Services {
   }
 
   /**
-   * Yields `list(name, filter)` immediately and after every change other than load, until the node
-   * leaves. A slow consumer gets only the latest list.
+   * Yields `list(name, filter)` immediately and after every change (except load updates), until the
+   * node leaves. A slow consumer gets only the latest list.
    *
    * @throws HearsayError NOT_RUNNING or BAD_OPTION
    */

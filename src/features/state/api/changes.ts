@@ -19,7 +19,7 @@ export type StateChange = {
   readonly value: Content | undefined;
   /** The previous value; undefined if there was none. */
   readonly before: Content | undefined;
-  /** Number of writes by this instance of the member; 0 if it has stopped or been forgotten. */
+  /** Number of writes since the member last started; 0 if it has stopped or been forgotten. */
   readonly version: number;
 };
 

@@ -16,9 +16,9 @@ export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> 
   readonly [key in 'value' | 'before']: T | undefined;
 };
 
-/** Options of `watch` on the state, the map and `everywhere`. */
+/** Options for `state.watch`, `map.watch` and `everywhere.watch`. */
 export interface WatchOptions extends SubscribeOptions {
-  /** Starts with a change for each existing key. Default: false. */
+  /** First emits a change for each existing key. Default: false. */
   readonly present?: boolean;
   /**
    * Maximum number of unread changes. Past this limit or 64 MiB, an `overflow` replaces the oldest.

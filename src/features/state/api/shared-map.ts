@@ -62,7 +62,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
    *
    * @param key a string of 1 to 256 bytes
    * @param content JSON or a Uint8Array, at most 16 MiB (`tuning.valueBytesMax`)
-   * @param options waits for other members or the disk; a WRITE_TIMEOUT doesn't undo the write
+   * @param options waits for replication or a disk write; a WRITE_TIMEOUT doesn't undo the write
    */
   set(key: string, content: Content | object, options?: WriteOptions): Promise<void> {
     const write = (): Promise<void> | undefined => {

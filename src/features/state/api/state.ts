@@ -60,7 +60,7 @@ export class OwnState extends MemberState {
    */
   set(key: string, content: Content | object): void;
   /**
-   * Sets a key, and resolves when other members or the disk have it. May reject with WRITE_TIMEOUT.
+   * Sets a key, and resolves once it's replicated or saved to disk. May reject with WRITE_TIMEOUT.
    */
   set(key: string, content: Content | object, options: WriteOptions): Promise<void>;
   set(key: string, content: Content | object, options?: WriteOptions): void | Promise<void> {
@@ -78,7 +78,10 @@ export class OwnState extends MemberState {
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE
    */
   delete(key: string): boolean;
-  /** Deletes a key, and waits for other members or the disk. May reject with WRITE_TIMEOUT. */
+  /**
+   * Deletes a key, and waits until that's replicated or saved to disk. May reject with
+   * WRITE_TIMEOUT.
+   */
   delete(key: string, options: WriteOptions): Promise<boolean>;
   delete(key: string, options?: WriteOptions): boolean | Promise<boolean> {
     // `keys.forEach` passes an index.

@@ -45,7 +45,7 @@ export interface PublishResult {
   readonly seq: number;
 }
 
-/** Options of `topic.publish`. */
+/** Options for `topic.publish`. */
 export interface PublishOptions {
   /**
    * Use this when only the latest event matters: a newer event with the same topic and key replaces

@@ -17,7 +17,7 @@ import {
 import { warnOfWildcard } from '../../kit/redis-habits.ts';
 import type { JsonLike } from '../../kit/sendable.ts';
 
-/** Options of `topic.on` and `topic.events`. */
+/** Options for `topic.on` and `topic.events`. */
 export interface ListenOptions extends SubscribeOptions {
   /**
    * First replays the earlier events that the cluster still has, up to 4,096 per publisher, marked

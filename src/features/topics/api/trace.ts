@@ -21,7 +21,9 @@ export interface TraceNode {
 
 /** The paths an event took to reach each member, returned by `cluster.trace`. */
 export interface Trace extends Traced {
-  /** Where the paths start: the publisher or, if it didn't answer, the first members after it. */
+  /**
+   * Roots of the delivery tree: the publisher or, if it didn't answer, the members just after it.
+   */
   readonly roots: readonly TraceNode[];
   /** Members that didn't answer, or no longer remember the event. */
   readonly silent: readonly string[];

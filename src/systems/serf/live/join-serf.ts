@@ -13,7 +13,7 @@ import { keysSetting, parseKeys } from './encryption.ts';
 import type { SerfNode } from './serf-node.ts';
 import type { CheckedSerfOptions } from './start-node.ts';
 
-/** Options of {@link joinSerf}. */
+/** Options for {@link joinSerf}. */
 export interface JoinSerfOptions {
   /** Name of the node, unique in the cluster. */
   readonly name: string;

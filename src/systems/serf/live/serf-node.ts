@@ -20,7 +20,7 @@ export interface SerfUserEvent {
   readonly payload: Uint8Array;
 }
 
-/** Options of {@link SerfNode.publish}. */
+/** Options for {@link SerfNode.publish}. */
 export interface SerfPublishOptions {
   /**
    * Lets agents skip the event if a later one with the same name follows within seconds, as
