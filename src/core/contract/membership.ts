@@ -57,7 +57,7 @@ export interface Membership {
   checksum(): number;
   /** Usage and limit of every resource that other nodes can make this node consume. */
   holdings?(): Iterable<ResourceUsage>;
-  /** How often this instance has forgotten one or all other members. Default: 0. */
+  /** Times this instance has forgotten one or all other members. Default: 0. */
   readonly forgettings?: number;
   heldData?(): Iterable<HeldEntry>;
 }

@@ -38,7 +38,7 @@ export interface EventsResult {
   readonly events: number;
   /** Event bodies sent for each expected delivery, including copies. */
   readonly copiesPerNode: number;
-  /** The same, excluding each origin's first event, which builds the tree below 128 nodes. */
+  /** The same without each origin's first event, which builds the tree for under 128 nodes. */
   readonly copiesAfterFirst: number;
   /** Time from publishing to the last delivery: mean and maximum over the events. */
   readonly lastMs: number;
