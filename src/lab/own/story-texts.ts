@@ -15,7 +15,7 @@ const en = {
       pause: `${node} was paused`,
       resume: `${node} resumed`,
       partition: `a partition cut off ${group.join(' and ')}`,
-      heal: 'the network healed',
+      heal: 'the network recovered',
       loss:
         percent > 0 ? `the network began to lose ${percent} % of the messages` : 'the loss ended',
       reordering: percent > 0 ? 'messages began to arrive out of order' : 'the reordering ended',
