@@ -77,7 +77,7 @@ test('shrinking keeps names contiguous, and keeps the fault that is the cause', 
     nodes: [{ name: 'n0' }, { name: 'n1' }, { name: 'n2' }],
     faults: [{ type: 'crash' }],
   });
-  expect(found!.story).toMatch(/crashed.\n.*own-search.test.ts:\d+: no quorum\nState of/);
+  expect(found!.story).toMatch(/crashed.\n.*own-search.long.test.ts:\d+: no quorum\nState of/);
   expect((await quick(design, { nodes: 4, faults: [] })).violations).toEqual([]);
 });
 
