@@ -54,7 +54,7 @@ test.for([
     (old: string) => (old === "'alive'" ? "isDead(name) ? undefined : 'alive'" : ''),
   ],
   ['2-count', /restarted.* lists it as dead/, /count = 0/, () => 'count = node.now'],
-  ['3-spare', /partition.* healed.* lists it as dead/, /pick\(living/, () => 'pick(node.peers'],
+  ['3-spare', /partition.* recovered.* lists it as dead/, /pick\(living/, () => 'pick(node.peers'],
   [
     '4-once',
     /was lost.* but missing/,
