@@ -32,7 +32,7 @@ Exit codes:
   4  the agent was evicted by an operator
   5  another live member has this name
   6  the --bind address is in use or does not belong to this machine
-  7  no node reachable, or none usable: TCP blocked, wrong cluster or key
+  7  no node is reachable or usable (TCP blocked, or wrong cluster or key)
   8  another agent is using the control socket
   9  another process is using the data directory
   10 the data directory cannot be read or written

@@ -32,7 +32,7 @@ test('wrong usage prints one line that names the option, and exits with 2', () =
     [['agent', '--socket', `/tmp/${'x'.repeat(120)}`], /socket.*bytes/],
     [['info', '--socket', `/tmp/${'x'.repeat(120)}`], /socket.*bytes/],
     [['join'], /missing required argument 'host:port'/],
-    [['event', '', 'x'], /topic: it is empty/],
+    [['event', '', 'x'], /topic: must not be empty/],
     [['evict'], /missing required argument 'member'/],
     [['demo', '--nodes', '2'], /--nodes/],
     [['demo', '--json'], /--json.*--once/],
@@ -182,7 +182,7 @@ test('flags and environment take precedence over a configuration file', async ()
     valueBytes: 0,
     blocked: false,
   });
-  expect(run(['info', ...socket]).out).toMatch(/^data +\S+data, log of \d+ B$/m);
+  expect(run(['info', ...socket]).out).toMatch(/^data +\S+data, \d+ B log$/m);
   expect(run(['members', ...socket]).out).toContain('role=worker');
 });
 

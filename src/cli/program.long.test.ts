@@ -42,7 +42,9 @@ test('without --name, an error says which agent was assumed and lists the others
   await agent('m 2');
   const { code, error } = run(['info']);
   expect(code).toBe(3);
-  expect(error).toContain(`"${hostname()}"; agents started here: m 2, m1; choose one with --name`);
+  expect(error).toContain(
+    `"${hostname()}"; other agents on this machine: m 2, m1; choose one with --name`,
+  );
 });
 
 test('agents join, are listed and evicted, and leave', async () => {

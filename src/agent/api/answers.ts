@@ -6,7 +6,7 @@ import { json } from './fields.ts';
 const count = z.int().nonnegative();
 const milliseconds = z.number().describe('Milliseconds since 1970');
 const tags = z.record(z.string(), z.string());
-const counters = z.record(z.string(), z.unknown()).describe('Numbers by name');
+const counters = z.record(z.string(), z.unknown()).describe('Counters, keyed by name');
 
 const memberFields = {
   name: z.string(),
@@ -16,9 +16,9 @@ const memberFields = {
   quality: z
     .enum(['sound', 'unsound'])
     .describe('Unsound: running, but often suspected or unable to work'),
-  trouble: z.string().optional().describe('Why it cannot work'),
+  trouble: z.string().optional().describe('Why the member is unable to work'),
   tags,
-  streams: z.string().describe('Whether TCP connections reach it'),
+  streams: z.string().describe('Whether it is reachable over TCP'),
   start: milliseconds,
   counter: count.describe('Incarnation'),
   rttMs: z.number().nullable().describe('Smoothed round-trip time of pings'),
@@ -28,7 +28,7 @@ export const listedMember = z
   .object({
     ...memberFields,
     since: milliseconds.nullable().describe('Time of the last status change'),
-    unsoundSince: milliseconds.optional().describe('Time at which it became unsound'),
+    unsoundSince: milliseconds.optional().describe('When it became unsound'),
   })
   .meta({ id: 'Member' });
 
@@ -39,29 +39,29 @@ export const missingProcess = z.object({
   name: z.string().nullable().describe('Null if it has never been a member'),
   sign: z
     .enum(['accepts', 'renews'])
-    .describe('Its socket accepts connections, or it renews its referee entry'),
+    .describe('Evidence that it is running: it accepts connections or renews its referee entry'),
 });
 
 export const memberView = z.object({
-  from: z.string().describe('Member that saw it'),
+  from: z.string().describe('Member that observed these changes'),
   changes: z.array(z.object({ at: milliseconds, status: memberFields.status })),
 });
 
 export const memberDetails = z.object({
   member: listedMember,
   history: z.array(historyEntry),
-  recordedBy: z.string().optional().describe('The member that a guest fetched the history from'),
+  recordedBy: z.string().optional().describe('On a guest, the member that supplied the history'),
   pauses: z
     .array(z.object({ from: milliseconds, to: milliseconds }))
     .optional()
-    .describe('When the member says it was paused; missing if it did not answer'),
+    .describe('Pauses reported by the member; absent if it did not answer'),
   why: z.array(z.string()).describe('Explains the last suspicion and what to check'),
 });
 
 export const aggregate = z.object({
   count,
   sum: z.number(),
-  min: z.number().optional().describe('Absent if there are no numbers, as are max and mean'),
+  min: z.number().optional().describe('min, max and mean are absent if no value is numeric'),
   max: z.number().optional(),
   mean: z.number().optional(),
   skipped: count.describe('Members whose value is not a number'),
@@ -85,12 +85,15 @@ export const serviceInstances = z.array(
 const lockStatus = z.object({
   state: z.enum(['unavailable', 'idle', 'blocked', 'ready']),
   why: z.string().optional().describe('Why no lock can be granted'),
-  leader: z.string().optional().describe('With a referee, known only while locks are in use'),
+  leader: z
+    .string()
+    .optional()
+    .describe('Lock leader; with a referee, known only while locks are in use'),
   referee: z.literal(true).optional().describe('Set if a referee chooses the lock leader'),
   voters: z.array(z.string()),
   blockers: z.array(z.object({ address: z.string(), reason: z.string() })),
   held: count.describe('Locks held by this node'),
-  waiting: count.describe('Calls waiting on this node'),
+  waiting: count.describe('Lock requests waiting on this node'),
 });
 const token = count.describe('Fencing token, which increases with each grant');
 export const lockReport = lockStatus.extend({
@@ -101,14 +104,18 @@ export const lockReport = lockStatus.extend({
         holder: z.string(),
         token,
         waiters: z.array(z.string()),
-        since: milliseconds.optional().describe('When it was granted, if the holder reported that'),
+        since: milliseconds.optional().describe('When it was granted, if reported by the holder'),
       }),
     )
     .nullable()
     .describe('Null if no leader is known'),
 });
 export const lockNotice = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('granted'), token, lease: z.string().describe('For /v1/leases') }),
+  z.object({
+    type: z.literal('granted'),
+    token,
+    lease: z.string().describe('Lease ID for /v1/leases'),
+  }),
   z.object({ type: z.literal('busy') }),
   z.object({ type: z.enum(['failed', 'lost']), code: z.string(), message: z.string() }),
 ]);
@@ -132,7 +139,7 @@ export const agentInfo = z
       .array(z.object({ name: z.string(), members: count, relays: z.array(z.string()) }))
       .nullable()
       .describe('At most 64 zones with their live members; null if zones are off'),
-    zonesOmitted: count.describe('Zones beyond that limit'),
+    zonesOmitted: count.describe('Number of zones left out of the list'),
     locks: lockStatus,
     checksum: z.number(),
     load: counters.nullable(),
@@ -155,7 +162,7 @@ export const agentInfo = z
 
 const encodedContent = {
   value: json.optional(),
-  base64: z.string().optional().describe('Replaces value for binary data'),
+  base64: z.string().optional().describe('Used instead of `value` for binary data'),
 };
 export const listedEntries = z.array(z.object({ key: z.string(), ...encodedContent }));
 
@@ -179,13 +186,13 @@ const traced = { origin: z.string(), nodeId: z.string(), seq: count, topic: z.st
 export const tracedEvents = z.array(z.object(traced));
 export const trace = z.object({
   ...traced,
-  roots: z.array(z.looseObject({ member: z.string() })).describe('Tree of members'),
+  roots: z.array(z.looseObject({ member: z.string() })).describe('Delivery tree of the event'),
   silent: z.array(z.string()).describe('Members that did not answer'),
 });
 
 export const access = z.object({
   role: z.enum(['none', 'read', 'write', 'admin']),
-  mayImpair: z.boolean().describe('True if it may simulate network faults'),
+  mayImpair: z.boolean().describe('True if the caller may simulate network faults'),
 });
 export const ownTags = z.object({ tags });
 export const tagsChanged = z.object({ tags, missing: z.array(z.string()) });
@@ -207,7 +214,7 @@ export const rotationNotice = z.discriminatedUnion('type', [
     fingerprint: z.string(),
     members: count,
     unsaved: z.array(z.string()).describe('Members that have the key only in memory'),
-    excluded: z.array(z.string()).describe('Members that need the key to rejoin'),
+    excluded: z.array(z.string()).describe('Members that must be given the new key to rejoin'),
   }),
   z.object({ type: z.literal('stopped'), code: z.string(), message: z.string() }),
 ]);

@@ -13,7 +13,7 @@ export const json = z.custom<Json>();
 export const content = z.custom<Content>();
 
 export const tags = tagsSchema
-  .refine((tags) => !Object.hasOwn(tags, ''), 'a name is empty: use at least one character')
+  .refine((tags) => !Object.hasOwn(tags, ''), 'names cannot be empty')
   .meta({ type: 'object', additionalProperties: { type: 'string' } });
 
 /** Parameter that is on if it is there: `?all` or `?all=true`. */

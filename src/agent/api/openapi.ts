@@ -108,8 +108,8 @@ const PROBLEM = z.object({
   type: z.string(),
   title: z.string(),
   status: z.int(),
-  detail: z.string().describe('One sentence'),
-  code: z.string().describe('Stable code'),
+  detail: z.string().describe('Human-readable description'),
+  code: z.string().describe('Stable error code'),
   error: z
     .object({ code: z.string(), message: z.string() })
     .describe('Code and message, for older clients'),

@@ -17,7 +17,7 @@ export async function readBody({ req }: ApiContext, schema: Route['body'] = NONE
   if (isContent && mediaTypeOf(req.header('content-type')) === BYTES_TYPE) return bytes;
   // A decoder would replace the other characters.
   if (!isUtf8(bytes)) {
-    const text = `the body is not UTF-8: send JSON in UTF-8, or a value as ${BYTES_TYPE}`;
+    const text = `the body is not UTF-8: send UTF-8 JSON, or bytes as ${BYTES_TYPE}`;
     throw new UsageError(isContent ? 'VALUE_UNUSABLE' : 'BAD_OPTION', text);
   }
   const text = new TextDecoder().decode(bytes);
@@ -27,7 +27,7 @@ export async function readBody({ req }: ApiContext, schema: Route['body'] = NONE
     if (!(error instanceof SyntaxError)) throw error;
     if (!isContent) throw new UsageError('BAD_OPTION', 'the body is not valid JSON');
     const problem = text === '' ? 'the body is missing' : 'the body is not valid JSON';
-    const advice = `send JSON (text in double quotes), or bytes as ${BYTES_TYPE}`;
+    const advice = `send JSON (strings need double quotes), or bytes as ${BYTES_TYPE}`;
     throw new UsageError('VALUE_UNUSABLE', `${problem}: ${advice}`);
   }
 }

@@ -29,7 +29,7 @@ function pathAdvice(path: string): string {
   // Clients resolve `.` and `..` in a path, even if they are encoded.
   if (/.\/$/.test(path)) return ': a name in a path cannot be empty, `.` or `..`';
   const hasSlash = /^\/v1\/(locks|map|members|state|topics)\/.*\//.test(path);
-  return hasSlash ? ': write a / in a key or name as %2F' : '';
+  return hasSlash ? ': encode any / in a key or name as %2F' : '';
 }
 
 function httpStatus(error: Error): number {

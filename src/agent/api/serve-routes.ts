@@ -81,7 +81,7 @@ function releasedQuery(req: ApiContext['req'], shape: z.ZodRawShape): Record<str
 function queryOf(req: ApiContext['req']): Record<string, string> {
   const repeated = Object.entries(req.queries()).find(([, values]) => values.length > 1);
   if (repeated === undefined) return req.query();
-  throw new UsageError('BAD_OPTION', `${repeated[0]}: is repeated: pass it only once`);
+  throw new UsageError('BAD_OPTION', `${repeated[0]}: pass this parameter only once`);
 }
 
 /** Returns the response if the caller may not use the route. */
@@ -91,7 +91,7 @@ function checkRole({ env }: ApiContext, { role }: Route): Response | undefined {
   const text =
     given === 'none'
       ? 'this agent requires a token'
-      : `this requires a token with the role ${role}, not ${given}`;
+      : `this request requires the ${role} role, but the token has the ${given} role`;
   return errorResponse(new HearsayError('NO_ACCESS', text), given === 'none' ? 401 : 403);
 }
 
@@ -99,7 +99,7 @@ function limitBody({ body }: Route) {
   const isContent = body === content;
   const maxSize = isContent ? VALUE_BYTES_MAX : BODY_BYTES_MAX;
   const code = isContent ? 'VALUE_TOO_LARGE' : 'BAD_OPTION';
-  const text = `the body exceeds ${maxSize} bytes: send less`;
+  const text = `the body exceeds the limit of ${maxSize} bytes`;
   const { bodyLimit } = loadHono();
   return bodyLimit({ maxSize, onError: () => errorResponse(new UsageError(code, text), 413) });
 }

@@ -7,19 +7,19 @@ const counts = { alive: count, suspect: count, dead: count, left: count, evicted
 const group = z
   .object({
     count,
-    names: z.array(z.string()).describe('Up to three'),
+    names: z.array(z.string()).describe('Up to three member names'),
     firstAgoMs: z.number().nullable(),
     lastAgoMs: z.number().nullable(),
     common: z
       .array(z.object({ key: z.string(), value: z.string(), count, total: count }))
-      .describe('Tags that the group shares more often than chance explains'),
+      .describe('Tags that are overrepresented in the group'),
   })
   .meta({ id: 'MemberGroup' });
 
 export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
   verdict: z.enum(['ok', 'warning', 'failing', 'cut-off', 'not-joined']),
   recentMs: z.number(),
-  historyMs: z.number().describe('How far back repeated failures are known'),
+  historyMs: z.number().describe('How far back the failure history goes'),
   isComplete: z.boolean(),
   members: z.object(counts),
   failed: group,

@@ -35,8 +35,8 @@ export interface AgentInfo {
    */
   readonly zone?: string | null;
   /**
-   * Up to 64 zones: its own, then lost ones (with 0 members), then the rest. Null if zones are
-   * disabled.
+   * Up to 64 zones: this node's first, then those with no live members, then the rest. Null if
+   * zones are disabled.
    */
   readonly zones?: readonly ZoneSummary[] | null;
   /** Number of zones left out of `zones`. */
@@ -44,7 +44,7 @@ export interface AgentInfo {
   /** See `Cluster.lockStatus`. Older agents omit it. */
   readonly locks?: LockStatus;
   readonly checksum: number;
-  /** Items in memory, and items rejected because of a limit. */
+  /** Counts of the items held in memory, and of those rejected because a limit was reached. */
   readonly load: ResourceCounts | null;
   readonly uptimeMs: number;
   readonly rssBytes: number;
@@ -52,7 +52,7 @@ export interface AgentInfo {
   readonly version: string;
   /** URL of the HTTP API; null unless the `http` option is set. */
   readonly http: string | null;
-  /** Null without a signed identity. */
+  /** The agent's signed identity; null if it has none. */
   readonly identity: IdentityInfo | null;
   /**
    * Expiry time of the member-to-member TLS certificate or its CA, in ms since 1970; null without
@@ -61,13 +61,13 @@ export interface AgentInfo {
   readonly tls: { readonly expires: number } | null;
   /** Like `tls`, but for the HTTP API's certificate. */
   readonly https?: { readonly expires: number } | null;
-  /** The `compress` option. Older agents omit it. */
+  /** Whether the `compress` option is enabled. Older agents omit it. */
   readonly compress?: boolean;
   /** Simulated network faults; null if there are none. */
   readonly impairments: ImpairmentSettings | null;
-  /** Null without a data directory. */
+  /** The agent's data directory; null if it has none. */
   readonly dataDir: DataDirInfo | null;
-  /** Results of the commands set with `--on`. */
+  /** Outcomes of the shell commands configured with `--on`. */
   readonly handlers: CommandCounts;
   /** Probes, suspicions, failures and member list syncs since the instance started. */
   readonly protocol: ProtocolCounters | null;
@@ -94,7 +94,7 @@ export interface DataDirInfo {
   readonly blocked: boolean;
 }
 
-/** Number of commands by result. */
+/** Shell command counts, by outcome. */
 export interface CommandCounts {
   /** Exited with code 0. */
   readonly done: number;

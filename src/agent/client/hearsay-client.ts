@@ -154,7 +154,7 @@ export class HearsayClient {
     return JSON.parse(await response.text()) as Json;
   }
 
-  /** Writes a key. Rejects with the errors of `state.set` or `map.set`. */
+  /** Writes a key. Rejects with the same errors as `state.set` or `map.set`. */
   async set<V extends object>(
     scope: 'state' | 'map',
     key: string,
@@ -212,7 +212,7 @@ export class HearsayClient {
     return this.#changeKey('/v1/keys/remove', fingerprint, force);
   }
 
-  /** Rotates the key on all members. Rejects with the errors of `rotateKeys`. */
+  /** Rotates the key on all members. Rejects with the same errors as `rotateKeys`. */
   async rotateKeys({ onProgress, ...body }: RotateKeysOptions = {}): Promise<RotatedKeys> {
     const notices = this.#connection.events<RotationNotice>('POST', '/v1/keys/rotate', { body });
     for await (const notice of notices) {
@@ -223,7 +223,7 @@ export class HearsayClient {
       }
       onProgress?.({ step: notice.step, members: notice.members });
     }
-    throw new HearsayError('NO_AGENT', `the agent at ${this.url} has stopped: rotate again`);
+    throw new HearsayError('NO_AGENT', `the agent at ${this.url} has stopped: retry the rotation`);
   }
 
   /** Returns the simulated network faults, or an empty object if there are none. */
@@ -231,7 +231,7 @@ export class HearsayClient {
     return this.#connection.request('GET', '/v1/impairments');
   }
 
-  /** Replaces all simulated network faults. Resolves to the current ones. */
+  /** Replaces all simulated network faults. Resolves to the faults now in effect. */
   async impair(settings: ImpairmentSettings): Promise<ImpairmentSettings> {
     return this.#connection.request('PUT', '/v1/impairments', settings);
   }
@@ -255,7 +255,7 @@ export class HearsayClient {
     return this.#connection.liveEvents(eventsRoute(options), options.signal);
   }
 
-  /** Publishes an event to a topic. Rejects with the errors of `topic.publish`. */
+  /** Publishes an event to a topic. Rejects with the same errors as `topic.publish`. */
   async publish<V extends object>(
     topic: string,
     request: PublishRequest<Json | JsonLike<V>>,
@@ -285,7 +285,7 @@ export class HearsayClient {
 
   /**
    * Sends a query, and streams the answers as they arrive, followed by a summary. Rejects with the
-   * errors of `cluster.query`.
+   * same errors as `cluster.query`.
    */
   query<V extends object>(
     request: QueryRequest<Json | JsonLike<V>>,
@@ -385,7 +385,6 @@ function pathSegment(what: string, text: string): string {
 /** Rejects `.` and `..`, because URLs resolve them even if they are encoded (URL standard, 4.4). */
 export function checkedName(what: string, text: string): string {
   if (!['', '.', '..'].includes(text)) return text;
-  const why =
-    text === '' ? 'it is empty: pass a name' : `"${text}" is not allowed: use another name`;
+  const why = text === '' ? 'must not be empty' : `"${text}" is not allowed: use another name`;
   throw new UsageError('BAD_OPTION', `${what}: ${why}`);
 }

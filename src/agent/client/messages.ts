@@ -21,7 +21,7 @@ export interface ListedMember extends Omit<Member, 'rttMs'> {
   readonly rttMs: number | null;
   /** Time of the last status change, in ms since 1970; null if no longer recorded. */
   readonly since: number | null;
-  /** When it became unsound. Absent unless it's live and unsound, and the time was recorded. */
+  /** When the member became unsound (degraded), if known. Set only for live, unsound members. */
   readonly unsoundSince?: number;
 }
 
@@ -43,7 +43,7 @@ export interface MemberDetails {
 /** A value as JSON or base64. Both fields are absent if there's no value. */
 export interface JsonContent<V = Json> {
   readonly value?: V | undefined;
-  /** The bytes, if the value is a Uint8Array. */
+  /** The value in base64, if it's a Uint8Array. */
   readonly base64?: string | undefined;
 }
 
@@ -67,7 +67,7 @@ export type AgentEvent =
       readonly type: 'snapshot';
       readonly info: AgentInfo;
       readonly members: readonly ListedMember[];
-      /** Number of events that this snapshot replaces; null if unknown. */
+      /** Number of events missed before this snapshot; null if unknown. */
       readonly missed: number | null;
     }
   | Exclude<ClusterEvent, StateChange | MapChange>
@@ -83,7 +83,7 @@ export type QueryNotice =
     } & JsonContent)
   | ({ readonly type: 'summary' } & QuerySummary);
 
-/** A query for the members with these names or tags, or for all members by default. */
+/** A query to send. It goes to all members unless you filter by name or tag. */
 export interface QueryRequest<V = Json> {
   readonly name: string;
   readonly payload?: V | undefined;
@@ -106,7 +106,7 @@ export interface TraceRequest {
   readonly seq?: number | undefined;
 }
 
-/** An event on a topic, or a gap. */
+/** An event on a topic, or a notice that events were missed. */
 export type FollowNotice =
   | (Omit<Extract<TopicNotice<Json>, { readonly type: 'event' }>, 'value'> & JsonContent)
   | Extract<TopicNotice<Json>, { readonly type: 'gap' }>
@@ -119,7 +119,7 @@ export interface TagsChanged {
   readonly missing: readonly string[];
 }
 
-/** Result of using or removing a key. */
+/** Result of `useKey` or `removeKey`. */
 export interface KeyChanged {
   /** Members that did not report their keys, such as those running an older release. */
   readonly unconfirmed: readonly string[];
@@ -141,7 +141,7 @@ export type RotationNotice =
 
 /** An agent's lock status, with the holders and waiters across the cluster. */
 export interface LockReport extends LockStatus {
-  /** Null if no leader is known, because only the leader has the list. */
+  /** The locks currently held. Null if no leader is known, since only the leader has this list. */
   readonly locks: readonly ListedLock[] | null;
 }
 

@@ -17,7 +17,7 @@ export function parseValue(text: string, as?: ValueType): Json {
     value = JSON.parse(text) as Json;
   } catch (error) {
     if (as === undefined) return text;
-    throw new UsageError('BAD_OPTION', `value: is not JSON: ${(error as Error).message}`);
+    throw new UsageError('BAD_OPTION', `value: invalid JSON: ${(error as Error).message}`);
   }
   const isScalar = typeof value !== 'object' || value === null;
   if (as === undefined && isScalar) {
@@ -26,7 +26,7 @@ export function parseValue(text: string, as?: ValueType): Json {
   for (const [token] of text.matchAll(STRING_OR_NUMBER)) {
     if (token.startsWith('"') || plainNumber(token) === plainNumber(String(Number(token))))
       continue;
-    const advice = 'quote it, or pass the whole value as text';
+    const advice = 'quote it, or pass the whole value as a string';
     throw new UsageError(
       'BAD_OPTION',
       `value: JSON would change ${token} to ${Number(token)}: ${advice}`,

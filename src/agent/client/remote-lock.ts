@@ -101,7 +101,7 @@ export class RemoteLock {
     const { validForMs } = await this.#connection.request<{ validForMs: number }>('PUT', route);
     if (this.#isOver) return;
     this.#endMs = Math.max(this.#endMs, sentMs + validForMs);
-    const lose = (): void => this.#lose('has not renewed the lease in time');
+    const lose = (): void => this.#lose('did not renew the lease in time');
     const leftMs = this.#endMs - performance.now();
     clearTimeout(this.#deadline);
     if (leftMs > 0) this.#deadline = setTimeout(lose, leftMs);
@@ -114,7 +114,7 @@ export class RemoteLock {
       () => undefined,
     );
     if (notice?.type === 'lost') this.#fail(new HearsayError(notice.code, notice.message));
-    else this.#lose('has closed the connection');
+    else this.#lose('closed the connection');
   }
 
   /** Never fails, because the agent also releases the lock when the lease has ended. */
@@ -132,12 +132,12 @@ export class RemoteLock {
   }
 
   #silentAgentError(): HearsayError {
-    const text = `${this.#what}: the agent at ${this.#connection.url} has stopped answering`;
+    const text = `${this.#what}: the agent at ${this.#connection.url} has stopped responding`;
     return new HearsayError('NO_AGENT', text);
   }
 
   #lose(why: string): void {
-    const text = `${this.#what} is lost: the agent at ${this.#connection.url} ${why}`;
+    const text = `${this.#what} was lost: the agent at ${this.#connection.url} ${why}`;
     this.#fail(new HearsayError('LOCK_LOST', text));
   }
 

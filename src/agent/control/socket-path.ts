@@ -41,7 +41,7 @@ export function checkPathLength(path: string): void {
   if (bytes <= 0) return;
   throw new UsageError(
     'SOCKET_UNUSABLE',
-    `the name of the control socket is ${bytes} bytes too long for the system: ` +
+    `the control socket name is ${bytes} bytes over the system limit: ` +
       `choose a shorter one with --socket (${path})`,
   );
 }
@@ -75,6 +75,6 @@ export function createSocketFolder(path: string): void {
  */
 export function checkPrivate(folder: string): void {
   if (!existsSync(folder) || isPrivateFolder(folder)) return;
-  const why = ownerText(folder) ?? `${folder} must belong to this user with mode 0700`;
+  const why = ownerText(folder) ?? `${folder} must be owned by this user and have mode 0700`;
   throw new UsageError('SOCKET_UNUSABLE', `${why}: fix that or pass --socket`);
 }

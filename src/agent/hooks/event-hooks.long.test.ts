@@ -144,7 +144,7 @@ test.for([
   for (let i = 0; i < waiting + 4; i++) await topic.publish(new Uint8Array(bytes));
   await vi.waitUntil(() => agent.info().handlers.dropped === 3, 20_000); // One runs.
   const text = 'more than 256 events or 16 MiB are queued for the event:t command: further events';
-  expect(warnings).toEqual([`${text} are dropped until it has caught up`]);
+  expect(warnings).toEqual([`${text} are dropped until it catches up`]);
 });
 
 test('invalid handlers are rejected before the agent starts', async () => {

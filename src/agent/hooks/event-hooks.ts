@@ -167,7 +167,7 @@ export class EventHooks {
           ? [`${limits.countMax} events or ${limits.bytesMax / 2 ** 20} MiB`, 'further events']
           : [`${SUBJECT_EVENTS_MAX} events about one member or zone`, 'the oldest'];
       const text = `more than ${amount} are queued for the ${name} command`;
-      this.#options.logger.warn(`${text}: ${dropped} are dropped until it has caught up`);
+      this.#options.logger.warn(`${text}: ${dropped} are dropped until it catches up`);
     };
   }
 

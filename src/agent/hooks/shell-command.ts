@@ -109,7 +109,7 @@ export class ShellCommand {
 
   #failureOf(code: number | null, signal: string | null): ShellCommandError | undefined {
     if (code === 0) return undefined;
-    const what = signal === null ? `exit code ${code}` : `ended by ${signal}`;
+    const what = signal === null ? `exit code ${code}` : `terminated by ${signal}`;
     return new ShellCommandError('exit', this.#withReason(what));
   }
 

@@ -30,7 +30,7 @@ test('other machines need tokens and a certificate, or the option insecure', () 
   expect(httpSettings(options)?.tls).toBeDefined();
   expect(httpSettings({ http, insecure: true })?.tls).toBeUndefined();
   const warning = (given: HttpOptions) => exposureOf(httpSettings({ ...given, insecure: true })!);
-  expect(warning({ http })).toMatch(/^everyone on the network is an admin/);
+  expect(warning({ http })).toMatch(/^anyone on the network has admin access/);
   expect(warning({ http, httpTokens })).toMatch(/^HTTP API tokens are sent unencrypted/);
   expect([warning(options), warning({ http: '0' })]).toEqual([undefined, undefined]);
   expect(refusal({ http })).toMatch(/^http: .*10\.0\.0\.4: .*`httpTokens`/);

@@ -85,7 +85,7 @@ function checkUnused(options: HttpOptions): void {
   const names = ['httpHosts', 'httpTokens', 'httpCert', 'httpKey', 'allowImpairments'] as const;
   const unused = names.find((name) => options[name] !== undefined && options[name] !== false);
   if (unused === undefined) return;
-  const text = 'has no effect without an HTTP API: set `http`, or leave this out';
+  const text = 'has no effect without an HTTP API: set `http`, or remove this option';
   throw new UsageError('BAD_OPTION', `${unused}: ${text}`);
 }
 
@@ -93,7 +93,7 @@ function checkUnused(options: HttpOptions): void {
 export function exposureOf({ host, tls, tokens }: HttpSettings): string | undefined {
   if (isLoopback(host)) return undefined;
   if (tokens.size === 0) {
-    return 'everyone on the network is an admin of this agent, because its HTTP API has no tokens';
+    return 'anyone on the network has admin access, because the HTTP API has no tokens';
   }
   if (tls !== undefined) return undefined;
   return 'HTTP API tokens are sent unencrypted, because no TLS certificate is configured';

@@ -27,7 +27,7 @@ export class ClientLocks {
    */
   async open(name: string, request: LockRequest): Promise<ClientLock> {
     if (this.#calls.size >= CALLS_MAX) {
-      const text = `${CALLS_MAX} clients of this agent hold or wait for a lock: try again later`;
+      const text = `${CALLS_MAX} clients are already holding or waiting for locks: try again later`;
       throw new HearsayError('TOO_MANY_REQUESTS', text);
     }
     const call = new ClientLock(this.#cluster, name, request);
@@ -46,7 +46,10 @@ export class ClientLocks {
   renew(id: string): number {
     const validForMs = this.#calls.get(id)?.renew();
     if (validForMs !== undefined) return validForMs;
-    throw new HearsayError('LOCK_LOST', 'this lease has ended: stop the work, then lock again');
+    throw new HearsayError(
+      'LOCK_LOST',
+      'this lease has ended: stop the work, then reacquire the lock',
+    );
   }
 
   /** Resolves to false if the lease had ended already. */

@@ -130,7 +130,7 @@ function checkReloadedKeys(secrets: readonly string[], keys: Keys, members: numb
   if (members === 1 && own[0] === NO_ENCRYPTION.fingerprint) return; // The first key of a cluster.
   throw new UsageError(
     'BAD_KEY',
-    `secret: has no key in common with this agent, which uses ${usedKey(keys)} and would be ` +
+    `secret: none of these keys match, so this agent (using ${usedKey(keys)}) would be ` +
       'cut off: include the current key too, or change it with `hearsay keys`',
   );
 }
@@ -139,7 +139,7 @@ function checkReloadedKeys(secrets: readonly string[], keys: Keys, members: numb
 function staleKeysWarning(secrets: readonly string[], keys: Keys): string | undefined {
   if (secrets.includes(keys.secrets()[0]!)) return undefined;
   const text = `the configured secret is stale, because it lacks the key in use (${usedKey(keys)})`;
-  return `${text}: correct it before the next start`;
+  return `${text}: update it before the next start`;
 }
 
 function usedKey(keys: Keys): string {

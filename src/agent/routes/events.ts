@@ -9,7 +9,7 @@ export const eventRoutes = [
     role: 'read',
     summary: 'Stream a snapshot, then every event. Resumes from Last-Event-ID',
     query: { data: flag },
-    headers: { 'Last-Event-ID': 'Id of the last event that the client has' },
+    headers: { 'Last-Event-ID': 'ID of the last event that the client received' },
     events: answers.event,
     handle: ({ agent, context, query }) => {
       const stopped = new AbortController();

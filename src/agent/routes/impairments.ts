@@ -34,7 +34,7 @@ export const impairmentRoutes = [
   }),
   route('DELETE', '/v1/impairments', {
     role: 'admin',
-    summary: 'End all simulated network faults',
+    summary: 'Clear all simulated network faults',
     answer: impairments,
     handle: ({ agent, context }) => {
       checkPermission(context);

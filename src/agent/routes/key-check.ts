@@ -23,8 +23,8 @@ export async function checkUse(parts: CheckedParts, fingerprint: string): Promis
   throw new UsageError(
     'BAD_KEY',
     `${listedNames(failed)} would be unable to decrypt this agent's messages without the key ` +
-      `${fingerprint}: first add it to them with \`hearsay keys add\` (in a program, ` +
-      'as another `secret`), or set `force`',
+      `${fingerprint}: add it there first with \`hearsay keys add\` (or, in a program, ` +
+      'as an additional `secret`), or set `force`',
   );
 }
 
@@ -43,8 +43,8 @@ export async function checkRemoval(parts: CheckedParts, fingerprint: string): Pr
   throw new UsageError(
     'BAD_KEY',
     `this agent would reject messages from ${listedNames(failed)}, where the key ` +
-      `${fingerprint} is in use: use another key there first, with \`hearsay keys use\` or, in a ` +
-      'program, as the first `secret`; or set `force`',
+      `${fingerprint} is in use: switch keys there first with \`hearsay keys use\` (or, in a ` +
+      'program, by changing the first `secret`), or set `force`',
   );
 }
 

@@ -19,7 +19,7 @@ const change = fields({ fingerprint: z.string(), force: z.boolean().optional() }
 export const keyRoutes = [
   route('GET', '/v1/keys', {
     role: 'admin',
-    summary: 'List the fingerprints of the keys',
+    summary: 'List key fingerprints',
     answer: answers.listedKeys,
     handle: ({ agent }) => agent.keys.list(),
   }),
@@ -32,7 +32,7 @@ export const keyRoutes = [
   }),
   route('POST', '/v1/keys/use', {
     role: 'admin',
-    summary: 'Encrypt with this key, if all members have it or with `force`',
+    summary: 'Encrypt with this key. All members must have it, unless `force` is set',
     body: change,
     answer: answers.keyChanged,
     handle: async ({ agent, body: { fingerprint, force }, context }): Promise<KeyChanged> => {
@@ -43,7 +43,7 @@ export const keyRoutes = [
   }),
   route('POST', '/v1/keys/remove', {
     role: 'admin',
-    summary: 'Remove a key, if no member encrypts with it or with `force`',
+    summary: 'Remove a key. No member may be encrypting with it, unless `force` is set',
     body: change,
     answer: answers.keyChanged,
     handle: async ({ agent, body: { fingerprint, force }, context }): Promise<KeyChanged> => {
@@ -54,7 +54,7 @@ export const keyRoutes = [
   }),
   route('POST', '/v1/keys/rotate', {
     role: 'admin',
-    summary: 'Replace the key on all members, and receive the progress',
+    summary: 'Rotate the key on all members, and stream the progress',
     body: fields({
       secret: z.string().optional(),
       force: z.boolean().optional(),

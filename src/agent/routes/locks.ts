@@ -8,7 +8,7 @@ import { reportLocks } from '../locks/report-locks.ts';
 export const lockRoutes = [
   route('GET', '/v1/locks', {
     role: 'read',
-    summary: 'List the holders and waiters of locks, or what blocks all locks',
+    summary: 'List lock holders and waiters, or what is blocking all locks',
     answer: answers.lockReport,
     handle: async ({ agent }) => reportLocks(agent.cluster),
   }),
@@ -16,9 +16,12 @@ export const lockRoutes = [
     role: 'write',
     summary: 'Wait for a lock, and hold it while the stream is open',
     body: fields({
-      ifAvailable: z.boolean().optional().describe('True to get `busy` instead of waiting'),
+      ifAvailable: z.boolean().optional().describe('If true, returns `busy` instead of waiting'),
       timeoutMs: z.number().optional().describe('Maximum time to wait'),
-      renews: z.boolean().optional().describe('True to lose the lock unless it is renewed'),
+      renews: z
+        .boolean()
+        .optional()
+        .describe('If true, the lock expires unless the client renews it'),
     }),
     events: answers.lockNotice,
     handle: async ({ agent, body, context, path }) => {
@@ -28,8 +31,8 @@ export const lockRoutes = [
   }),
   route('PUT', '/v1/leases/{lease}', {
     role: 'write',
-    summary: 'Renew a lease, and get how long it remains valid',
-    answer: z.object({ validForMs: z.int().describe('Counted from sending this request') }),
+    summary: 'Renew a lease and return its remaining time',
+    answer: z.object({ validForMs: z.int().describe('Measured from when this request was sent') }),
     handle: ({ agent, path }) => ({ validForMs: agent.locks.renew(path.lease) }),
   }),
   route('DELETE', '/v1/leases/{lease}', {

@@ -32,7 +32,7 @@ export const memberRoutes = [
   }),
   route('GET', '/v1/members', {
     role: 'read',
-    summary: 'List the live members, or all that this node knows',
+    summary: 'List live members, or all known members',
     query: { all: flag },
     answer: z.array(answers.listedMember),
     handle: ({ agent, context, query }) => {
@@ -63,7 +63,7 @@ export const memberRoutes = [
   }),
   route('GET', '/v1/members/{name}/views', {
     role: 'read',
-    summary: 'Ask up to 20 other members how they saw a member over time',
+    summary: "Show a member's status history as seen by up to 20 other members",
     query: dottedMember,
     answer: z.array(answers.memberView),
     handle: async ({ agent, path, query }) =>
@@ -77,7 +77,7 @@ export const memberRoutes = [
   }),
   route('GET', '/v1/history', {
     role: 'read',
-    summary: 'List the latest 500 recorded events of members, oldest first',
+    summary: 'List the latest 500 membership events, oldest first',
     answer: z.array(answers.historyEntry.extend({ name: z.string() })),
     handle: ({ agent }) => agent.history.latest(HISTORY_MAX),
   }),
@@ -112,5 +112,5 @@ function listedMember({ history }: AgentParts, member: Member): ListedMember {
 export function memberOf(cluster: Cluster, name: string): Member {
   const member = cluster.members.get(name);
   if (member !== undefined) return member;
-  throw new HearsayError('NO_SUCH_MEMBER', `this node does not know a member named "${name}"`);
+  throw new HearsayError('NO_SUCH_MEMBER', `this node knows of no member named "${name}"`);
 }

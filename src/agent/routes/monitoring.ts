@@ -9,13 +9,13 @@ const health = z.object({ phase: z.string(), troubles: z.array(z.string()).optio
 export const monitoringRoutes = [
   route('GET', '/v1/health/live', {
     role: 'none',
-    summary: 'Respond as long as the process is working',
+    summary: 'Liveness check: succeeds as long as the process is responsive',
     answer: health,
     handle: ({ agent }) => healthOf(agent.cluster),
   }),
   route('GET', '/v1/health/ready', {
     role: 'none',
-    summary: 'Status 200 while the node has joined and can accept work, otherwise 503',
+    summary: 'Readiness check: 200 if the node has joined and can accept work, otherwise 503',
     answer: health,
     statuses: [200, 503],
     handle: ({ agent: { cluster }, context }) =>

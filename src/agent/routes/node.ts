@@ -11,7 +11,7 @@ import { route } from '../api/route.ts';
 export const nodeRoutes = [
   route('GET', '/v1/access', {
     role: 'none',
-    summary: 'Show the permissions of the caller',
+    summary: "Show the caller's permissions",
     answer: answers.access,
     handle: ({ context }): Access => {
       const { mayImpair, role } = context.env.caller;
@@ -20,7 +20,7 @@ export const nodeRoutes = [
   }),
   route('GET', '/v1/info', {
     role: 'read',
-    summary: 'Show the state of the agent',
+    summary: "Show the agent's status",
     answer: answers.agentInfo,
     handle: ({ agent }) => agent.info(),
   }),
@@ -32,7 +32,7 @@ export const nodeRoutes = [
   }),
   route('POST', '/v1/join', {
     role: 'admin',
-    summary: 'Join through these seeds. Over HTTP, they are forgotten if the join fails',
+    summary: 'Join through these seeds. Over HTTP, they are discarded if the join fails',
     body: fields({ seeds: z.array(seedSchema).min(1, 'specify a seed') }),
     answer: z.object({ members: z.int() }),
     handle: async ({ agent: { cluster }, body: { seeds }, context }) => {
@@ -57,18 +57,18 @@ export const nodeRoutes = [
       const evicted = cluster.evict(name);
       if (evicted || context.env.caller.isLocal) return { evicted };
       memberOf(cluster, name);
-      throw new UsageError('BAD_OPTION', 'an agent cannot evict itself: make it leave instead');
+      throw new UsageError('BAD_OPTION', 'an agent cannot evict itself: tell it to leave instead');
     },
   }),
   route('GET', '/v1/tags', {
     role: 'read',
-    summary: 'Show the tags of this node',
+    summary: "Show this node's tags",
     answer: answers.ownTags,
     handle: ({ agent }) => ({ tags: agent.cluster.self.tags }),
   }),
   route('POST', '/v1/tags', {
     role: 'write',
-    summary: 'Replace all tags of this node',
+    summary: "Replace all of this node's tags",
     body: fields({ tags }),
     answer: answers.nothing,
     handle: ({ agent, body }) => {
@@ -78,7 +78,7 @@ export const nodeRoutes = [
   }),
   route('PATCH', '/v1/tags', {
     role: 'write',
-    summary: 'Remove some tags of this node, then set others',
+    summary: "Remove some of this node's tags, then set others",
     body: fields({ tags: tags.default({}), remove: z.array(z.string()).default([]) }),
     answer: answers.tagsChanged,
     // Reads and writes without a wait between, so that parallel requests do not undo each other.

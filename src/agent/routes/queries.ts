@@ -25,7 +25,7 @@ export const queryRoutes = [
     handle: ({ agent, body, context }) => {
       const { name, payload, tags, ...options } = body;
       if (name === KEYS_QUERY && context.env.caller.role !== 'admin') {
-        throw new HearsayError('NO_ACCESS', 'this query requires a token with the role admin');
+        throw new HearsayError('NO_ACCESS', 'this query requires a token with the admin role');
       }
       const where = tags === undefined ? undefined : { tags };
       const received = agent.cluster.query(name, payload, { where, ...options });

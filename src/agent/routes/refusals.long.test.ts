@@ -20,7 +20,7 @@ async function startAgent() {
 test('a wrong field is named, with what to give', async () => {
   const send = await startAgent();
   const refusals = [
-    ['POST /v1/tags', '{"tags":{"":"x"}}', 'tags: a name is empty: use at least one character'],
+    ['POST /v1/tags', '{"tags":{"":"x"}}', 'tags: names cannot be empty'],
     ['POST /v1/tags', '{}', 'tags: is missing: expected `key: value` pairs, or key=value'],
     ['PATCH /v1/tags', '{"remove":"x"}', 'remove: expected a list, not x'],
     ['POST /v1/query', '{}', 'name: is missing: expected a string'],
@@ -28,10 +28,14 @@ test('a wrong field is named, with what to give', async () => {
     ['PUT /v1/impairments', '{"mode":"x"}', 'mode: expected one of drop, reject, not x'],
     ['POST /v1/topics/x', '{"value":1,"base64":"AAAA"}', 'set `value` or `base64`, not both'],
     ['POST /v1/topics/x', '{"base64":"?"}', 'base64: expected bytes in base64'],
-    ['PUT /v1/map/x', 'hello', 'the body is not valid JSON: send JSON (text in double quotes)'],
+    [
+      'PUT /v1/map/x',
+      'hello',
+      'the body is not valid JSON: send JSON (strings need double quotes)',
+    ],
     ['PUT /v1/map/x', undefined, 'the body is missing: send JSON'],
     ['POST /v1/traces', '{"seq":1.5}', 'seq: expected a whole number, not 1.5'],
-    ['GET /v1/members?all&all=0', undefined, 'all: is repeated: pass it only once'],
+    ['GET /v1/members?all&all=0', undefined, 'all: pass this parameter only once'],
   ] as const;
   for (const [request, body, text] of refusals) {
     expect([request, await send(request, body)]).toEqual([

@@ -15,7 +15,7 @@ import { topicRoutes } from './topics.ts';
 
 const documentRoute = route('GET', '/v1/openapi.json', {
   role: 'read',
-  summary: 'Describe these routes for other programs (OpenAPI 3.1)',
+  summary: 'Get the OpenAPI 3.1 description of this API',
   answer: z.looseObject({ openapi: z.string() }),
   handle: () => openApi(ROUTES),
 });

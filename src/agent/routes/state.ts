@@ -19,10 +19,10 @@ type ReadableEntries = MemberState | SharedMap;
 const deleted = z.object({ deleted: z.boolean() });
 
 export const stateRoutes = [
-  ...readRoutes('/v1/state', 'the state of this node', ({ cluster }) => cluster.state),
+  ...readRoutes('/v1/state', "this node's state", ({ cluster }) => cluster.state),
   ...readRoutes(
     '/v1/members/{name}/state',
-    'the state of a member',
+    "a member's state",
     ({ cluster }, { name = '', member = '' }) => cluster.stateOf(memberOf(cluster, member || name)),
     dottedMember,
   ),
@@ -35,7 +35,7 @@ export const stateRoutes = [
   }),
   route('PUT', '/v1/state/{key}', {
     role: 'write',
-    summary: 'Write a key in the state of this node',
+    summary: "Set a key in this node's state",
     body: content,
     answer: answers.nothing,
     handle: ({ agent, body, path }) => {
@@ -45,13 +45,13 @@ export const stateRoutes = [
   }),
   route('DELETE', '/v1/state/{key}', {
     role: 'write',
-    summary: 'Delete a key in the state of this node',
+    summary: "Delete a key from this node's state",
     answer: deleted,
     handle: ({ agent, path }) => ({ deleted: agent.cluster.state.delete(path.key) }),
   }),
   route('PUT', '/v1/map/{key}', {
     role: 'write',
-    summary: 'Write a key in the shared map',
+    summary: 'Set a key in the shared map',
     body: content,
     answer: answers.nothing,
     handle: async ({ agent, body, path }) => {
@@ -61,7 +61,7 @@ export const stateRoutes = [
   }),
   route('DELETE', '/v1/map/{key}', {
     role: 'write',
-    summary: 'Delete a key in the shared map',
+    summary: 'Delete a key from the shared map',
     answer: deleted,
     handle: async ({ agent: { cluster }, path }) => {
       const deleted = cluster.map.has(path.key);
@@ -80,7 +80,7 @@ function readRoutes(
   return [
     route('GET', path, {
       role: 'read',
-      summary: `List ${what}, or watch its changes`,
+      summary: `List ${what}, or watch it for changes`,
       query: { prefix: z.string().default(''), watch: flag, ...moreQuery },
       answer: answers.listedEntries,
       events: answers.event,
@@ -98,7 +98,7 @@ function readRoutes(
     }),
     route('GET', `${path}/{key}`, {
       role: 'read',
-      summary: `Read a key of ${what}`,
+      summary: `Read a key from ${what}`,
       query: { ...moreQuery },
       answer: content,
       handle: ({ agent, context, path, query }) =>

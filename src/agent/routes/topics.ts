@@ -32,7 +32,7 @@ export const topicRoutes = [
   }),
   route('GET', '/v1/topics/{topic}', {
     role: 'read',
-    summary: 'Stream the events of a topic, including stored ones with replay',
+    summary: 'Stream events on a topic. With `replay`, stored events come first',
     query: { replay: flag },
     events: answers.event,
     handle: ({ agent, context, path, query }) => {
@@ -58,7 +58,7 @@ export const topicRoutes = [
       if (traced !== undefined) return cluster.trace(traced);
       throw new HearsayError(
         'NO_SUCH_TRACE',
-        'this node has not recently received such a traced event: set `trace` to publish one',
+        'no matching traced event has reached this node recently: set `trace` to publish one',
       );
     },
   }),

@@ -96,7 +96,7 @@ test('a file without a key keeps the encryption, and an empty one changes nothin
   expect(await reload()).toBe('warn reloaded: tags changed; restart the agent to change secret');
   writeFileSync(file, '# tags:\n');
   expect(await reload()).toBe(
-    'error not reloaded, nothing changed: FILE sets no options: ' +
+    'error reload failed, so nothing changed: FILE sets no options: ' +
       'restart the agent to use the defaults',
   );
   expect(await client.keys()).toEqual(keys);
@@ -112,7 +112,9 @@ test('a secret file from before a rotation does not replace the keys', async () 
   expect(await reload()).toBe('info reloaded: nothing changed');
   for (const old of [first, second]) {
     writeFileSync(secretFile, old!);
-    expect(await reload()).toMatch(/^error not reloaded, .*no key in common with this agent/);
+    expect(await reload()).toMatch(
+      /^error reload failed, .*none of these keys match, so this agent/,
+    );
   }
   expect(await client.keys()).toEqual(keys);
 });
@@ -134,11 +136,11 @@ test('a wrong file changes nothing', async () => {
   const { client, reload } = await startAgent({ tags: { zone: 'a' } });
   const tags = { zone: 'b' };
   configure({ tags, bnid: 'x' });
-  expect(await reload()).toMatch(/^error not reloaded, nothing changed: FILE:3:1: .*bnid/);
+  expect(await reload()).toMatch(/^error reload failed, so nothing changed: FILE:3:1: .*bnid/);
   configure({ tags, on: { up: 'uptime', info: 'echo' } });
-  expect(await reload()).toMatch(/^error not reloaded, nothing changed: .*"info" already has/);
+  expect(await reload()).toMatch(/^error reload failed, so nothing changed: .*"info" already has/);
   configure({ tags, tuning: { helpers: -1 } });
-  expect(await reload()).toMatch(/^error not reloaded, nothing changed: FILE:4:12: helpers: /);
+  expect(await reload()).toMatch(/^error reload failed, so nothing changed: FILE:4:12: helpers: /);
   expect(await client.tags()).toEqual({ zone: 'a' });
   expect(program.run(['query', 'up', '--name', 'a']).code).toBe(11);
 });

@@ -248,6 +248,6 @@ export async function reloadAgent(
     log.result(warnings.length === 0 ? 'info' : 'warn', [text, ...warnings].join('; '));
   } catch (error) {
     const text = error instanceof HearsayError ? error.message : String(error);
-    log.result('error', `not reloaded, nothing changed: ${text}`);
+    log.result('error', `reload failed, so nothing changed: ${text}`);
   }
 }

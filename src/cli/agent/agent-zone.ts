@@ -47,7 +47,8 @@ export function zoneOptions(
     if (zone === '') refuse(option, 'the zone is empty: use a name such as eu-1');
   }
   if (byOption !== undefined && isOn === false) {
-    if (flags.zone === undefined) refuse('zone', 'tuning.zones is false: remove one of the two');
+    if (flags.zone === undefined)
+      refuse('zone', 'cannot be set while tuning.zones is false: remove one of them');
     logger.warn(`${byOption.option} overrides tuning.zones in the file: zones are on`);
   }
   const chosen = byOption && byTag ? choose(byOption, byTag, logger) : (byOption ?? byTag);
@@ -72,10 +73,7 @@ function settingOf(
 function choose(a: ZoneSetting, b: ZoneSetting, logger: Pick<Logger, 'warn'>): ZoneSetting {
   if (a.zone === b.zone) return a;
   if (a.precedence === b.precedence) {
-    refuse(
-      a.option,
-      `the zone is ${a.zone}, but ${b.option} says ${b.zone}: remove one of the two`,
-    );
+    refuse(a.option, `the zone is ${a.zone}, but ${b.option} says ${b.zone}: remove one of them`);
   }
   const [used, ignored] = a.precedence > b.precedence ? [a, b] : [b, a];
   const place = `${ignored.option}${ignored.precedence === 0 ? ' in the file' : ''}`;

@@ -61,7 +61,7 @@ const OPTIONS: readonly Option[] = [
   ),
   variableOption(
     '--join-stale <seconds>',
-    'for locks: the --join names list every process, at most this stale',
+    'for locks: declare that the --join DNS names list every process and lag by at most this long',
   ).argParser(parseSeconds),
   variableOption('--dns <ip:port...>', "DNS servers (default: the system's)"),
   new Option('--tag <key=value...>', 'node tags, visible to all members')
@@ -100,12 +100,15 @@ const OPTIONS: readonly Option[] = [
   variableOption('--http-token-file <path>', 'file with one role and token per line'),
   variableOption('--http-cert <path>', 'TLS certificate for the HTTP API, in PEM format'),
   variableOption('--http-key <path>', 'private key for --http-cert'),
-  new Option('--allow-impairments', 'let HTTP clients simulate network faults at this node'),
-  variableOption('--secret <base64...>', 'keys: the first encrypts, all decrypt'),
+  new Option('--allow-impairments', 'let HTTP clients simulate network faults on this node'),
+  variableOption(
+    '--secret <base64...>',
+    'encryption keys; the first encrypts, and any can decrypt',
+  ),
   variableOption('--secret-file <path>', 'file with one key per line'),
   new Option(
     '--insecure',
-    'allow unencrypted traffic; with --http, everyone on the network is an admin',
+    'allow unencrypted traffic; with --http, anyone on the network has admin access',
   ),
   variableOption('--tls-cert <path>', 'X.509 certificate for TLS between nodes'),
   variableOption('--tls-key <path>', 'private key for --tls-cert'),

@@ -33,7 +33,7 @@ async function dashboard({ http }: { readonly http: string }): Promise<void> {
     async ({ cluster, url }) => {
       await adoptLatest(cluster, liveClusterOf('dashboard', cluster).history);
       const name = application.discovery.options.cluster;
-      writeLines([`Dashboard of ${name}, until Ctrl-C: ${url}/#token=${token}`]);
+      writeLines([`Dashboard for ${name} (Ctrl-C to stop): ${url}/#token=${token}`]);
       for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void cluster.leave());
       const { error } = await cluster.closed;
       if (error !== undefined) throw error as Error;

@@ -54,7 +54,7 @@ dashboard where you can kill, restart and partition them. Press Ctrl-C to stop.
   suspectedMs  from the kill until the first suspicion
   detectedMs   from the kill until all other nodes had detected it
   rejoinedMs   from the restart until all nodes knew each other again
-  halvesMs     from the partition until each half suspected all of the other
+  halvesMs     from the partition until each half suspected the whole other half
   healedMs     from the end of the partition until all knew each other again
 A value is null if the step did not happen.
 
@@ -74,7 +74,11 @@ Examples:
       if ('design' in flags) return runDesign?.(command);
       if (json && !once) exitWithUsageError(command, '--json', 'use it together with --once');
       if (once && flags.port !== undefined)
-        exitWithUsageError(command, '--port', '--once has no dashboard');
+        exitWithUsageError(
+          command,
+          '--port',
+          'cannot be combined with --once, which has no dashboard',
+        );
       const { runDemo } = await import('../demo/run.ts');
       await runDemo({ nodes, loss, once, json, language, port: flags.port, epilogue });
     });

@@ -22,11 +22,11 @@ export function registerDowngrade(program: Command): void {
 function adviceFor(unsignedKeys: number): string[] {
   const unsigned = `map keys without a signature: ${unsignedKeys}`;
   return [
-    'Start the previous release with the same identity and trust. It erases',
+    'Start the previous release with the same identity and trust. It will erase:',
     `- ${unsigned}${unsignedKeys > 0 ? ', unless the role may write them' : ''}`,
-    '- map keys whose writer it does not trust. Starting this release counts them',
-    '  in the warning "stored map keys set aside". Then repeat this command.',
-    'A release without identities erases everything.',
+    '- map keys whose writer it does not trust. To count them, start this release,',
+    '  look for the warning "stored map keys set aside", then rerun this command.',
+    'A release that does not support identities erases everything.',
   ];
 }
 

@@ -59,7 +59,11 @@ export function registerIdentity(program: Command): void {
         .argParser(parseValidity)
         .default(parseValidity(VALIDITY_DEFAULT), VALIDITY_DEFAULT),
     )
-    .option('--public-key <key>', 'certify a key that stays on its machine', parseKeyFlag)
+    .option(
+      '--public-key <key>',
+      'certify this public key, so the private key can stay on its machine',
+      parseKeyFlag,
+    )
     .action(issue);
   identity
     .command('key')
@@ -68,7 +72,7 @@ export function registerIdentity(program: Command): void {
     .action(createNodeKey);
   identity
     .command('show')
-    .description('show a certificate, or the public half of a key')
+    .description('show a certificate, or the public part of a key')
     .argument('<file>', 'certificate or private key')
     .action(show);
   for (const command of identity.commands) command.option('--json', 'print JSON');
@@ -131,7 +135,7 @@ function issue(name: string, flags: IssueFlags): void {
   const grant = grantOf(certificate, { scheme: ed25519, trust });
   const fault = typeof grant === 'string' ? faultText(grant) : invalidityText(grant);
   if (fault !== undefined) {
-    throw new UsageError('BAD_IDENTITY', `${flags.trust} would refuse it: ${fault}`);
+    throw new UsageError('BAD_IDENTITY', `${flags.trust} would reject this certificate: ${fault}`);
   }
   if (newKey !== undefined) createKey(keyFile, newKey);
   const bytes = Buffer.from(keyFiles.certificateText(certificate));
@@ -141,8 +145,8 @@ function issue(name: string, flags: IssueFlags): void {
   if (before !== undefined) {
     warnOfRights(before, certificate, roles, flags.trust);
   } else if (knownKey !== undefined && flags.role === undefined) {
-    const text = `the key has no earlier ${certFile}, so its role is ${ROLE_DEFAULT}`;
-    writeError(`${text}: choose with --role`);
+    const text = `there is no previous ${certFile}, so the role defaults to ${ROLE_DEFAULT}`;
+    writeError(`${text}: pass --role to change it`);
   }
   if (flags.publicKey && existsSync(keyFile) && !hasKey(keyFile, publicKey)) {
     writeError(`${certFile} no longer matches ${keyFile}: move that key elsewhere`);
@@ -160,12 +164,12 @@ function hasKey(keyFile: string, publicKey: Uint8Array): boolean {
 /** Warns if a renewal keeps outdated rights, or seems to take rights away. */
 function warnOfRights(before: Grant, now: Grant, roles: TrustFile['roles'], trust: string): void {
   if (![...roles.values()].some((role) => isDeepStrictEqual(role, now.role))) {
-    writeError(`the rights are unchanged, but match no role in ${trust}: pass --role`);
+    writeError(`the permissions are unchanged, but match no role in ${trust}: pass --role`);
   } else if (
     equalBytes(now.publicKey, before.publicKey) &&
     !isDeepStrictEqual(before.role, now.role)
   ) {
-    const advice = 'to take rights away, revoke this key and use another';
+    const advice = 'to remove permissions, revoke this key and use a new one';
     writeError(`the earlier certificate stays valid: ${advice}`);
   }
 }
@@ -176,7 +180,7 @@ function existingKey(keyFile: string, certFile: string, before?: Grant): Uint8Ar
   const publicKey = publicKeyIn(keyFile);
   if (before === undefined || equalBytes(publicKey, before.publicKey)) return publicKey;
   const text = `${certFile} does not match ${keyFile}`;
-  throw new UsageError('BAD_IDENTITY', `${text}: move one elsewhere, or pass --public-key`);
+  throw new UsageError('BAD_IDENTITY', `${text}: move one of them, or pass --public-key`);
 }
 
 function show(file: string, flags: IdentityFlags): void {
@@ -184,7 +188,7 @@ function show(file: string, flags: IdentityFlags): void {
   if (kind === 'a hearsay certificate') return printGrant(flags, keyFiles.readCertificate(file));
   if (kind !== 'a private key') {
     const text = `${placeOf(file)} is neither a hearsay certificate nor a private key`;
-    throw new UsageError('BAD_IDENTITY', `${text}: give NAME.cert or NAME.key`);
+    throw new UsageError('BAD_IDENTITY', `${text}: pass NAME.cert or NAME.key`);
   }
   const publicKey = keyFiles.publicKeyText(publicKeyIn(file));
   print(flags, { publicKey }, [publicKey]);
@@ -202,7 +206,10 @@ function printGrant(flags: IdentityFlags, grant: Grant, files?: readonly string[
 /** Returns the public key as text. */
 function createKey(path: string, key = keyFiles.drawPrivateKey()): string {
   if (existsSync(path)) {
-    throw new UsageError('BAD_OPTION', `${path} exists: choose another name, or move it away`);
+    throw new UsageError(
+      'BAD_OPTION',
+      `${path} already exists: choose another name, or move the file`,
+    );
   }
   createFile(path, Buffer.from(key));
   return keyFiles.publicKeyText(publicKeyIn(key));

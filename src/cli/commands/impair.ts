@@ -20,7 +20,7 @@ interface ImpairFlags extends ControlFlags {
 export function registerImpair(program: Command): void {
   const command = addControlOptions(program.command('impair'));
   command
-    .description('inject packet loss, latency or a partition at one agent')
+    .description('inject packet loss, latency or a partition on one agent')
     .option('--loss <p>', 'fraction of packets to drop, below 1', parseFraction)
     .option('--delay <time>', 'delay each packet', parseMilliseconds)
     .option('--jitter <time>', 'maximum random extra delay', parseMilliseconds)

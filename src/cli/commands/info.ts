@@ -11,7 +11,7 @@ export function registerInfo(program: Command): void {
       `
 Counters reset when the agent starts. Selected rows:
   zones           live members per zone; its relays gossip with other zones
-  declared dead   failed members, by the node that declared them dead
+  declared dead   failed members, grouped by who declared them dead
   declared later  verdicts postponed because this node was unhealthy
   ignored         messages over a limit, or that this node did not expect
   rejected        invalid input, by reason

@@ -77,7 +77,7 @@ Examples:
       print(flags, { used: fingerprint }, [`${fingerprint} is in use`]);
     });
   addControlOptions(keys.command('remove'))
-    .description('remove a key: messages encrypted with it are rejected')
+    .description('remove a key, so that messages encrypted with it are rejected')
     .argument('<fingerprint>', 'fingerprint of a key that is not in use')
     .option('--force', 'even if other members are using the key')
     .action(async (fingerprint: string, flags: ChangeFlags) => {
@@ -92,9 +92,9 @@ Examples:
 function registerRotate(keys: Command): void {
   addControlOptions(keys.command('rotate'))
     .description('replace the key on all members')
-    .option('--key-file <path>', 'the new key; - is standard input (default: a random key)')
+    .option('--key-file <path>', 'file with the new key, or - for stdin (default: a random key)')
     .option('--force', 'rotate even if that locks out failed members')
-    .option('--timeout <seconds>', 'time for a member to confirm a step', parseSeconds, 5)
+    .option('--timeout <seconds>', 'how long each member has to confirm a step', parseSeconds, 5)
     .addHelpText(
       'after',
       `
@@ -119,10 +119,12 @@ async function rotate(flags: RotateFlags): Promise<void> {
   print(flags, result, [`${result.fingerprint} is now the cluster key`]);
   const warn = (names: readonly string[], what: string): void => {
     if (names.length === 0) return;
-    writeError(`warning: ${listedNames(names)} ${what} the key: set it for the next start`);
+    writeError(
+      `warning: ${listedNames(names)} ${what} the key: configure it before the next start`,
+    );
   };
   warn(result.unsaved, 'could not save');
-  warn(result.excluded, 'did not get');
+  warn(result.excluded, 'did not receive');
 }
 
 const STEP_TEXTS: Readonly<Record<RotationProgress['step'], string>> = {
@@ -148,8 +150,8 @@ async function loadSecret(path: string): Promise<string> {
 function warnAbout(unconfirmed: readonly string[], what: string): void {
   if (unconfirmed.length === 0) return;
   writeError(
-    `warning: ${listedNames(unconfirmed)} did not report any keys: check that each ${what}, ` +
-      "with `hearsay keys list` there, or in a program's `secret` option",
+    `warning: ${listedNames(unconfirmed)} did not report any keys: check that each ${what} ` +
+      "(run `hearsay keys list` there, or look at the program's `secret` option)",
   );
 }
 

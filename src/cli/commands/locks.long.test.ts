@@ -41,7 +41,11 @@ test('a lock that any outer command holds is refused', async () => {
   const nest = async (last: string) =>
     hearsay('lock', 'a, 1', '--', ...inner, 'b', '--', ...inner, last, '--', 'echo', 'ran').ended;
   const [again, other] = [await nest('a, 1'), await nest('a')];
-  expect(again).toEqual({ code: 2, out: '', error: expect.stringContaining('"a, 1" would wait') });
+  expect(again).toEqual({
+    code: 2,
+    out: '',
+    error: expect.stringContaining('"a, 1" is held by a parent command'),
+  });
   expect(other).toMatchObject({ code: 0, out: 'ran\n' });
 });
 

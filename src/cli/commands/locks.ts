@@ -83,7 +83,7 @@ function adviseUpgrade(error: unknown): never {
   if (!(error instanceof HearsayError) || !error.message.startsWith('unknown route')) throw error;
   throw new UsageError(
     'LOCKS_UNAVAILABLE',
-    "this agent's release does not support locks: upgrade it",
+    "this agent's version does not support locks: upgrade it",
   );
 }
 
@@ -96,7 +96,7 @@ function checkCommand(name: string, words: readonly string[]): void {
     throw new UsageError('BAD_OPTION', `expected a name, then -- and a command: ${example}`);
   }
   if (outerLocks().includes(name)) {
-    const text = `lock ${JSON.stringify(name)} would wait for the command that started it`;
-    throw new UsageError('LOCK_NESTED', `${text}: leave out this \`hearsay lock\``);
+    const text = `lock ${JSON.stringify(name)} is held by a parent command, so this would deadlock`;
+    throw new UsageError('LOCK_NESTED', `${text}: remove the nested \`hearsay lock\``);
   }
 }

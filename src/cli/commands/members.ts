@@ -65,7 +65,7 @@ async function listMembers(
 ): Promise<void> {
   const known = await client.members(true);
   if (known.length === 0) {
-    writeError('the agent knows no members yet: no seed has accepted it');
+    writeError('the agent has no members yet because no seed has accepted it');
     if (flags.json !== true) return;
   }
   const members = known.filter((member) => filter(member));
@@ -80,7 +80,7 @@ async function listMembers(
 function checkOnlyMember(flags: MembersFlags): void {
   const wrong = (['watch', 'tag', 'status'] as const).find((flag) => flags[flag] !== undefined);
   if (wrong === undefined) return;
-  throw new UsageError('BAD_OPTION', `--${wrong}: omit either this option or the member name`);
+  throw new UsageError('BAD_OPTION', `--${wrong}: cannot be combined with a member name`);
 }
 
 async function showMember(client: HearsayClient, name: string, flags: MembersFlags): Promise<void> {

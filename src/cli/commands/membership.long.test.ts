@@ -32,7 +32,7 @@ test('tags shows, sets and removes tags, and other agents see the change', async
     [['role'], /^hearsay: write tags as key=value, not role\n$/],
     [['=x'], /^hearsay: write tags as key=value, not =x\n$/],
     [['__proto__=1'], /^hearsay: tags: .*__proto__ cannot be a key\n$/],
-    [['role=x', '--remove', 'role'], /^hearsay: --remove: set role or remove it, not both\n$/],
+    [['role=x', '--remove', 'role'], /^hearsay: --remove: cannot both set and remove role\n$/],
     [['--remove'], /^hearsay: option '--remove <key>' argument missing\n$/],
     [['--set', 'x=1'], /^hearsay: unknown option '--set'/],
   ];

@@ -131,7 +131,7 @@ Examples:
       for (const text of repeatedTagWarnings(texts)) writeError(text);
       const twice = remove.find((key) => Object.hasOwn(set, key));
       if (twice !== undefined) {
-        throw new UsageError('BAD_OPTION', `--remove: set ${twice} or remove it, not both`);
+        throw new UsageError('BAD_OPTION', `--remove: cannot both set and remove ${twice}`);
       }
       const isChange = texts.length + remove.length > 0;
       const { tags, missing } = await withAgent(flags, async (client) =>

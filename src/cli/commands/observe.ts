@@ -39,7 +39,7 @@ export function registerObserve(program: Command): void {
     .option('--tls', 'Redis, Cassandra, Loki: encrypt the connections')
     .option('--cacert <file>', 'CA certificate used to verify the nodes')
     .option('--cert <file>', 'client certificate; Cassandra requires one')
-    .option('--cert-key <file>', 'its private key')
+    .option('--cert-key <file>', 'private key for the client certificate')
     .option('--servername <name>', "name to expect in the nodes' certificates")
     .option('--interval <time>', 'polling interval', parseMilliseconds, 1000)
     .option('--timeout <time>', 'timeout for each poll', parseMilliseconds, 5000)

@@ -34,7 +34,7 @@ test('query prints answers and a summary, and sets the exit code', async () => {
   expect(query('nothing')).toMatchObject({ code: 11 });
   expect(query('info', '--node', 'nobody')).toEqual({
     code: 11,
-    lines: ['no live member was asked: none matches'],
+    lines: ['no live member matches, so the query was not sent'],
     error: expect.stringContaining('nobody'),
   });
   expect(query('x'.repeat(200))).toMatchObject({ code: 2, lines: [''] });

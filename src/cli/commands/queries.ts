@@ -22,8 +22,8 @@ export function registerQueries(program: Command): void {
   addValueType(addControlOptions(program.command('query')))
     .description('send a query to all or some members and print their answers')
     .usage('<query> [payload] [options]')
-    .argument('[query]', '`info`, or a name that members answer (agents: --on)')
-    .argument('[payload]', 'sent with the query: text or JSON, at most 64 kB')
+    .argument('[query]', '`info`, or a query that members handle (see `hearsay agent --on`)')
+    .argument('[payload]', 'query payload: text or JSON, at most 64 kB')
     .addOption(
       new Option('--tag <key=value...>', 'only members with all these tags').default([], 'any'),
     )

@@ -40,8 +40,8 @@ export function registerServices(program: Command): void {
 }
 
 const HELP = `
-Programs offer services with \`cluster.services.offer\`, agents with \`services\`
-in their config file.
+Programs offer services with \`cluster.services.offer\`. Agents list them under
+\`services\` in their config file.
 
 Examples:
   hearsay services

@@ -111,8 +111,8 @@ function addAggregate(to: Command): Command {
       const lines = Object.entries(numbers).map(([name, value]) => `${name.padEnd(9)}${value}`);
       if (skipped > 0)
         lines.push(
-          `skipped  ${skipped} without a number: see \`hearsay get --all\``,
-          '         `hearsay set` keeps 0.50 as text, unless you add --as json',
+          `skipped  ${skipped} non-numeric: see \`hearsay get --all\``,
+          '         `hearsay set` stores 0.50 as a string unless you add --as json',
         );
       print(flags, aggregate, lines);
     });

@@ -142,8 +142,8 @@ const PROMPT_ROWS = 2;
 
 const HELP = `
 Shows which members failed and which tags they have in common, which services
-lost instances, and who keeps failing. Older failures are only counted, and
-members that left cleanly are not a problem.
+lost instances, and which members keep failing. Older failures are only counted,
+and members that left cleanly don't affect the verdict.
 
 Exits with 0 whenever it gets an answer. In scripts, check "verdict" in the
 JSON: ok, warning, failing, cut-off or not-joined.

@@ -36,7 +36,7 @@ test('an event of one agent can be followed and traced at another', async () => 
 
   const trace = program.run(['trace', '--name', 'b']);
   expect(trace.code).toBe(0);
-  expect(trace.out).toMatch(/^event 1 of a on deploy\na {2}published\n└─ b {2}\+-?\d+ ms {2}/);
+  expect(trace.out).toMatch(/^event 1 from a on deploy\na {2}published\n└─ b {2}\+-?\d+ ms {2}/);
   expect(program.run(['trace', 'a', '2', '--name', 'b'])).toMatchObject({ code: 1, out: '' });
   for (const topic of ['', '..']) {
     expect(event(topic, 'x')).toMatchObject({ code: 2, error: expect.stringContaining('topic') });
@@ -78,7 +78,7 @@ test('shows as a tree which member sent the event to which', () => {
     ],
   });
   expect(`${lines.join('\n')}\n`).toBe(
-    `event 7 of a on deploy
+    `event 7 from a on deploy
 a  published
 ├─ b  +20 ms  pushed, forwarded after 0 ms
 │  └─ c  +40 ms  retransmitted, forwarded after 2 ms

@@ -107,7 +107,7 @@ Examples:
 
 /** The members that an event reached, as a tree: each below the member that sent it. */
 export function traceLines({ origin, roots, seq, silent, topic }: Trace): string[] {
-  const lines = [`event ${seq} of ${origin} on ${topic}`];
+  const lines = [`event ${seq} from ${origin} on ${topic}`];
   for (const root of roots) addNode(lines, root, '', '');
   if (silent.length > 0) lines.push(`no report from: ${silent.join(', ')}`);
   return lines;

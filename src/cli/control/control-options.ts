@@ -52,7 +52,7 @@ function preferFlags(command: Command): void {
   const isGiven = (key: string): boolean => command.getOptionValueSource(key) === 'cli';
   const selecting = ['agent', 'socket', 'name'].find(isGiven);
   if (isGiven('app') && selecting !== undefined) {
-    throw new UsageError('BAD_OPTION', `--app does not use an agent: remove it or --${selecting}`);
+    throw new UsageError('BAD_OPTION', `--app cannot be combined with --${selecting}`);
   }
   const given = ['agent', 'socket'].filter(isGiven);
   if (given.length === 0) return;
@@ -153,14 +153,14 @@ export async function withCluster<T>(
   const { cluster } = application.discovery.options;
   if (application.isStopped) writeError(`no process is running here: using the cluster ${cluster}`);
   return visitApplication(application, async (agent) => {
-    if (role === 'observer') writeError(`cluster ${cluster}, as seen by a guest`);
+    if (role === 'observer') writeError(`viewing cluster ${cluster} as a guest`);
     return run(agent.client());
   }).catch(explain);
 }
 
 function withMemberAdvice(error: unknown): unknown {
   if (!(error instanceof HearsayError) || error.code !== 'NO_SUCH_MEMBER') return error;
-  const text = `${error.message}: list them with \`hearsay members --all\``;
+  const text = `${error.message}: list the members with \`hearsay members --all\``;
   return new HearsayError('NO_SUCH_MEMBER', text, { cause: error });
 }
 

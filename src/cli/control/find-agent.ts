@@ -43,7 +43,7 @@ export async function selectionHint(
   hints.push(
     others.length === 0
       ? 'start one with `hearsay agent`, or pass its --socket'
-      : `agents started here: ${others.join(', ')}; choose one with --name`,
+      : `other agents on this machine: ${others.join(', ')}; choose one with --name`,
   );
   if (socket === undefined && !existsSync(path)) {
     hints.push(

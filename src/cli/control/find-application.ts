@@ -89,7 +89,7 @@ function discoverKnown(known: FoundCluster, role: GuestRole, variables: Variable
   const { application, givenName, hasGivenSecret, source } = known;
   const { HEARSAY_SECRET: secret, HEARSAY_SECRET_FILE: secretFile } = variables;
   if (hasGivenSecret && (secret ?? secretFile) === undefined) {
-    const text = `${application.root} passes a secret to \`joinCluster\`: set HEARSAY_SECRET to it`;
+    const text = `${application.root} passes a secret to \`joinCluster\`: set it in HEARSAY_SECRET`;
     throw new UsageError('NO_SECRET', text);
   }
   const keys = hasGivenSecret ? (secret === undefined ? { secretFile } : { secret }) : {};
@@ -119,8 +119,8 @@ function networkText({ root }: Application): string {
   return (
     `${root} found its processes through seeds or a referee when it last started: set ` +
     'HEARSAY_JOIN, HEARSAY_SECRET and HEARSAY_CLUSTER to match the application; with a ' +
-    'referee, set HEARSAY_REFEREE instead of HEARSAY_JOIN; with a seeds function, join any ' +
-    "process's address, with HEARSAY_CLUSTER=default; if it is back on one machine, start it " +
-    'once that way'
+    'referee, set HEARSAY_REFEREE instead of HEARSAY_JOIN; with a seeds function, set ' +
+    "HEARSAY_JOIN to any process's address and HEARSAY_CLUSTER=default; if it now runs on a " +
+    'single machine, start it there once first'
   );
 }

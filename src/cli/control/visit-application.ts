@@ -27,7 +27,7 @@ export async function visitApplication<T>(
   const { options, source } = discovery;
   const onlyLooks = isObserver({ tags: options.tags ?? {} });
   const missing = (why: string, cause?: unknown): HearsayError => {
-    const text = `no process of ${options.cluster} answers ${source.place}`;
+    const text = `no process in ${options.cluster} is responding ${source.place}`;
     return new HearsayError('NO_AGENT', `${text}: ${why}`, { cause });
   };
   // The seeds of a command are never a function.

@@ -50,7 +50,7 @@ export class AgentProcess {
 
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
     if (process.platform === 'win32') {
-      throw new UsageError('BAD_OPTION', 'Windows cannot pause a process: simulate this scenario');
+      throw new UsageError('BAD_OPTION', 'Windows cannot pause a process: use the simulator');
     }
     this.#child.kill(signal);
   }

@@ -60,8 +60,8 @@ function nodeFields(info: AgentInfo): Field[] {
 
 function dataDirText(dataDir: NonNullable<AgentInfo['dataDir']>): string {
   const { blocked, logBytes, path, valueBytes, values } = dataDir;
-  const large = values === 0 ? '' : `, large values of ${valueBytes} B`;
-  return `${path}, log of ${logBytes} B${large}${blocked ? ', CANNOT BE WRITTEN' : ''}`;
+  const large = values === 0 ? '' : `, ${valueBytes} B in large values`;
+  return `${path}, ${logBytes} B log${large}${blocked ? ', CANNOT BE WRITTEN' : ''}`;
 }
 
 function loadFields({ turnedAway, parts, ...load }: NonNullable<AgentInfo['load']>): Field[] {
@@ -125,7 +125,7 @@ const USED_STATES = ['blocked', 'ready'];
 const NONE = 'none';
 const QUALITY_TEXTS = {
   sound: 'sound',
-  unsound: 'UNSOUND: it owns no ring keys while a sound member is available',
+  unsound: 'UNSOUND: owns no hash ring keys unless no member is sound',
 };
 const LATE_TEXT = 'by more than 20 ms: this process was paused or short of CPU';
 

@@ -31,9 +31,11 @@ export function lockFields(status: LockStatus): Field[] {
     ['locks', stateText(status)],
     ...shown.map(({ address, reason }): Field => ['blocked by', `${address} ${reason}`]),
     ...(more > 0 ? [['', `and ${more} more`] as const] : []),
-    ...(referee ? [['referee', 'decides who grants the locks'] as const] : []),
+    ...(referee ? [['referee', 'chooses the lock leader'] as const] : []),
     ...(voters.length > 0 ? [['voters', voters.join(', ')] as const] : []),
-    ...(held + waiting > 0 ? [['this node', `holds ${held}, waits for ${waiting}`] as const] : []),
+    ...(held + waiting > 0
+      ? [['this node', `holding ${held}, waiting for ${waiting}`] as const]
+      : []),
   ];
 }
 

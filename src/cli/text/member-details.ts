@@ -51,7 +51,7 @@ function streamsText({ status, streams }: MemberDetails['member']): string {
 }
 
 function lastProbeText(probe: ProbeRecord | undefined, now: number): string {
-  if (probe === undefined) return 'none from here yet';
+  if (probe === undefined) return 'not probed by this node yet';
   const { path, via, tookMs, rttMs } = probe;
   const took = durationText(tookMs);
   const usual = rttMs === undefined ? '' : `; usual round trip ${durationText(rttMs)}`;
@@ -71,7 +71,7 @@ function historyText(entry: HistoryEntry): string {
     case 'joined':
       return `joined at ${entry.address}`;
     case 'rejoined':
-      return `${entry.why} at ${entry.address}; it was ${entry.before.status} before`;
+      return `${entry.why} at ${entry.address}; previously ${entry.before.status}`;
     case 'suspected':
       return suspicionText(entry);
     case 'refuted':

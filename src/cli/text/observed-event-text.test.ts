@@ -25,7 +25,7 @@ test('long random names are short, and different views are named', () => {
   expect(observedEventText({ ...update, member, before })).toBe(difference);
   const agreed = { ...member, views: { [b!]: 'suspect' } } as const;
   expect(observedEventText({ ...update, member: agreed, before })).toBe(
-    'aaaaaaaa (10.0.0.4:6379) is suspect for all nodes',
+    'aaaaaaaa (10.0.0.4:6379) is suspect according to all nodes',
   );
 });
 

@@ -58,5 +58,5 @@ function updateText(before: ObservedMember, member: ObservedMember): string {
   }
   if (changes.length > 0) return `${nameText(member)} changed: ${changes.join(', ')}`;
   const [difference] = differingViews([member]);
-  return difference ?? `${nameText(member)} is ${member.status} for all nodes`;
+  return difference ?? `${nameText(member)} is ${member.status} according to all nodes`;
 }

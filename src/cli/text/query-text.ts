@@ -33,7 +33,7 @@ const ERROR_TEXTS = {
 /** `3 of 4 answered in 52 ms, 1 without a handler`. Counts of 0 are left out. */
 export function summaryText(summary: SummaryNotice, ms: number): string {
   const { asked, answered, acknowledged, refused, why } = summary;
-  if (asked === 0) return 'no live member was asked: none matches';
+  if (asked === 0) return 'no live member matches, so the query was not sent';
   const { failed, busy, 'too-large': tooLarge, 'no-handler': unhandled } = refused;
   const failures = failed + busy + tooLarge;
   const isLate = why === 'deadline';

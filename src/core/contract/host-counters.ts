@@ -3,13 +3,13 @@ import type { SendFailure } from './protocol.ts';
 
 /** Traffic for one message type. Sizes exclude headers. */
 export interface MessageCounts {
-  /** Number of messages in UDP packets. */
+  /** Number of messages carried in UDP packets. */
   packets: number;
-  /** Bytes of the messages in UDP packets. */
+  /** Total size of the UDP messages, in bytes. */
   packetBytes: number;
-  /** Number of messages over TCP. */
+  /** Number of messages carried over TCP. */
   streamed: number;
-  /** Bytes of the messages over TCP. */
+  /** Total size of the TCP messages, in bytes. */
   streamedBytes: number;
 }
 
@@ -69,7 +69,7 @@ export interface HostCounters {
   readonly rejected: Readonly<Record<string, number>>;
   /** Packets addressed to a previous instance at this address, which is normal after a restart. */
   readonly misdirected: number;
-  /** `gone` replies ignored because this node hadn't recently sent anything to that peer. */
+  /** Replies saying that a peer is gone, ignored because this node hadn't contacted it recently. */
   readonly goneIgnored: number;
   /** Unknown senders that had to complete a handshake before their packets were accepted. */
   readonly challenges: number;

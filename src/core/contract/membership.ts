@@ -20,7 +20,7 @@ export function isLive(status: Status): boolean {
 export interface MemberView {
   readonly name: string;
   readonly peer: Peer;
-  /** Generation: start time of this instance in milliseconds. The latest instance wins. */
+  /** Start time of this instance, in ms. A later instance supersedes an earlier one. */
   readonly start: number;
   /** Incarnation number. It increases with each refutation and each change to the member's data. */
   readonly counter: number;
@@ -42,9 +42,9 @@ export interface HeldEntry {
   /** True if the entry is in this node's own state. */
   readonly isOwn: boolean;
   readonly key: string;
-  /** Resolves conflicts: for the same owner and key, the rank that sorts last wins. */
+  /** Used to resolve conflicts: for the same owner and key, the rank that sorts last wins. */
   readonly rank: string;
-  /** Undefined if the entry is a tombstone. */
+  /** The entry's content; undefined for a tombstone (a deleted key). */
   readonly content: string | undefined;
 }
 

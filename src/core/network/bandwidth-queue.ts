@@ -2,7 +2,7 @@ import { UsageError } from '../errors.ts';
 
 /** Bandwidth of a link. */
 export interface Bandwidth {
-  /** Applies to each direction separately. */
+  /** Link speed, applied to each direction separately. */
   readonly bitsPerSecond: number;
   /** Size of the queue. A full queue drops packets. Default: 100 ms of traffic, at least 16 kB. */
   readonly queueBytesMax?: number;

@@ -9,7 +9,7 @@ export interface ZoneLatency {
   readonly within: LatencyModel;
   /** Latency between different zones. */
   readonly between: LatencyModel;
-  /** Overrides for specific pairs of zones. Name a zone twice to set the latency within it. */
+  /** Overrides for specific pairs of zones. Pair a zone with itself to set its internal latency. */
   readonly pairs?: readonly {
     readonly zones: readonly [string, string];
     readonly latency: LatencyModel;

@@ -89,7 +89,7 @@ export class Keyring<K extends RingKey> {
   remove(fingerprint: string): K {
     const key = this.#requireKey(fingerprint);
     if (key === this.#current) {
-      throw new UsageError('BAD_KEY', `key ${fingerprint} is in use: use another one first`);
+      throw new UsageError('BAD_KEY', `key ${fingerprint} is in use: switch to another key first`);
     }
     this.#keys = this.#keys.filter((other) => other !== key);
     return key;

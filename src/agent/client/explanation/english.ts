@@ -11,7 +11,7 @@ export interface SuspicionStart {
 
 const start = ({ time, name, by }: SuspicionStart): string =>
   `At ${time} ${name} was suspected ` +
-  (by === undefined ? 'after a report of its death' : `by ${by}`);
+  (by === undefined ? 'after being reported dead' : `by ${by}`);
 const departure = { left: 'left', evicted: 'was evicted' };
 
 export const english = {
@@ -34,11 +34,11 @@ export const english = {
   disabled: (name: string, trouble: DisablingTrouble) =>
     `${name} is unsound, because ${TROUBLES[trouble]}.`,
   unrecorded: (name: string) =>
-    `This agent has no record of why ${name} was suspected. It may have joined later. Ask an ` +
-    'agent that has been running longer.',
+    `This agent has no record of why ${name} was suspected. The agent may have joined later. ` +
+    'Ask an agent that has been running longer.',
   departed: (time: string, name: string, how: 'left' | 'evicted') =>
-    `At ${time} ${name} ${how === 'left' ? 'left' : 'was evicted by an operator'}. It was last ` +
-    'suspected before that:',
+    `At ${time} ${name} ${how === 'left' ? 'left' : 'was evicted by an operator'}. Its last ` +
+    'suspicion before that:',
   /** Sentences for views that have disagreed. */
   partition: {
     self: 'this node',
@@ -58,8 +58,8 @@ export const english = {
       `At ${time} ${by} reported this node as ${status}; it refuted the claim. Its health ` +
       `score was ${health} of 8 (0 is healthy).`,
     portClosed:
-      'Its TCP port refused their connections. Open or publish the port to all members. Until ' +
-      'then this node tells them not to use TCP.',
+      "This node's TCP port refused connections. Open or publish the port to all members. Until " +
+      'then, this node tells them not to use TCP.',
     slow:
       'Its replies did not arrive: this process was paused or short of CPU, or packets were ' +
       'lost. If `hearsay info` shows late timers here, it was paused or short of CPU.',
@@ -67,7 +67,7 @@ export const english = {
   },
   /** How a suspicion began and ended. */
   outcome: {
-    open: (suspicion: SuspicionStart) => `${start(suspicion)}, and still is.`,
+    open: (suspicion: SuspicionStart) => `${start(suspicion)}, and is still suspect.`,
     refuted: (suspicion: SuspicionStart, after: string) =>
       `${start(suspicion)}; ${after} later it refuted the suspicion.`,
     /** `rejoined` is missing if the member has not returned. */
@@ -117,8 +117,8 @@ export const english = {
   conclusion: {
     restarted: 'Its process exited and was restarted. Find out why it exited.',
     paused: (time: string, length: string) =>
-      `It reports that it was paused for ${length} from ${time}. Check whether its machine ` +
-      'stalled or was short of CPU, and whether it blocks its event loop.',
+      `It reports that it was paused for ${length} starting at ${time}. Check whether its ` +
+      'machine stalled or was short of CPU, and whether it blocks its event loop.',
     portClosed: (address: string) =>
       `It is alive, but TCP connections to ${address} are refused. Open or publish that port ` +
       'to all members.',
@@ -139,7 +139,7 @@ export const english = {
       `cut off or short of CPU for at least ${after}. Check this node first.`,
     returned: (after: string) =>
       `It had not failed. For at least ${after} it was paused, or cut off from this node. Check ` +
-      'whether it blocks its event loop, then its machine and its network to the accusers.',
+      'for a blocked event loop, then check its machine and its connection to the accusers.',
     noListener: (address: string) =>
       `Nothing is listening on ${address}: its process has exited, or its TCP port is closed.`,
     otherKey: (address: string) =>
@@ -147,11 +147,11 @@ export const english = {
       'Compare the keys on both nodes with `hearsay keys list`.',
     expired: {
       certificate: (time: string) =>
-        `Its certificate expired at ${time}, which cuts it off. ` +
-        'It needs a new one from `hearsay identity issue`, and then a reload.',
+        `Its certificate expired at ${time}, so it is cut off. ` +
+        'Issue a new one with `hearsay identity issue`, then reload the member.',
       until: (time: string) =>
-        `Its key or authority passed its \`until\` in the trust file at ${time}, which cuts it ` +
-        'off. It needs a later `until`, or another key or authority.',
+        `Its key or authority expired at ${time} (\`until\` in the trust file), so it is cut ` +
+        'off. Extend `until`, or use another key or authority.',
     },
     hangs: (name: string, answered: string) =>
       `${name} did not reply to any probe, while ${answered} replied. Its process is hung, or ` +
@@ -164,7 +164,7 @@ export const english = {
     manySuspects: (suspects: number, members: number) =>
       `${suspects} of ${members} members were suspected at the same time. A network partition ` +
       `or a problem with this node is more likely than ${suspects} failures.`,
-    oneAccuser: (by: string) => `Only ${by} suspected it. Check the network between these two.`,
+    oneAccuser: (by: string) => `Only ${by} suspected it. Check the network between the two.`,
     repeated: (name: string, count: number, by: string | undefined) =>
       `${name} was suspected ${count} times in the last hour` +
       `${by === undefined ? '' : `, first by ${by} each time`}.`,

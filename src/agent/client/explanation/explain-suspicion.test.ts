@@ -75,7 +75,7 @@ test('a member with another key is no hanging process', () => {
 test('if no helper replies either, the advice is to check this node first', () => {
   const helpers = [{ name: 'b', met: undefined, tookMs: undefined }];
   const text = explain(suspected({ path: { ...path, helpers, health: 5 }, health: 5 }));
-  expect(text[0]).toMatch(/, and still is\.$/);
+  expect(text[0]).toMatch(/, and is still suspect\.$/);
   expect(text.join('\n')).toContain('No helper replied either. This node may be cut off');
 });
 
@@ -122,7 +122,7 @@ test('a member that rejoins was restarted (new instance) or cut off (same instan
     { ...back, life: '2', why: 'restarted' },
     { at: 9000, life: '2', type: 'left' },
   );
-  expect(left[0]).toBe('At 1970-01-01T00:00:09.000Z x left. It was last suspected before that:');
+  expect(left[0]).toBe('At 1970-01-01T00:00:09.000Z x left. Its last suspicion before that:');
   expect(left.join('\n')).not.toContain('Find out why it exited');
   const returned = explain(suspected(), failed(false), { ...back, life: '1', why: 'returned' });
   expect(returned.join('\n')).toContain('another member declared it dead');

@@ -60,7 +60,7 @@ export interface MemberGroup {
   readonly firstAgoMs: number | null;
   /** Time since the group's last member was affected, in ms; null if any time is unknown. */
   readonly lastAgoMs: number | null;
-  /** Up to three tags that they share more often than expected by chance, strongest first. */
+  /** Up to three tags that are overrepresented in the group, most significant first. */
   readonly common: readonly CommonTag[];
 }
 
@@ -70,7 +70,7 @@ export interface CommonTag {
   readonly value: string;
   /** Members of the group that have this tag. */
   readonly count: number;
-  /** Members that have this tag, counting both the group and all other live members. */
+  /** Total members with this tag, in the group or among the other live members. */
   readonly total: number;
 }
 
@@ -102,6 +102,6 @@ export interface ServiceCounts {
   readonly unhealthy: number;
   /** Instances on dead members. */
   readonly lost: number;
-  /** The lost instances whose members failed recently. */
+  /** Instances on members that failed recently; a subset of `lost`. */
   readonly recentlyLost: number;
 }

@@ -7,7 +7,7 @@ export type StatusTexts = typeof english;
 export const english = {
   notJoined: "This agent hasn't joined a cluster: check its seeds and its log.",
   cutOff:
-    "This agent may be cut off: most members don't respond to it. " +
+    "This agent may be cut off: most members aren't responding to it. " +
     'Check its network, or ask another agent.',
   ok: (alive: number, dead: number): string =>
     `${dead === 0 && alive > 1 ? 'All ' : ''}${counted(alive, 'member')} ${is(alive)} alive.`,
