@@ -90,8 +90,8 @@ export class KeyvStore {
   /**
    * Replaces a key's value in all processes. It expires after `ttlMs`, or after a day at most. If a
    * recent `get` on this store missed and the key has been deleted since, the value may predate the
-   * delete. It's then discarded, or kept for just one second if the delete came from this store.
-   * Each miss affects only one `set`. Rejects with VALUE_UNUSABLE or VALUE_TOO_LARGE.
+   * delete. In that case, it's discarded, or kept for just one second if the delete came from this
+   * store. Each miss affects only one `set`. Rejects with VALUE_UNUSABLE or VALUE_TOO_LARGE.
    */
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
     const keptMs = ttlMs ? Math.min(Math.max(1, ttlMs), TTL_MS_MAX) : TTL_MS_MAX;
@@ -152,10 +152,10 @@ export class KeyvStore {
     if (!isGuest(this.#cluster.self)) return;
     const used = await this.#namespaces.insteadOf(this.#namespace ?? '', confirmed);
     if (used.length === 0) return;
-    const text = `no member uses ${optionOf(this.#namespace)}, so this script misses their entries`;
+    const text = `no member uses ${optionOf(this.#namespace)}, so their entries are not visible`;
     this.#warn(
       'namespace',
-      `${text}: give its Keyv ${used.slice(0, 5).map(optionOf).join(' or ')}`,
+      `${text}: create its Keyv with ${used.slice(0, 5).map(optionOf).join(' or ')}`,
     );
   }
 

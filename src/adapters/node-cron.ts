@@ -37,10 +37,10 @@ export function createRunCoordinator(
       const result = await cluster.runOnce(key, { due, voters, timeoutMs }, () => {});
       if (result !== 'no-majority' || cluster['isLeaving']) return result === 'ran';
       if (voters === undefined) {
-        const reason = cluster.lockStatus.why ?? 'it was due before the first leader';
-        throw skipError(`no leader decided on "${key}": ${reason}`);
+        const reason = cluster.lockStatus.why ?? 'it was due before the first leader was elected';
+        throw skipError(`no leader chose a process to run "${key}": ${reason}`);
       }
-      const text = `no majority of the voters ${voters.join(', ')} decided on "${key}"`;
+      const text = `the voters ${voters.join(', ')} did not reach a majority for "${key}"`;
       throw skipError(`${text}: check that they are running and can reach each other`);
     },
   };

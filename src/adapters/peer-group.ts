@@ -55,7 +55,7 @@ export class PeerGroup implements Iterable<string> {
       });
     } catch (error) {
       if (error instanceof HearsayError && error.code === 'NOT_PERMITTED') throw error;
-      const text = `this node already uses ${this.#key}: give each one its own "name" option`;
+      const text = `this node already uses ${this.#key}: set a different "name" option for each`;
       throw new UsageError('HANDLER_TAKEN', text);
     }
     for (const type of GROUP_EVENTS) this.#cluster.on(type, this.#handleEvent);

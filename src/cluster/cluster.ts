@@ -115,7 +115,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * This node as a member of the cluster.
+   * This node's own entry in the member list.
    *
    * @throws HearsayError NOT_RUNNING before the first join
    */
@@ -128,7 +128,7 @@ export class Cluster implements AsyncDisposable {
     return this.#node.last?.protocol.grant;
   }
 
-  /** Zones with their live members, sorted by name. Undefined without `tuning.zones`. */
+  /** The zones that have live members, sorted by name. Undefined unless `tuning.zones` is on. */
   get zones(): readonly ZoneSummary[] | undefined {
     return this.#node.last?.zones;
   }
@@ -167,7 +167,9 @@ export class Cluster implements AsyncDisposable {
     return this.phase === 'running' && !troubles.isDisabled && last?.awaitsData !== true;
   }
 
-  /** Problems that keep this node from working fully, each with a `cause` and a `why`. */
+  /**
+   * Problems that currently affect this node, each with a `cause` code and a description in `why`.
+   */
   get troubles(): Trouble[] {
     return this.#node.troubles.list();
   }
@@ -278,12 +280,12 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Rejoins the cluster after `leave()`, keeping this node's listeners, handlers, tags and state.
-   * Resolves once it has received the member list, the state and the map. It stops waiting for the
-   * state and map on timeout. If the node is already running, it contacts the given seeds and
-   * resolves once one of them is known to be a live member.
+   * Resolves once it has received the member list, the state and the map. If the state and map
+   * don't arrive in time, it resolves without them. If the node is already running, it contacts the
+   * given seeds and resolves once one of them is known to be a live member.
    *
    * @throws HearsayError JOIN_TIMEOUT, NAME_TAKEN, STREAM_BLOCKED, WRONG_CLUSTER, WRONG_KEY,
-   * IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
+   *   IDENTITY_REFUSED, REFEREE_FAILED, ABORTED, PORT_IN_USE or ADDRESS_UNAVAILABLE
    */
   join(request: JoinRequest = {}): Promise<void> {
     return this.#node.wrapPromise(withCaller(this.#apis.arrival.join(request)));
@@ -374,8 +376,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Sends a message to one member, which may be this node, and resolves to its handler's result.
-   * Each message is handled at most once, and handlers start in the order the sender sent the
-   * messages.
+   * Each message is handled at most once, and handlers start in the order the messages were sent.
    *
    * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, MEMBER_LEAVING, SEND_TIMEOUT, NO_HANDLER,
    * HANDLER_FAILED, MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION, NOT_PERMITTED or

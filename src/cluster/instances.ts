@@ -85,7 +85,7 @@ export class Instances implements FeatureNode {
     };
     const { onListenerError } = options;
     const logError = (text: string, count: number, isFirst: boolean): void => {
-      logger.error(count === 1 ? text : `${count} times, ${text}`);
+      logger.error(count === 1 ? text : `${text} (${count} times)`);
       if (isFirst && logger === SILENT && onListenerError === undefined)
         this.#warnings.showOnce(text);
     };
@@ -126,7 +126,7 @@ export class Instances implements FeatureNode {
       if (by === undefined) logger.error(`this node is cut off: ${faultText(fault)}`);
       // A join reports its seeds itself.
       else if (this.phase !== 'joining')
-        logger.warn(`${by} refuses this node: ${faultText(fault)}`);
+        logger.warn(`${by} rejects this node: ${faultText(fault)}`);
     });
   }
 

@@ -23,7 +23,10 @@ export interface Io {
   readonly random: () => number;
   /** Aborted when the program ends. Use it to close files, servers and connections. */
   readonly signal: Signal;
-  /** Waits for real I/O, such as a file or server. A simulated world pauses its clock meanwhile. */
+  /**
+   * Waits for real I/O, such as a file or server. In a simulation, the clock pauses until it's
+   * done.
+   */
   readonly external: <T>(promise: Promise<T>) => Promise<T>;
   /** Prints a line. */
   readonly log: (text: string) => void;

@@ -8,7 +8,7 @@ export const TROUBLES = {
   suspected: 'other members keep suspecting it: check its network and CPU',
   disk: 'its data directory cannot be written: free up space, or replace the disk',
   clock: 'members reject its map writes, because its clock is ahead: correct the clock',
-  refused: 'a node refuses its identity: compare the trust files',
+  refused: 'another node rejects its identity: compare the trust files',
   'tcp-in': 'other members cannot open TCP connections to it: open the port for TCP',
   'tcp-out': 'it cannot open TCP connections to other members: open their port for TCP',
 } as const;
@@ -26,7 +26,7 @@ export const TROUBLES = {
  */
 export type TroubleCause = keyof typeof TROUBLES;
 
-/** A problem that keeps a running node from working fully. */
+/** A problem that impairs a running node. */
 export interface Trouble {
   /** Machine-readable kind of problem. */
   readonly cause: TroubleCause;

@@ -79,7 +79,7 @@ export class Troubles {
     else this.#found.set(cause, { why, cancel });
     // The events of the other causes have their own lines in the log.
     if (!isDisabling(cause) || (before === undefined) === (why === undefined)) return;
-    if (why !== undefined) this.#logger.error(`this node cannot work (${cause}): ${why}`);
+    if (why !== undefined) this.#logger.error(`this node cannot operate (${cause}): ${why}`);
     const first = [...this.#found.keys()].find(isDisabling);
     instance.command('trouble', (protocol, env) => protocol.setTrouble(env, first));
   }

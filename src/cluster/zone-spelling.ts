@@ -25,7 +25,9 @@ export class ZoneSpelling {
     this.#checked.set(key, twin === undefined ? zone : true);
     if (twin === undefined) return;
     const names = printable([zone, twin.name].sort().join(' and '));
-    this.#logger.warn(`zones ${names} differ only in case: use one spelling if they are one zone`);
+    this.#logger.warn(
+      `zones ${names} differ only in case: if they are the same zone, use one spelling`,
+    );
   }
 }
 

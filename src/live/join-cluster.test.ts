@@ -157,7 +157,7 @@ test('the error names the wrong option', async () => {
   await refuses(
     { name: 'a', tuning: 5 },
     'BAD_OPTION',
-    /^tuning: expected an object with options, not 5$/,
+    /^tuning: expected an options object, not 5$/,
   );
   await refuses({ name: 'a', bind: '127.0.0.1:99999' }, 'BAD_OPTION', /^bind: /);
   await refuses({ name: 'a', seeds: ['x:y:z'] }, 'BAD_OPTION', /^seeds\.0: .*x:y:z/);

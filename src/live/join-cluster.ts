@@ -22,7 +22,7 @@ import { liveClusterOf } from './live-cluster.ts';
  *
  * @typeParam C the contract: the names and types of your topics, messages, queries, keys and caches
  * @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or NO_SECRET if it cannot find its replicas
- * @throws HearsayError FOLDER_UNUSABLE, or any error of the overload that takes `name`
+ * @throws HearsayError FOLDER_UNUSABLE, or any error from the overload that takes `name`
  */
 export function joinCluster<C extends Contract<C> = never>(
   options?: DiscoveryOptions,

@@ -262,7 +262,9 @@ export class LiveCluster implements Platform {
     try {
       this.keys.readFileAgain();
     } catch (error) {
-      this.options.logger?.warn(`this node keeps its keys: ${(error as Error).message}`);
+      this.options.logger?.warn(
+        `this node is keeping its current keys: ${(error as Error).message}`,
+      );
     }
   }
 

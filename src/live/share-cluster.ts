@@ -11,9 +11,9 @@ import { sharedNode } from './shared-node.ts';
  * Joins the cluster once per process, and calls `setup` with it. Use it instead of `joinCluster` if
  * your framework loads a module more than once, as Next.js and Vite do.
  *
- * A later call with the same `key` removes the handlers, listeners, singletons and offers added by
- * the previous `setup`, then calls the new one. With NODE_ENV=production, the first one stays in
- * place. During a build, it neither joins nor calls `setup`.
+ * A later call with the same `key` removes the handlers, listeners, singletons and service
+ * offers added by the previous `setup`, then calls the new one. With NODE_ENV=production, the
+ * first one stays in place. During a build, it neither joins nor calls `setup`.
  *
  * @example
  * export const cluster = await shareCluster('mail', (cluster) => {
@@ -21,7 +21,7 @@ import { sharedNode } from './shared-node.ts';
  * });
  *
  * @param key identifies this `setup`; use a different key in each module
- * @throws HearsayError as for `joinCluster`, or whatever `setup` throws
+ * @throws HearsayError any error from `joinCluster`, or whatever `setup` throws
  */
 export function shareCluster<C extends Contract<C> = never>(
   key: string,

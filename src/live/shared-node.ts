@@ -73,7 +73,7 @@ export class SharedNode {
       if ((first === undefined) !== (later === undefined)) {
         throw badArgument(
           name,
-          `a process shares one node, but only some calls have this option: ${advice}`,
+          `all calls in a process share one node, but only some set this option: ${advice}`,
         );
       }
       if (name === 'referee' || JSON.stringify(first) === JSON.stringify(later)) continue;

@@ -31,7 +31,10 @@ export function replaceSigner(
   shared: ProcessSharedData,
 ): Signer {
   if (gate === undefined) {
-    throw new UsageError('BAD_IDENTITY', 'identity: this node started without one: restart it');
+    throw new UsageError(
+      'BAD_IDENTITY',
+      'identity: this node started without an identity: restart it to add one',
+    );
   }
   const { self } = node;
   checkIdentity(identity, self.name, env.wallMs);

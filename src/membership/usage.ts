@@ -7,7 +7,7 @@ import type { Parts } from './parts.ts';
 
 /** Counts of items in memory, and of items rejected because of a limit. */
 export interface ResourceCounts {
-  /** Known members in any status, limited by the size of the address table. */
+  /** Number of known members, whatever their status. Limited by the size of the address table. */
   readonly members: number;
   /** Members that are currently suspected. */
   readonly suspicions: number;
@@ -23,11 +23,11 @@ export interface ResourceCounts {
   readonly told: number;
   /** Members this node recently connected to over TCP; at most 4,096. */
   readonly dialled: number;
-  /** Item counts for the features in use. */
+  /** Number of items held in memory by each feature in use. */
   readonly parts: Readonly<Record<string, number>>;
   /** Items rejected since this instance started. */
   readonly turnedAway: {
-    /** Updates whose member start time is more than a day in the future. */
+    /** Updates about a member whose start time is more than a day in the future. */
     readonly starts: number;
     /** Updates about members that didn't fit in the address table. */
     readonly members: number;

@@ -79,7 +79,7 @@ export class MetricsGroup {
     const { cluster, warnOnce } = this.#live;
     const members = [cluster.name, ...this.#peers].sort();
     if (members.length > MEMBERS_MAX)
-      warnOnce(`metrics: a group shows only ${MEMBERS_MAX} members: make smaller groups`);
+      warnOnce(`metrics: a group reports at most ${MEMBERS_MAX} members: use smaller groups`);
     return members.slice(0, MEMBERS_MAX);
   }
 

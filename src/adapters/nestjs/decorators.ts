@@ -15,7 +15,7 @@ export interface ClusterJobOptions {
    * which must then be the same in all processes.
    */
   readonly timeZone?: string | undefined;
-  /** How long to wait for a process to be chosen, in ms. Default: as for `cluster.runOnce`. */
+  /** How long to wait for a process to be chosen, in ms. Default: same as `cluster.runOnce`. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -90,7 +90,7 @@ export function findWork(modules: ModulesContainer): Work[] {
       // An alias of a provider has the same instance.
       if (other !== undefined && (other.instance !== instance || other.key !== key)) {
         const places = `${other.instance.constructor.name} and in ${instance.constructor.name}`;
-        throw new UsageError('HANDLER_TAKEN', `${label} is in ${places}: ${TWICE}`);
+        throw new UsageError('HANDLER_TAKEN', `${label} is defined in ${places}: ${TWICE}`);
       }
       found.set(label, { ...mark, instance, key, run: (argument) => instance[key]!(argument) });
     }

@@ -23,7 +23,7 @@ export class ClusterIoAdapter extends IoAdapter {
    */
   constructor(app: INestApplicationContext, options: SocketAdapterOptions & IoAdapterOptions = {}) {
     if (typeof app?.get !== 'function')
-      throw badArgument('ClusterIoAdapter', 'pass the application');
+      throw badArgument('ClusterIoAdapter', 'pass the NestJS application');
     super(app, options);
     this.#cluster = app.get(Cluster);
     this.#options = options;

@@ -25,11 +25,13 @@ export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> 
 type Options = ShareOptions & Pick<CacheHandlerOptions, 'cacheBytesMax'>;
 
 /**
- * Class for the Next.js `cacheHandler` option. Through its static methods, it also works in
- * `cacheHandlers`.
+ * Class for the Next.js `cacheHandler` option. Its static methods let you use it in `cacheHandlers`
+ * too.
  */
 export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
-  /** Resolves to this process's node, or to undefined during a build or while it isn't joined. */
+  /**
+   * Resolves to this process's node, or to undefined during a build or while it's not in a cluster.
+   */
   getCluster(): Promise<Cluster | undefined>;
 }
 

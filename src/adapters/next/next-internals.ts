@@ -20,7 +20,7 @@ export function checkVersion(version: string | undefined, logger: Pick<Logger, '
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const advice = 'install Next.js 16.4 or newer';
   if (major < 16) {
-    throw badArgument('createCacheHandler', `Next.js ${version} has other handlers: ${advice}`);
+    throw badArgument('createCacheHandler', `Next.js ${version} is not supported: ${advice}`);
   }
   if (major === 16 && minor < 4)
     logger.warn(`hearsay/next: Next.js ${version} is untested: ${advice}`);

@@ -123,7 +123,10 @@ test('an exact store reports another window', async () => {
   await world.run(5000);
   await settle(a.increment('ada'));
   await Promise.all([world.run(1000), Promise.resolve(vi.advanceTimersByTime(100))]);
-  expect(warn).toHaveBeenCalledWith(expect.stringContaining('mixes windows'), expect.anything());
+  expect(warn).toHaveBeenCalledWith(
+    expect.stringContaining('mixes window lengths'),
+    expect.anything(),
+  );
 });
 
 test('a node that leaves sends all its counts', async () => {

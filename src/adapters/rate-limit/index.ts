@@ -182,7 +182,7 @@ function countAtOwner(cluster: Cluster, name: string, hits: SharedHits): Countin
 export function parseWindow(given: unknown, what = 'rateLimit: windowMs'): number {
   const ms = typeof given === 'string' ? Number(given) : given;
   if (typeof ms === 'number' && ms >= 1 && ms <= WINDOW_MS_MAX) return Math.ceil(ms);
-  const advice = `expected milliseconds from 1 to ${WINDOW_MS_MAX}, not ${String(given)}`;
+  const advice = `expected 1 to ${WINDOW_MS_MAX} ms, not ${String(given)}`;
   throw badArgument(what, advice);
 }
 

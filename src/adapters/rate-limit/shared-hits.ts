@@ -190,7 +190,7 @@ export class SharedHits {
   #warnOfWindow(from: string, windowMs: number): void {
     if (this.#windowMs === undefined || !this.#warnings.isFirst()) return;
     const { exact, name } = this.#options;
-    const effect = exact ? 'mixes windows' : 'shares no counts with one member';
+    const effect = exact ? 'mixes window lengths' : 'cannot share counts with a member';
     const problem = `${printable(from)} uses windowMs ${windowMs}, not ${this.#windowMs}`;
     const advice = 'give both the same window, or different names';
     const text = `store "${name}" ${effect}, because ${problem}: ${advice}`;

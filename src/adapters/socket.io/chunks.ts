@@ -12,7 +12,7 @@ export class MessageChunks {
   split(bytes: Buffer): Buffer[] {
     const count = Math.ceil(bytes.length / PART_BYTES);
     if (count > PARTS_MAX) {
-      const text = `a message of ${bytes.length} bytes exceeds 16 MB: send less at once`;
+      const text = `a message of ${bytes.length} bytes exceeds 16 MB: send smaller messages`;
       throw new HearsayError('MESSAGE_TOO_LARGE', text);
     }
     this.#lastId = (this.#lastId + 1) >>> 0;

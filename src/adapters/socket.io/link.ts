@@ -158,7 +158,7 @@ export class Link {
 
   #handleReply(arrived: unknown, lastSent: number): void {
     if (typeof arrived !== 'number') {
-      const text = `the server "${this.server}" runs release 0.1, and gets no messages`;
+      const text = `the server "${this.server}" runs release 0.1, so it cannot receive messages`;
       this.#host.report(new HearsayError('NO_HANDLER', `${text}: upgrade it`));
       return this.#host.expired(this.server);
     }
@@ -222,7 +222,7 @@ export class Link {
   #drop(isDropped: () => boolean): void {
     const dropped = this.#removeWhile(isDropped);
     if (dropped === 0 || !this.isCounted) return;
-    const text = `too many messages are queued for the server "${this.server}": emit less`;
+    const text = `too many messages are queued for the server "${this.server}": emit less often`;
     this.#host.report(new HearsayError('QUEUE_FULL', text, { cause: { dropped } }));
   }
 

@@ -43,7 +43,7 @@ export class Namespaces implements TransportListener {
       this.recovery = options ? new Recovery(options.maxDisconnectionDuration, this) : undefined;
     } else if (io !== this.#io) {
       const advice = 'call createAdapter for each server, with its own "name" option';
-      throw new UsageError('HANDLER_TAKEN', `socket.io: this adapter is in use: ${advice}`);
+      throw new UsageError('HANDLER_TAKEN', `socket.io: this adapter is already in use: ${advice}`);
     }
     const known = this.#byName.get(name);
     if (known !== undefined) {

@@ -15,7 +15,7 @@ export function throttledWarning(): (error: HearsayError) => void {
       return;
     }
     byCode.set(code, { count: 0, message });
-    const text = count === 1 ? message : `${count} messages are affected, last: ${message}`;
+    const text = count === 1 ? message : `${count} messages affected; the latest: ${message}`;
     process.emitWarning(`hearsay/socket.io: ${printable(text)}`, { code });
     setTimeout(warn, WARNING_INTERVAL_MS, code).unref();
   };

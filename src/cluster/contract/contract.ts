@@ -17,7 +17,7 @@ export type Contract<C> = {
     ? Values<C[S], S extends 'caches' ? Cacheable : never>
     : S extends CallSection
       ? Calls<C[S]>
-      : Refused<'a contract has topics, messages, queries, state, map and caches'>;
+      : Refused<'a contract may only have topics, messages, queries, state, map and caches'>;
 };
 
 /** Non-JSON types that a cache preserves. A Buffer comes back as its `toJSON` result. */

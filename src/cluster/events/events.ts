@@ -10,9 +10,9 @@ export type ClusterEvent =
   /** A known member is back: it has `restarted`, or has `returned` without a restart. */
   | {
       readonly type: 'member-rejoined';
-      /** The member as it is now. */
+      /** The member's current details. */
       readonly member: Member;
-      /** The member as it was before this event. */
+      /** The member's details before this event. */
       readonly before: Member;
       /** Whether the member restarted while it was away. */
       readonly why: 'restarted' | 'returned';
@@ -22,13 +22,13 @@ export type ClusterEvent =
    */
   | {
       readonly type: 'member-suspected';
-      /** The member as it is now. */
+      /** The member's current details. */
       readonly member: Member;
       /** Name of the latest member to suspect it. `accusers` lists them all, with their reasons. */
       readonly accuser: string;
       /**
-       * The members whose probes failed, and how. Empty while this node double-checks a reported
-       * failure.
+       * The members whose probes failed, and how. Empty while this node verifies a failure reported
+       * by another member.
        */
       readonly accusers: readonly Accusation[];
       /** This node's failed probe; undefined if another member reported the suspicion. */
@@ -39,24 +39,24 @@ export type ClusterEvent =
   /** A suspected member has refuted the suspicion, so it's alive. */
   | {
       readonly type: 'member-refuted';
-      /** The member as it is now. */
+      /** The member's current details. */
       readonly member: Member;
-      /** The member as it was before this event. */
+      /** The member's details before this event. */
       readonly before: Member;
       /** How long this node suspected the member, in ms. */
       readonly afterMs: number;
     }
-  /** The address, TCP reachability or tags of a member have changed. */
+  /** A member's address, TCP reachability or tags have changed. */
   | {
       readonly type: 'member-updated';
-      /** The member as it is now. */
+      /** The member's current details. */
       readonly member: Member;
-      /** The member as it was before this event. */
+      /** The member's details before this event. */
       readonly before: Member;
       /** The fields of the member that have changed. */
       readonly changed: readonly ('address' | 'streams' | 'tags')[];
     }
-  /** TCP connections to (`out`) or from (`in`) other members are blocked, or work again. */
+  /** TCP connections to (`out`) or from (`in`) other members are blocked, or are working again. */
   | {
       readonly type: 'streams-blocked';
       /** True when the problem starts, and false when it ends. */
@@ -94,7 +94,7 @@ export type ClusterEvent =
    */
   | {
       readonly type: 'value-refused';
-      /** Member whose state has the key; undefined for the map. */
+      /** Member whose state contains the key; undefined for the map. */
       readonly name: string | undefined;
       /** Key of the rejected write. */
       readonly key: string;

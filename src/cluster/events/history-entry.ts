@@ -6,7 +6,7 @@ import type { Tags } from '../../membership/members/member-info.ts';
 export type HistoryEntry = {
   /** Time on the node that recorded it, in ms since 1970. */
   readonly at: number;
-  /** `nodeId` of the instance. */
+  /** The member's `nodeId` at the time, which changes on every restart. */
   readonly life: NodeId;
 } & HistoryEvent;
 

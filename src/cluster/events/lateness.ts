@@ -51,7 +51,7 @@ export class Lateness {
     this.#unreported = NO_PAUSES;
     const blocked = `the event loop was blocked for ${secondsText(ms)}`;
     if (count === 1) this.#warn(`${blocked}: ${PAUSE_ADVICE}`);
-    else this.#warn(`${SHORT}: ${blocked} in ${count} pauses: ${SHORT_ADVICE}`);
+    else this.#warn(`${SHORT}: ${blocked} across ${count} pauses: ${SHORT_ADVICE}`);
   }
 
   /** Reports the rest, because no further interval ends. */

@@ -26,5 +26,5 @@ test('a listener that is no function is reported like one that throws', () => {
     (text) => logged.push(text),
   );
   errors.add('map-changed', undefined, 'not a function');
-  expect(logged).toEqual(['a listener of map-changed threw: not a function']);
+  expect(logged).toEqual(['a listener for map-changed threw: not a function']);
 });

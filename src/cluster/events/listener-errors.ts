@@ -35,7 +35,7 @@ export class ListenerErrors {
     const limit = this.#limits.get(key) ?? new ReportLimit(REPORT_INTERVAL_MS);
     this.#limits.set(key, limit);
     const count = limit.add(this.#now());
-    const thrower = type.startsWith('the ') ? type : `a listener of ${type}`;
+    const thrower = type.startsWith('the ') ? type : `a listener for ${type}`;
     if (count > 0) this.#log(`${thrower} threw: ${describeError(error)}`, count, isFirst);
     this.#onError?.(type, error);
   }

@@ -55,7 +55,8 @@ test.each<[string, ClusterEvent]>([
     { type: 'accused', status: 'suspect', accusers: accusers.slice(0, 1), health: 2 },
   ],
   [
-    'warn offline or paused for at least 60 min: member list cleared, rejoining',
+    'warn this node was offline or paused for at least 60 min, ' +
+      'so it cleared its member list and is rejoining',
     { type: 'slept', forMs: 3_600_000, forgotten: 2 },
   ],
   [

@@ -101,11 +101,16 @@ function eventText(event: ClusterEvent, local?: LocalNode): string {
       return 'this node knows of no other live members';
     case 'slept': {
       const minutes = Math.round(event.forMs / 60_000);
-      return `offline or paused for at least ${minutes} min: member list cleared, rejoining`;
+      return (
+        `this node was offline or paused for at least ${minutes} min, ` +
+        'so it cleared its member list and is rejoining'
+      );
     }
     case 'streams-blocked': {
       const direction = event.direction === 'out' ? 'to' : 'from';
-      const result = event.blocked ? 'are blocked: open the port for TCP as well' : 'work again';
+      const result = event.blocked
+        ? 'are blocked: open the port for TCP as well'
+        : 'are working again';
       return `TCP connections ${direction} other members ${result}`;
     }
     case 'packets-blocked':
@@ -171,7 +176,7 @@ function clockText(event: Extract<ClusterEvent, { type: 'stamp-refused' }>): str
   const { own, source, count, key, aheadMs } = event;
   const ahead = `is ${secondsText(aheadMs)} ahead: correct it`;
   return own
-    ? `${source} rejected ${count} map writes from this node (last key: ${key}): its ` +
+    ? `${source} rejected ${count} map writes from this node (last key: ${key}): this node's ` +
         `clock ${ahead}`
     : `rejected ${count} map writes from ${source} (last key: ${key}): the writer's clock ${ahead}`;
 }
@@ -212,7 +217,7 @@ const KEYS_LISTED = 5;
 const ACCUSATIONS: Readonly<Record<Accusation['met'], string>> = {
   silence: 'no reply to',
   refused: 'refused a connection from',
-  gone: 'answered as another instance to',
+  gone: 'another instance answered',
 };
 const RESULTS: Readonly<Record<ProbePath['stream'] | 'unanswered', string>> = {
   silence: 'got no reply',

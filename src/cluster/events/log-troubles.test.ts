@@ -31,10 +31,10 @@ test.for(['interval', 'stop'])('later blocks and gaps are logged as sums at the 
   if (end === 'stop') events.dispatch({ type: 'instance-ended' });
   else for (const run of Array.from(timers)) if (timers.delete(run)) run();
   const expected = [
-    /5 to 9 of member a:/,
+    /5 to 9 from member a:/,
     /1\.5 s:/,
-    /3 gaps with 15 events/,
-    /4\.5 s in 3 pauses/,
+    /3 gaps \(15 events in all\)/,
+    /4\.5 s across 3 pauses/,
   ];
   expect(lines).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
   events.dispatch({ type: 'instance-ended' });

@@ -42,7 +42,7 @@ export function logTroubles(
     joinedMs.setNewest(member.name, platform.now());
   });
   events.on('mail-dropped', ({ name }) => {
-    const text = `member ${name} is receiving writes too slowly, so it will catch up in a sync`;
+    const text = `member ${name} is receiving writes too slowly, so it will catch up by syncing`;
     if (platform.now() - (joinedMs.get(name) ?? -Infinity) < START_MS) logger.info(text);
     else logTimeout(`${text}: check its CPU, listeners and network`);
   });
@@ -85,7 +85,8 @@ export function logGaps(
     cancel?.();
     cancel = gaps && platform.after(REPORT_INTERVAL_MS, report);
     if (gaps === undefined) return;
-    const all = gaps.count === 1 ? '' : `, the last of ${gaps.count} gaps with ${gaps.sum} events`;
+    const all =
+      gaps.count === 1 ? '' : `, the last of ${gaps.count} gaps (${gaps.sum} events in all)`;
     const why = 'this node was too slow or cut off, or the publisher has failed';
     logger.warn(`missed events ${gaps.last}${all}: ${why}`);
   };
@@ -96,7 +97,7 @@ export function logGaps(
   });
   events.on('events-missed', ({ from, origin, replayed, to }) => {
     if (replayed || !hasListened()) return;
-    const last = `${from} to ${to} of member ${origin.name}`;
+    const last = `${from} to ${to} from member ${origin.name}`;
     held = { last, sum: (held?.sum ?? 0) + to - from + 1, count: (held?.count ?? 0) + 1 };
     if (cancel === undefined) report();
   });
@@ -110,7 +111,7 @@ const LAGS: Readonly<Record<ReceiverLags['why'], string>> = {
     'is consuming events too slowly or was offline, and has been left behind: this node keeps ' +
     'at most 32 MiB of its own events (or `tuning.eventBytesMax`, if lower), so that member ' +
     'will see a gap; check its CPU, listeners and network',
-  'no-channel': 'will see a gap instead of each event above 63 KiB: leave `tuning.channels` on',
+  'no-channel': 'will miss all events larger than 63 KiB: leave `tuning.channels` on',
   'no-tcp':
     'keeps requesting an event that never reaches it, which blocks later events from that ' +
     'publisher: check that the TCP port is open between the two nodes, and that full-size ' +
@@ -138,13 +139,13 @@ export function unusedKeysText(event: Extract<HearsayEvent, { type: 'map-keys-un
 
 const UNUSED_KEYS: Readonly<Record<UnusedCause, string>> = {
   unsigned:
-    'set aside, because they are not signed and the role of this node may not write them: ' +
-    'give a node with this data a role that may',
+    'set aside, because they are not signed and the role of this node cannot write them: ' +
+    'assign a role with write access to a node that has this data',
   untrusted:
     'set aside, because this node does not trust the writer: ' +
     'trust its key or authority to get them back, or revoke it to remove them',
-  future: 'set aside, because they were written in the future: check the clocks, and restart',
-  revoked: 'removed, because the key or authority of the writer is revoked',
+  future: 'set aside, because their timestamps are in the future: check the clocks, and restart',
+  revoked: 'removed, because the key or authority of the writer has been revoked',
   stale:
     'removed, because this node was away for longer than `tombstoneMs` ' +
     'and the other members do not have them',

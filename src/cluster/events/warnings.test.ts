@@ -43,8 +43,8 @@ test.for([true, false])(
     starve(150_000, () => warnings.showTimeout('check the pool'));
     const expected = [
       /blocked for 1\.5 s:/,
-      /short of CPU.* in 19 pauses/,
-      /short of CPU.* in 20 pauses/,
+      /short of CPU.* across 19 pauses/,
+      /short of CPU.* across 20 pauses/,
     ];
     expect(warned).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
     expect(told).toHaveLength(hasLogger ? 50 : 0);

@@ -265,7 +265,7 @@ test('a slow name does not delay the other seeds, and the error mentions it', as
   expect(state.reseeds).toEqual([second]);
   expire();
   expect(await outcome).toContain(
-    `${second} has not answered yet, ${first} is not resolved yet; check that`,
+    `${second} has not answered yet, ${first} has not been resolved yet; check that`,
   );
 });
 

@@ -14,7 +14,7 @@ export function checkReturnedSeeds(result: unknown): readonly string[] {
   if (result.length > SEEDS_MAX) return refuse(`more than ${SEEDS_MAX} seeds`);
   return Array.from(result, (seed: unknown) => {
     const isSeed = typeof seed === 'string' && (parseSeed(seed)?.type ?? 'file') !== 'file';
-    return isSeed ? seed : refuse(`a list with ${shown(seed)}`);
+    return isSeed ? seed : refuse(`a list containing ${shown(seed)}`);
   });
 }
 

@@ -84,9 +84,9 @@ test('a plain function whose seeds do not answer fails like a list', async () =>
 test.each([
   ['undefined', () => undefined],
   ['"10.0.0.2"', () => '10.0.0.2'],
-  ['a list with an object', () => [{ address: B }]],
-  ['a list with "a b:c"', () => ['a b:c']],
-  ['a list with "file:seeds"', () => ['file:seeds']],
+  ['a list containing an object', () => [{ address: B }]],
+  ['a list containing "a b:c"', () => ['a b:c']],
+  ['a list containing "file:seeds"', () => ['file:seeds']],
   ['more than', () => Array.from({ length: 10_001 }, () => B)],
   ['did not return', Object.assign(() => [B], { expiryMs: 30_000 })],
 ])('garbage ends the join at once, even with retry: %s', async (word, seeds) => {

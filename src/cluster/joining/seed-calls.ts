@@ -202,7 +202,7 @@ export class SeedCalls {
   #handleSuccess(tookMs: number, limitMs: number): void {
     if (this.#list !== undefined && tookMs > LIST_AGE_MS_MAX) {
       const limit = `locks need its result within ${limitMs / 1000} s`;
-      const what = `took ${Math.round(tookMs / 1000)} s, and ${limit}`;
+      const what = `took ${Math.round(tookMs / 1000)} s, but ${limit}`;
       return this.#warn(seedsError(what, SLOW_ADVICE).message);
     }
     if (this.#hasWarned) this.#options.logger.info('seeds: the function is working again');

@@ -110,7 +110,7 @@ export class SeedDiagnosis {
     const advertised = isRefused ? event.by : event.isSender ? event.from : undefined;
     if (advertised === undefined) return;
     const seed = this.#contactedAt.get(event.nodeId) ?? advertised;
-    const what = isRefused ? PROBLEMS.IDENTITY_REFUSED : 'is refused by this node';
+    const what = isRefused ? PROBLEMS.IDENTITY_REFUSED : 'is rejected by this node';
     this.#noteProblem(seed, 'IDENTITY_REFUSED', `${what}: ${IDENTITY_FAULTS[event.fault]}`);
   }
 
@@ -147,7 +147,7 @@ export class SeedDiagnosis {
     const seeds = this.#otherSeeds();
     const parts = seeds.slice(0, SEEDS_LISTED).map((seed) => {
       const isPending = this.#attempt.addresses().includes(seed) || this.#attempt.isResolved(seed);
-      const state = isPending ? 'has not answered yet' : 'is not resolved yet';
+      const state = isPending ? 'has not answered yet' : 'has not been resolved yet';
       return `${seed} ${this.#problems.get(seed)?.why ?? state}`;
     });
     if (seeds.length > SEEDS_LISTED) parts.push(`and ${seeds.length - SEEDS_LISTED} more`);

@@ -17,7 +17,7 @@ export const PROBLEMS = {
     'closes TCP connections without a reply: a proxy or node is slow, or it uses TLS and ' +
     'this node does not',
   TLS_REFUSED: 'cannot be used',
-  IDENTITY_REFUSED: 'refuses this node',
+  IDENTITY_REFUSED: 'rejects this node',
   WRONG_KEY: 'has a different key, or no key',
   WRONG_CLUSTER: 'belongs to another cluster',
 };
@@ -66,7 +66,7 @@ export function adviceForSeeds(
 /** Returns the advice if no seed has an address that this node can use. */
 export function adviceForNames(problems: readonly SeedProblem[]): string {
   return problems.some(({ why }) => why.includes('`bind`'))
-    ? 'set `bind` to an address of their IP family: 0.0.0.0 is IPv4, and [::] is IPv6'
+    ? 'set `bind` to an address in the same IP family: 0.0.0.0 is IPv4, and [::] is IPv6'
     : 'fix these names, or the DNS server or file that defines them';
 }
 

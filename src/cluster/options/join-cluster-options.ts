@@ -72,9 +72,9 @@ export interface JoinClusterOptions {
   /** `tcp` sends all packets over TCP, for networks that block UDP. Default: `udp`. */
   readonly transport?: 'udp' | 'tcp' | undefined;
   /**
-   * Members to join: `host:port`, `[ipv6]:port`, `srv:_gossip._tcp.example` or `file:/path`. The
-   * default port is 7946. Without seeds, the node starts a new cluster. `joinCluster` also accepts
-   * a function that returns them.
+   * Addresses to join through: `host:port`, `[ipv6]:port`, `srv:_gossip._tcp.example` or
+   * `file:/path`. The default port is 7946. Without seeds, the node starts a new cluster.
+   * `joinCluster` also accepts a function that returns them.
    */
   readonly seeds?: readonly string[] | undefined;
   /**

@@ -56,7 +56,7 @@ export function checkOptions(given: NamedOptions): CheckedOptions {
   if (tuning?.zoneRelays !== undefined && tuning.zones === undefined) {
     throw new UsageError(
       'BAD_OPTION',
-      'zoneRelays: zones are off: turn them on, or remove this option',
+      'zoneRelays: requires zones: turn them on, or remove this option',
     );
   }
   const publicBind = [bind].flat().find((text) => !isLoopback(hostOf(text)));

@@ -16,8 +16,8 @@ export interface Referee {
   read(request: RefereeRequest): PromiseLike<RefereeAnswer>;
   /**
    * Stores `text` if the record still has this `version`, or if there's no record and `version` is
-   * undefined. If several calls pass the same version, at most one succeeds. The others return no
-   * `record`.
+   * undefined. If several calls pass the same version, at most one succeeds. The others return an
+   * undefined `record`.
    */
   replace(request: RefereeRequest & RefereeChange): PromiseLike<RefereeAnswer>;
   /** Discovers the other processes, unless the node has its own seeds. */
@@ -60,7 +60,9 @@ export interface OwnAnswer extends RefereeAnswer {
 export interface RefereeRecord {
   /** The string from the last write, unchanged. */
   readonly text: string;
-  /** Changes on every write. Never reuse a version for different text, even after a deletion. */
+  /**
+   * Changes on every write. Never reuse a version for a different string, even after a deletion.
+   */
   readonly version: string;
 }
 

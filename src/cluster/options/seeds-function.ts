@@ -26,7 +26,8 @@ export interface SeedsFunction {
   /**
    * Declares that the result lists every process, which enables locks. Each call must first store
    * `address` under `id` with this TTL, then return the addresses of all unexpired entries. Both
-   * steps must use the same store, never a replica or a cache. In ms, at least 10,000.
+   * steps must use the same store, never a replica or a cache. The value is in ms and must be at
+   * least 10,000.
    */
   readonly expiryMs?: number | undefined;
   /** Removes the entry for `id`. Called after the node has closed its sockets. */

@@ -171,7 +171,7 @@ export function settingsObject<S extends z.core.$ZodLooseShape>(shape: S) {
     error: (issue) =>
       issue.code === 'unrecognized_keys'
         ? issue.keys.map((key) => unknownNameText(key, names)).join('; ')
-        : instead('an object with options').error(issue),
+        : instead('an options object').error(issue),
   });
 }
 

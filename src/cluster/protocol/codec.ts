@@ -78,7 +78,7 @@ export const FEATURE_TYPES: (HearsayMessage['type'] | undefined)[] = [];
 for (const codec of CODECS) {
   for (const [type, number] of Object.entries(codec.numbers)) {
     const isTaken = number === EXTENDED_TYPE || (MEMBERSHIP_TYPES[number] ?? FEATURE_TYPES[number]);
-    assert(!isTaken, `the number of the message ${type} is taken`);
+    assert(!isTaken, `the number for message ${type} is taken`);
     CODEC_BY_TYPE.set(type, codec);
     FEATURE_TYPES[number] = type as HearsayMessage['type'];
   }

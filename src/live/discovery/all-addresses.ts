@@ -21,7 +21,8 @@ export function withAllAddresses(
       const all = await askServers(name, families);
       // The system does not tell which search domain it has used, but its addresses do.
       const shared = some.filter((address) => all.includes(address));
-      if (shared.length <= some.length / 2) throw new Error(`${name} is another name`);
+      if (shared.length <= some.length / 2)
+        throw new Error(`${name} resolves to different addresses`);
       return [...new Set([...some, ...all])];
     };
     const domains = searchDomains(await readFile(configFile, 'utf8').catch(() => ''));

@@ -82,7 +82,8 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
     return { ...network, seeds: [], why: `${referee} is ${hasRefereeSeeds ? 'given' : 'set'}` };
   }
   if (platform !== undefined) {
-    if (name !== undefined) return { ...network, seeds: [name], why: `this is ${platform.name}` };
+    if (name !== undefined)
+      return { ...network, seeds: [name], why: `it runs on ${platform.name}` };
     throw new UsageError(
       'NO_DISCOVERY',
       `on ${platform.name} this process cannot find its replicas: set HEARSAY_SECRET, and ` +

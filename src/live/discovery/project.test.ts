@@ -31,7 +31,7 @@ const [SHOP, API] = ['{"name":"shop"}', '{"name":"api"}'];
 
 test.for<[string, Files, string]>([
   ['s/src s/jobs', { 's/': `\uFEFF${SHOP}` }, 'byte order mark'],
-  ['s/src s/jobs', { 's/': '{"name":"shop",}' }, 'not JSON'],
+  ['s/src s/jobs', { 's/': '{"name":"shop",}' }, 'not valid UTF-8 JSON'],
   ['s/src s', { 's/package.json/x': '' }, 'EISDIR'],
   ['s s/.next/standalone', { 's/': SHOP, 's/.next/standalone/': SHOP }, 'standalone has'],
   ['s/jobs s/functions', { 's/': SHOP, 's/functions/': API }, 'functions has'],

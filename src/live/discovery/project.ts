@@ -19,7 +19,7 @@ export function relationOf(a: Application, b: Application): string | undefined {
     if (relation !== undefined) return relation;
   }
   if (!areReleases(a, b)) return undefined;
-  return `both are releases of ${a.name}, but not behind a link named current`;
+  return `both are releases of ${a.name}, but are not deployed through a symlink named current`;
 }
 
 /** @param folder has both applications, or is the root of one */
@@ -59,8 +59,8 @@ function foldersAround(root: string): string[] {
 function faultOf(file: string): string {
   try {
     const hasMark = fs.readFileSync(file, 'utf8').startsWith('\uFEFF');
-    const fault = hasMark ? 'starts with a byte order mark' : 'is not JSON in UTF-8';
-    return `is ignored, as it ${fault}`;
+    const fault = hasMark ? 'starts with a byte order mark' : 'is not valid UTF-8 JSON';
+    return `is ignored because it ${fault}`;
   } catch (error) {
     return `cannot be read (${(error as NodeJS.ErrnoException).code})`;
   }

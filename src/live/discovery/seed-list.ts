@@ -98,7 +98,7 @@ class ResolvedList implements ProcessList {
     const { ownsPort, place } = this.#node;
     if (failure !== undefined) return unresolvedText(failure);
     if (tookMs > AGE_MS_MAX / 2) {
-      const limit = `locks need it within ${AGE_MS_MAX / 2} ms: check the DNS server`;
+      const limit = `locks need the result within ${AGE_MS_MAX / 2} ms: check the DNS server`;
       return `resolving ${names} takes ${Math.round(tookMs)} ms, but ${limit}`;
     }
     if (place === undefined || !ownsPort || this.#lookup.shows(place)) return undefined;
@@ -140,7 +140,7 @@ function literalAddress(text: string): Address | undefined {
 }
 
 const NO_SEEDS =
-  'this node has no seeds, so it cannot know all processes: use the same `seeds` on every ' +
+  'this node has no seeds, so it cannot discover all processes: use the same `seeds` on every ' +
   'member, including the first, or call joinCluster without `name`';
 const AGE_MS_MAX = SETTLE_MARGIN_MS / 2;
 /** A poll and its vote share one lookup. */

@@ -90,7 +90,7 @@ test('a file has one seed in each line and is read again each time', async () =>
     unresolved: [{ seed: `file:${path}`, why: 'nowhere.internal cannot be resolved (ENOTFOUND)' }],
   });
   await writeFile(path, '# none\n');
-  expect((await own.resolve([`file:${path}`])).unresolved[0]?.why).toBe('contains no seed');
+  expect((await own.resolve([`file:${path}`])).unresolved[0]?.why).toBe('contains no seeds');
   expect((await own.resolve([`file:${path}.missing`])).unresolved[0]?.why).toMatch(/ENOENT/);
   expect(own.lastKnown([`file:${path}`])).toEqual(['10.0.0.9:7946']);
 });

@@ -70,7 +70,7 @@ async function resolveSeed(
   onFound: OnFound,
 ): Promise<ResolvedSeed> {
   const seed = parseSeed(text);
-  if (seed === undefined) return { addresses: [], why: 'is not host:port' };
+  if (seed === undefined) return { addresses: [], why: 'is not in host:port format' };
   try {
     if (seed.type === 'file') return await resolveFile(seed.path, options, onFound);
     const addresses = await resolve(seed, options, onFound);
@@ -149,6 +149,6 @@ async function resolveFile(
     .filter((line) => parseSeed(line)?.type !== 'file');
   const { addresses, unresolved } = await new Seeds(options).resolve(lines, onFound);
   const parts = unresolved.map(({ seed, why }) => `${seed} ${why}`);
-  if (lines.length === 0) parts.push('contains no seed');
+  if (lines.length === 0) parts.push('contains no seeds');
   return { addresses, why: parts.length === 0 ? undefined : parts.join(', ') };
 }

@@ -143,7 +143,7 @@ export function whyUnused(
   if (readers === 'discovering' || kind === 'network') return undefined;
   return (
     'this node looks for the others only on this machine: ' +
-    'remove the variable, or set HEARSAY_JOIN or a referee for several machines'
+    'remove the variable, or set HEARSAY_JOIN or a referee to use several machines'
   );
 }
 

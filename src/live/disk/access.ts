@@ -23,9 +23,9 @@ export function refusalText(error: unknown, folder: string): string | undefined 
   if (['EACCES', 'EPERM'].includes(codeOf(error))) return ownerText(path, folder);
   if (codeOf(error) !== 'ERR_ACCESS_DENIED') return undefined;
   return resource
-    ? `node --permission forbids ${resource}: create ${folder}, and pass it to --allow-fs-read ` +
-        'and --allow-fs-write'
-    : 'node --permission forbids a required call: run without that flag';
+    ? `node --permission denies access to ${resource}: create ${folder}, and pass it to ` +
+        '--allow-fs-read and --allow-fs-write'
+    : 'node --permission blocks a required call: run without that flag';
 }
 
 /** Names another user who owns the path, or the nearest visible folder above it. */

@@ -6,10 +6,15 @@ import { lockNamesIn } from './lock-socket.ts';
 import { ownerText, refusalText } from './access.ts';
 
 export function takenError(path: string): HearsayError {
-  const text = `data directory ${path} is in use by another process: stop it or choose another`;
+  const text =
+    `data directory ${path} is in use by another process: ` +
+    'stop that process or choose another directory';
   // The socket of another user cannot be asked whether its process has ended.
   const [owner] = lockNamesIn(path).flatMap((name) => ownerText(join(path, name), path) ?? []);
-  return new HearsayError('DATA_DIR_TAKEN', owner ? `${text}. It may have exited: ${owner}` : text);
+  return new HearsayError(
+    'DATA_DIR_TAKEN',
+    owner ? `${text}. That process may have exited: ${owner}` : text,
+  );
 }
 
 export function unusableError(path: string, cause: unknown): HearsayError {
@@ -22,8 +27,8 @@ export function unusableError(path: string, cause: unknown): HearsayError {
 export function lostValueText(path: string, hash: string, isDamaged: boolean): string {
   const what = isDamaged ? 'is damaged and was renamed' : 'is missing';
   return (
-    `data directory ${path}: the large value values/${hash} ${what}; this node asks the ` +
-    'other members for it, and deletes a key of its own state after a minute without it'
+    `data directory ${path}: the large value values/${hash} ${what}; this node will fetch it ` +
+    'from other members, and if that fails for a minute, delete its own state keys that use it'
   );
 }
 
@@ -33,10 +38,10 @@ export function damagedLogText(
   { file, deleted }: ReturnType<typeof saveDamagedLog>,
 ): string {
   const deletedText =
-    deleted.length === 0 ? '' : `, and the oldest was deleted (${deleted.join(', ')})`;
+    deleted.length === 0 ? '' : `, and the oldest such file was deleted (${deleted.join(', ')})`;
   return (
     `data directory ${path}: the last ${damaged.length} bytes of the log are damaged and ` +
-    `were moved to ${file}${deletedText}; the ${records.length} records before them are used`
+    `were moved to ${file}${deletedText}; the ${records.length} records before them were kept`
   );
 }
 
@@ -44,10 +49,10 @@ const REMEDIES: Readonly<Record<string, string>> = {
   ENOENT: 'the directory cannot be created; choose another path',
   EACCES: 'give this user read and write access',
   EPERM: 'give this user read and write access',
-  EROFS: 'the disk is read-only; mount it read-write or choose another',
+  EROFS: 'the disk is read-only; mount it read-write or choose another path',
   ENOSPC: 'the disk is full; free some space',
   EDQUOT: 'the disk quota is exceeded; free some space',
-  EISDIR: 'it contains a directory in place of a file; choose another path',
+  EISDIR: 'it contains a directory where a file is expected; choose another path',
   ENOTDIR: 'this is not a directory; choose another path',
   EIO: 'the disk has failed; replace it',
 };

@@ -28,7 +28,7 @@ export function savedName(path: string): string | undefined {
 /** Rejects the log of a newer version. */
 export function checkVersion(path: string, { version = 0 }: LogContents): void {
   if (version <= SIGNED_VERSION) return;
-  const text = `its log has version ${version}: use a newer version of hearsay`;
+  const text = `its log uses format version ${version}: use a newer version of hearsay`;
   throw new HearsayError('DATA_DIR_UNUSABLE', `data directory ${path}: ${text}`);
 }
 
@@ -41,7 +41,7 @@ export function checkOwner(path: string, log: LogContents, expected: Owner): voi
   throw new UsageError(
     'DATA_DIR_FOREIGN',
     `data directory ${path} belongs to node "${name}" of cluster "${cluster}", not to ` +
-      `"${expected.name}" of "${expected.cluster}": use these names, or choose another directory`,
+      `"${expected.name}" of "${expected.cluster}": use those names, or choose another directory`,
   );
 }
 

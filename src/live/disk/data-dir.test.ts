@@ -140,7 +140,8 @@ test('a damaged log is read up to the damage, and the rest is moved to a file', 
       try {
         dir = await dataDir();
       } catch (error) {
-        expect(String(error)).toContain('its log has version'); // The damage changed the version.
+        // The damage changed the version.
+        expect(String(error)).toContain('its log uses format version');
         return;
       }
       const read = texts(dir.records);
@@ -176,7 +177,9 @@ test('after many incomplete writes the ten newest damaged parts are kept', async
   expect(kept).toEqual(Array.from({ length: 10 }, (_, i) => `torn ${i + 16}`));
   expect(damage).toHaveLength(25);
   expect(damage[9]).not.toContain('the oldest');
-  expect(damage[24]).toContain(`the oldest was deleted (${join(folder, 'log.damaged-15')});`);
+  expect(damage[24]).toContain(
+    `the oldest such file was deleted (${join(folder, 'log.damaged-15')});`,
+  );
 });
 
 test('a log that has grown is compacted, and records saved meanwhile follow', async () => {
@@ -254,7 +257,7 @@ test('a disk that does not answer counts as failed, and leaving does not wait fo
   dir.append(new Uint8Array(60_000), false);
   await vi.waitFor(() => expect(answers).toHaveLength(1), WAIT);
   await vi.advanceTimersByTimeAsync(60_000);
-  expect(blocked).toEqual([expect.stringMatching(/no answer for 10 s/)]);
+  expect(blocked).toEqual([expect.stringMatching(/not responded for 10 s/)]);
   expect(answers).toHaveLength(1); // No further attempt while the first one waits.
   stalled.mockRestore();
   answers[0]!();

@@ -233,7 +233,7 @@ export class DataDir {
   /** Runs a long write without blocking the process. One runs at a time. */
   #startTask(task: () => Promise<void>): void {
     const run = async (): Promise<void> => {
-      const stalled = new Error(`no answer for ${STALL_MS / 1000} s`);
+      const stalled = new Error(`the disk has not responded for ${STALL_MS / 1000} s`);
       this.#stallTimer = new StallTimer(STALL_MS, () => this.#handleWriteError(stalled));
       try {
         await task();

@@ -18,7 +18,7 @@ interface ShortPath {
 /** Throws system errors. */
 export function shortPathTo(path: string, platform: NodeJS.Platform): ShortPath {
   if (Buffer.byteLength(path) <= bytesMax(platform)) return { path, release: () => {} };
-  if (excessBytes(path, platform) > 0) throw new Error(`the name of ${path} is too long`);
+  if (excessBytes(path, platform) > 0) throw new Error(`the file name in ${path} is too long`);
   const link = drawLink(dirname(path));
   try {
     makeFolder(dirname(link));
@@ -26,7 +26,7 @@ export function shortPathTo(path: string, platform: NodeJS.Platform): ShortPath 
     fs.chmodSync(dirname(link), 0o700); // The umask for a socket is too strict for a folder.
     fs.symlinkSync(resolve(dirname(path)), link);
   } catch (cause) {
-    const text = `a socket with such a long path needs a link in ${dirname(link)}`;
+    const text = `the socket path is so long that it needs a symlink in ${dirname(link)}`;
     throw new Error(`${text}: ${(cause as Error).message}`, { cause });
   }
   return { path: `${link}/${basename(path)}`, release: () => removeLink(link) };

@@ -135,7 +135,7 @@ test('a value file that does not match its hash is renamed and reported', async 
   expect(words(again.records, values)).toEqual(['V0', 'x']);
   expect(damage).toHaveLength(13);
   expect(damage[0]).toMatch(/large value values\/[0-9a-f]{64} is damaged and was renamed/);
-  expect(damage.at(-1)).toMatch(/is missing; this node asks the other members for it/);
+  expect(damage.at(-1)).toMatch(/is missing; this node will fetch it from other members/);
   expect(files().filter((name) => name.endsWith('.damaged'))).toHaveLength(10);
   again.append(values[1]!, false); // Another member has sent it again.
   await close(again);

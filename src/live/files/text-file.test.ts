@@ -38,7 +38,7 @@ test('an unusable file is refused with the reason', async () => {
   expect(await refusal(Buffer.from(`a\n${TEXT}`, 'latin1'))).toMatch(
     /^FILE:2:8: .*Latin-1.*UTF-8$/,
   );
-  expect(await refusal(Uint8Array.of(0xff, 0xfe, 65))).toMatch(/^FILE is damaged UTF-16/);
+  expect(await refusal(Uint8Array.of(0xff, 0xfe, 65))).toMatch(/^FILE contains invalid UTF-16/);
   expect(await refusal('a\0b')).toMatch(/^FILE is not a text file/);
   expect(await refusal('x'.repeat(2 ** 21))).toMatch(/^FILE .*1 MB/);
   expect(await refusal('12345', 4)).toMatch(/^FILE is larger than/);

@@ -97,7 +97,8 @@ export function readOption<T>(option: string, path: string, read: (path: string)
 
 /** @throws UsageError BAD_OPTION */
 export function checkPathGiven(option: string, path: string): void {
-  if (path.trim() === '') throw new UsageError('BAD_OPTION', `${option}: is empty: specify a file`);
+  if (path.trim() === '')
+    throw new UsageError('BAD_OPTION', `${option}: the path is empty: specify a file`);
 }
 
 /** Replaces the line ends of all systems by `\n`. */
@@ -162,7 +163,7 @@ export function encodingOf([a = 1, b = 1, c = 1, d = 1]: Uint8Array):
 
 /** Names the place of the first byte that is not UTF-8, such as a letter in Latin-1. */
 function undecodableText(bytes: Uint8Array, encoding: string): string {
-  if (encoding !== 'utf-8') return ` is damaged UTF-16 text: save it as UTF-8`;
+  if (encoding !== 'utf-8') return ` contains invalid UTF-16: save it as UTF-8`;
   const valid = new TextDecoder().decode(bytes).split('\uFFFD', 1)[0] ?? '';
   const lines = valid.split(/\r\n?|\n/);
   const place = `:${lines.length}:${(lines.at(-1) ?? '').length + 1}`;
@@ -198,6 +199,6 @@ const LIKE_A_PATH = /(?:^.{0,5}|\.[a-z]{2,5}|[/\\][a-z_.-]+\d?)$/;
 /** Drops the error of the system, because it has the path. */
 function secretPathError(cause: object): UsageError {
   const { code, syscall } = cause as NodeJS.ErrnoException;
-  const text = `the given path, which may be a secret and is not shown, cannot be read (${code})`;
+  const text = `cannot read the file (${code}); its path is hidden because it may be a secret`;
   return new UsageError('BAD_OPTION', text, { cause: { code, syscall } });
 }

@@ -119,7 +119,7 @@ function syntaxAdvice({ code, message }: { code: ErrorCode; message: string }): 
   if (/closing .?quote/.test(message)) return 'a closing quote is missing before this point';
   return (
     SYNTAX_ADVICE[code] ??
-    'this is not YAML or JSON: check indentation, commas, colons and brackets here'
+    'this is not valid YAML or JSON: check indentation, commas, colons and brackets here'
   );
 }
 
@@ -128,7 +128,7 @@ const SYNTAX_ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
   BAD_INDENT: 'indent this line like the others in its list or object',
   BAD_SCALAR_START: 'put this value in quotes',
   BLOCK_AS_IMPLICIT_KEY:
-    'check the indentation of the next line, or put a value with ": " in quotes',
+    'check the indentation of the next line, or quote values that contain ": "',
   BLOCK_IN_FLOW: 'a comma is missing near here',
   DUPLICATE_KEY: 'this key appears twice: keys must be unique',
   MULTILINE_IMPLICIT_KEY:

@@ -46,7 +46,7 @@ export function logTrustChange(logger: Logger | undefined, change: TrustChange):
   const text =
     members.length === 0
       ? `removed ${entries} that the trust file no longer allows`
-      : `no longer trusted: ${printable(listedNames(members))}; removed with ${entries}`;
+      : `no longer trusted: ${printable(listedNames(members))}; removed along with ${entries}`;
   logger?.warn(`${text}: if that is a mistake, correct the trust file and reload`);
 }
 

@@ -23,7 +23,7 @@ const key = z
   .string(PUBLIC_KEY_ADVICE)
   .transform(parsePublicKey)
   .pipe(z.custom<Uint8Array>((bytes) => bytes !== undefined, PUBLIC_KEY_ADVICE));
-const TIME_ADVICE = 'use a time such as 2030-01-31 or 2030-01-31T12:00:00Z, or leave it out';
+const TIME_ADVICE = 'use a date such as 2030-01-31 or 2030-01-31T12:00:00Z, or leave it out';
 /** A time needs its zone, because all nodes must agree on it. */
 const time = z.union([z.iso.date(), z.iso.datetime({ offset: true })]);
 // An empty value is refused, because the default may grant more than was meant.

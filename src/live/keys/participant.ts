@@ -46,7 +46,7 @@ export class RotationParticipant {
     const { keys, mayRotate } = this.#options;
     const request = requestSchema.safeParse(payload).data;
     if (request === undefined) return { refused: 'cannot read the request' };
-    if (!mayRotate(from)) return { refused: `the role of ${from} does not allow it` };
+    if (!mayRotate(from)) return { refused: `the role of ${from} does not allow key rotation` };
     try {
       const { exchange, isSaved } = this.#runStep(request, from);
       const listed = parseKeys(keys.secrets()).map(({ id, fingerprint }) => ({ id, fingerprint }));
@@ -77,7 +77,7 @@ export class RotationParticipant {
       throw new Error('unencrypted traffic is allowed, so add the first key by hand');
     }
     const other = this.#activeLeader() ?? leader;
-    if (other !== leader) throw new Error(`${BUSY} that ${other} leads`);
+    if (other !== leader) throw new Error(`${BUSY} led by ${other}`);
     const isSaved = keys.file !== undefined && isReplaceable(keys.file);
     if (mustSave && !isSaved) throw new Error(CANNOT_SAVE);
     const exchange = new KeyExchange();

@@ -35,7 +35,7 @@ export async function rotateKeys(
   const { secret } = options;
   if (secret !== undefined) parseSecret(typeof secret === 'string' ? secret : '');
   if (credentials.grant?.role.evict === false) {
-    const text = "this node's role may not rotate keys: use a node with the evict right";
+    const text = "this node's role may not rotate keys: use a node with the evict permission";
     throw new UsageError('NOT_PERMITTED', text);
   }
   if (leaders.has(cluster)) {
@@ -231,10 +231,10 @@ const NO_ANSWER = 'no answer';
 const HAS_FAILED = 'failed, and would be locked out';
 
 const ADVICE: ReadonlyMap<string, string> = new Map([
-  [NO_ANSWER, 'resume, upgrade or evict such members, or renew their certificates'],
-  [HAS_FAILED, 'restart or evict such members, renew their certificates, or set `force`'],
-  [BUSY, `wait for it to finish, or ${LEASE_MS / 1000} s if it has stopped`],
-  [CANNOT_SAVE, 'give such members a writable secret file, or supply a key that you keep'],
+  [NO_ANSWER, 'resume, upgrade or evict those members, or renew their certificates'],
+  [HAS_FAILED, 'restart or evict those members, renew their certificates, or set `force`'],
+  [BUSY, `wait for that rotation to finish (or for ${LEASE_MS / 1000} s if it has stopped)`],
+  [CANNOT_SAVE, 'give those members a writable secret file, or supply the new key yourself'],
 ]);
 
 /** @param failures reasons by member */
@@ -247,7 +247,7 @@ function stoppedError(
     const names = [...failures.keys()].filter((name) => failures.get(name) === reason);
     return `${listedNames(names.sort())}: ${reason}`;
   });
-  const where = step === 'prepare' ? 'before any change' : `at step "${step}"`;
+  const where = step === 'prepare' ? 'before changing anything' : `at step "${step}"`;
   const advice = [...ADVICE]
     .filter(([start]) => reasons.some((reason) => reason.startsWith(start)))
     .map(([, text]) => text)

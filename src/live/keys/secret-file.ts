@@ -9,7 +9,7 @@ import { readSecretText, expandHome, readTextFile, withoutComments } from '../fi
 /** @throws HearsayError FAILED if the file cannot be read, otherwise BAD_OPTION or BAD_SECRET */
 export function readSecretFile(option: string, path: string): string[] {
   if (path.trim() === '') {
-    throw new UsageError('BAD_OPTION', `${option}: is empty: expected the path of a key file`);
+    throw new UsageError('BAD_OPTION', `${option}: the path is empty: specify a key file`);
   }
   try {
     const secrets = withoutComments(readSecretText(path));

@@ -78,7 +78,8 @@ export class ApiServer {
   errorOf({ status, body }: ApiAnswer): HearsayError {
     const said = typeof body['message'] === 'string' ? ` (${causeText(body['message'])})` : '';
     if (status === 401) {
-      const advice = "check that the pod's ServiceAccount exists, and replace the pod if it is new";
+      const advice =
+        "check that the pod's ServiceAccount exists; if it was recreated, replace the pod";
       return refereeError(`${this.#name} rejected this pod's token (401)`, advice);
     }
     if (status === 429) {
@@ -155,7 +156,7 @@ export class ApiServer {
       throw refereeError(`${path} is missing or empty`, advice, UsageError);
     }
     const advice =
-      code === 'EACCES' ? "set fsGroup in the pod's securityContext" : 'check this process';
+      code === 'EACCES' ? "set fsGroup in the pod's securityContext" : 'check that it is readable';
     throw refereeError(`${path} cannot be read (${code})`, advice);
   }
 }

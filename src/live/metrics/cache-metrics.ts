@@ -8,7 +8,10 @@ export const CACHE_METRICS = metrics<readonly Cache[]>({
     'misses',
     'Reads not served from local memory. No loader runs if another member has the value.',
   ),
-  hearsay_cache_loads_total: perCache('loads', 'Loader calls. For Keyv, sets after a miss.'),
+  hearsay_cache_loads_total: perCache(
+    'loads',
+    'Loader calls. For Keyv, set calls that follow a miss.',
+  ),
   hearsay_cache_load_failures_total: perCache(
     'failedLoads',
     'Loader calls that threw, timed out or returned an invalid value.',

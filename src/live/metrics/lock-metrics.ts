@@ -46,7 +46,7 @@ export const CALL_METRICS = metrics<CallCounts>({
     read: ({ leases }) => leases.overrun,
   },
   hearsay_locks_overdue: {
-    help: 'Locks held here without holdMsMax that have blocked other callers for a long time.',
+    help: 'Locks held by this node with no holdMsMax that have kept others waiting a long time.',
     read: ({ leases }) => leases.overdue,
   },
   hearsay_singletons_running: {

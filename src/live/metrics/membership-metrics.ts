@@ -71,7 +71,7 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     read: ({ protocol }) => protocol.deaths.wrong,
   },
   hearsay_deaths_postponed_total: {
-    help: 'Probe results skipped or deaths postponed while paused or cut off.',
+    help: 'Probe results ignored or deaths postponed because this node was paused or cut off.',
     labels: ['reason'],
     read: ({ protocol: { held } }) => samplesOf({ paused: held.paused, 'cut-off': held.deaf }),
   },

@@ -37,7 +37,7 @@ export const NODE_METRICS = metrics<MeasuredNode>({
     read: ({ cluster }) => (cluster.isReady ? 1 : 0),
   },
   hearsay_node_trouble: {
-    help: '1 while this node has a problem with this cause.',
+    help: '1 while this node has the problem named by the cause label.',
     labels: ['cause'],
     read: ({ cluster: { troubles } }) =>
       Object.keys(TROUBLES).map((cause) => [
@@ -46,7 +46,7 @@ export const NODE_METRICS = metrics<MeasuredNode>({
       ]),
   },
   hearsay_processes_missing: {
-    help: 'Running processes that are not live members here. Each counts briefly at startup.',
+    help: 'Running processes that this node does not see as live. Rises briefly when one starts.',
     read: ({ live }) => live.missing.length,
   },
   hearsay_health_score: {
@@ -69,7 +69,7 @@ export const NODE_METRICS = metrics<MeasuredNode>({
       credentials.grant ? [[1, grantInfo(credentials.grant).publicKey]] : [],
   },
   hearsay_certificate_expiry_timestamp_seconds: {
-    help: 'Expiry of a certificate or its CA as a Unix timestamp: identity, tls, https.',
+    help: 'Unix time when a certificate or its CA expires, by kind: identity, tls or https.',
     labels: ['kind'],
     read: ({ live, httpsExpiresMs: https }) => {
       const { grant, tls } = live.credentials;

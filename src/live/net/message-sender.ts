@@ -57,7 +57,7 @@ export class MessageSender<M> {
       if (body.length > PACKET_BYTES_MAX) {
         throw new UsageError(
           'MESSAGE_TOO_LARGE',
-          `a message of ${body.length} bytes does not fit a packet: use sendReliably`,
+          `a message of ${body.length} bytes does not fit in a packet: use sendReliably`,
         );
       }
       if (usesStream) streams.sendPacket(peer, body.slice());

@@ -130,8 +130,8 @@ function checkHostOptions(
     if (!isLoopback(ip) && !allowsPublicBind) {
       throw new UsageError(
         'NOT_LOOPBACK',
-        `without a secret, any machine that reaches ${ip} can join: ` +
-          'set a secret, bind 127.0.0.1, or set insecure: true',
+        `without a secret, any machine that can reach ${ip} can join: ` +
+          'set a secret, bind to 127.0.0.1, or set insecure: true',
       );
     }
   }
@@ -162,7 +162,7 @@ function advertisedPlace(
   if (place === undefined) {
     throw new UsageError(
       'BAD_OPTION',
-      `advertise: ${ip} is not an IP address, or the port is wrong`,
+      `advertise: ${ip} is not an IP address, or the port is invalid`,
     );
   }
   if (transport === 'tcp') {

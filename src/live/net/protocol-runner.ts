@@ -329,7 +329,7 @@ class LiveEnv<M, E> implements Env<M, E> {
   }
 }
 
-const KEPT_ENV = 'the Env was used after its handler: use the Env of the current one';
+const KEPT_ENV = 'the Env was used after its handler returned: use the Env of the current handler';
 
 /**
  * Delivers the events of one host in order. A listener may throw, and it may call the host: events

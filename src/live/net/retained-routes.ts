@@ -32,7 +32,7 @@ export class RetainedRoutes {
 
   forget(peer: Peer): void {
     const count = this.#counts.get(peer) ?? 0;
-    assert(count > 0, 'forget: this instance does not keep the peer');
+    assert(count > 0, 'forget: keep was not called for this peer');
     if (count === 1) {
       this.#counts.delete(peer);
       this.#countRoute(peer, -1);

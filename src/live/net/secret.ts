@@ -61,7 +61,7 @@ function secretFault(text: string, bytes: Uint8Array): string {
   if (text === '') return 'is empty';
   if (!/^[A-Za-z0-9+/]+=*$/.test(text)) return 'contains characters that are not valid base64';
   return bytes.length === SECRET_BYTES
-    ? 'is not complete'
+    ? 'is incomplete'
     : `has ${bytes.length} bytes instead of ${SECRET_BYTES}`;
 }
 

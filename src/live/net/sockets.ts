@@ -249,7 +249,7 @@ function bindError(error: unknown, { ip, port }: Bind, platform: NodeJS.Platform
     case 'ERR_ACCESS_DENIED':
       return new HearsayError(
         'ADDRESS_UNAVAILABLE',
-        'node --permission forbids the network: add --allow-net',
+        'node --permission blocks network access: add --allow-net',
         { cause: error },
       );
     default:

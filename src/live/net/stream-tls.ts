@@ -33,7 +33,7 @@ export class StreamTls {
       this.#secureContext = checkedSecureContext(options);
       this.#chain = new CertificateChain(cert, ca);
     } catch (cause) {
-      const text = `tls: ${(cause as Error).message}: check the three files`;
+      const text = `tls: ${(cause as Error).message}: check the certificate, key and CA files`;
       throw new UsageError('BAD_OPTION', text, { cause });
     }
     this.expiresMs = this.#chain.expiresMs;

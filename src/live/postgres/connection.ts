@@ -53,7 +53,7 @@ function checkUrl(what: string, text: string): void {
   if (/^[^/]*,/.test(host) && !STRAY_PASSWORD.test(text))
     throw badArgument(
       what,
-      'pg does not support several hosts: use one host that always leads to the primary',
+      'pg does not support multiple hosts: use one host that always points to the primary',
     );
   // The URL of a socket file has no host.
   if (URL.canParse(text.replace('@/', '@host/')) && !STRAY_PASSWORD.test(text)) return;

@@ -86,11 +86,11 @@ const CAUSES: readonly Cause[] = [
   [
     /^3D000|^08P01 .*no such database/,
     'the database does not exist',
-    'create it, or correct its name in the connection',
+    'create it, or correct its name in the connection settings',
   ],
   [
     /^53300|^08P01 .*no more connections/,
-    'Postgres has no free connection',
+    'Postgres has no free connections',
     'use smaller pools, or raise the limit named in the message',
   ],
   [
@@ -120,7 +120,7 @@ const CAUSES: readonly Cause[] = [
     'a query on TABLE took too long',
     'check the load on Postgres, the network, and locks on the table',
   ],
-  [/^53/, 'Postgres is out of disk space or memory', 'free some on its server'],
+  [/^53/, 'Postgres is out of disk space or memory', 'free up space or memory on the server'],
   [/^42501 .*row-level/, 'a policy hides TABLE', 'turn off row-level security for it'],
   [/^42501/, 'the role is missing a privilege', 'grant it, such as CONNECT on the database'],
   [
@@ -128,10 +128,10 @@ const CAUSES: readonly Cause[] = [
     'TABLE does not have the columns or keys that hearsay needs',
     'set the `table` option to a different name',
   ],
-  [/^54000/, 'a key of TABLE is too long', 'give `cluster` a shorter name'],
+  [/^54000/, 'a key is too long for TABLE', 'give `cluster` a shorter name'],
   [
     /^(26000|42P05)/,
-    'a pooler has lost a prepared statement',
+    'a connection pooler lost a prepared statement',
     'turn off prepared statements in the client',
   ],
   [
@@ -166,7 +166,7 @@ const CAUSES: readonly Cause[] = [
   ],
   [
     /^08P01|query_wait_timeout/,
-    'a pooler has refused the query',
+    'a connection pooler rejected the query',
     'check its log, and that it can reach Postgres',
   ],
   [

@@ -46,7 +46,7 @@ export async function renewAndRead(run: Run, renewal: Renewal): Promise<Listing>
   }));
   if (read.isUncommitted) throw insideTransaction();
   if (read.rows.some((row) => row.id === id && row.expiresMs >= expiresMs)) return read;
-  throw new Problem('a read missed the last write', PRIMARY_ADVICE);
+  throw new Problem('a read returned stale data', PRIMARY_ADVICE);
 }
 
 export async function removeRow(run: Run, cluster: string, id: string): Promise<void> {

@@ -39,7 +39,7 @@ export async function runStatement<Result>(
   const text = `${writes ? `WITH ${writes}\n` : ''}SELECT json_build_object(${pairs})::text`;
   const sentMs = performance.now();
   const result = parse(await queryUntilSerialized(query, text, values)) as Result & Session;
-  if (result.isReplica) throw new ReadOnlyProblem('a standby has answered', PRIMARY_ADVICE);
+  if (result.isReplica) throw new ReadOnlyProblem('the query reached a standby', PRIMARY_ADVICE);
   // A transaction that is older than the call belongs to the application, which may roll it back.
   if (result.transactionMs > performance.now() - sentMs + 1) throw insideTransaction();
   return result;
@@ -75,7 +75,7 @@ function parse(result: unknown): unknown {
   const [row]: unknown[] = Array.isArray(rows) ? rows : [];
   const [json]: unknown[] = isObject(row) ? Object.values(row) : [];
   if (typeof json === 'string') return JSON.parse(json);
-  const advice = 'return the result of the client, as in (t, v) => pool.query(t, v)';
+  const advice = 'return the query result, as in (t, v) => pool.query(t, v)';
   throw new Problem('`query` returned no rows', advice, { isMisuse: true });
 }
 

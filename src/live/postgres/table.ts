@@ -129,7 +129,7 @@ export class Table {
     }
     const [twin] = this.#twins(facts, schema);
     const warning = twin
-      ? `the search_path leads to ${table}, but the schema ${twin.sqlName} has ` +
+      ? `the search_path resolves to ${table}, but the schema ${twin.sqlName} has ` +
         'a table of the same name, whose processes can hold the same locks at the same time: ' +
         this.#twinAdvice(schema, twin)
       : this.#ignoredSchemaText(schema);
@@ -206,8 +206,8 @@ export class Table {
   #twinAdvice(own: Schema, twin: Schema): string {
     const option = ({ sqlName }: Schema): string => `\`table: '${sqlName}.${this.#name}'\``;
     return (
-      `if both are one application, give all its processes ${option(twin)}, ` +
-      `and otherwise give this one ${option(own)}`
+      `if both are the same application, pass ${option(twin)} in all its processes; ` +
+      `otherwise pass ${option(own)} in this one`
     );
   }
 

@@ -33,7 +33,7 @@ const DAY_MS = 24 * HOUR_MS;
 
 /** The only declaration of these options: type, presets, checks and docs derive from it. */
 const OPTIONS = {
-  /** Largest message in a UDP packet, in bytes. Larger ones use TCP. */
+  /** Maximum size of a UDP message, in bytes. Larger messages use TCP. */
   packetBytesMax: {
     lan: MTU_MIN - UDP_HEADER_BYTES - ENVELOPE_BYTES - ADDRESS_BYTES,
     range: [1024, PACKET_BYTES_MAX],
@@ -46,22 +46,24 @@ const OPTIONS = {
   /** Number of members asked to send an indirect ping (SWIM's k). */
   helpers: { lan: 3, local: 1, range: [0, 16] },
 
-  /** α: the minimum suspicion timeout is Min = α · max(1, log10 live) · interval. */
+  /** The minimum suspicion timeout is α · max(1, log10 N) probe intervals, for N live members. */
   suspicionAlpha: { lan: 4, wan: 6, local: 3, range: [0.1, 1000] },
-  /** β: the maximum suspicion timeout is β · Min. */
+  /** Maximum suspicion timeout, as a multiple of the minimum (Lifeguard's β). */
   suspicionBeta: { lan: 6, range: [1, 1000] },
-  /** K: additional accusers needed to shorten a suspicion from its maximum to Min. */
+  /**
+   * Confirmations from other members that cut a suspicion timeout to its minimum (Lifeguard's K).
+   */
   confirmations: { lan: 3, range: [0, 16] },
 
   /** Interval between gossip rounds while there are updates to broadcast. */
   gossipIntervalMs: { lan: 200, wan: 500, local: 100, range: [1, HOUR_MS] },
   /** Number of members that each gossip round reaches. */
   gossipFanout: { lan: 3, wan: 4, range: [1, 64] },
-  /** λ: an update is sent at most λ · ⌈log10(N + 1)⌉ times. */
+  /** Retransmit multiplier: with N members, an update is sent at most λ · ⌈log10(N + 1)⌉ times. */
   transmitLambda: { lan: 4, range: [1, 64] },
   /** Interval between push-pull syncs with a random member. */
   exchangeIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
-  /** Interval between attempts to reach a dead member, or a seed with no live member. */
+  /** Interval between attempts to reach a dead member, or a seed that isn't a live member. */
   reconnectIntervalMs: { lan: 10_000, range: [100, DAY_MS] },
   /** How long dead, left and evicted members are remembered (as tombstones). */
   tombstoneMs: { lan: DAY_MS, range: [1000, 31 * DAY_MS] },
@@ -79,17 +81,17 @@ const OPTIONS = {
   /** Marks this node as unsound (degraded) if many members repeatedly suspect it. */
   quality: { lan: true },
 
-  /** Interval between state comparisons with a random member, while they find no differences. */
+  /** How often this node compares state with a random member, as long as nothing differs. */
   compareIntervalMs: { lan: 30_000, wan: 60_000, local: 15_000, range: [100, DAY_MS] },
-  /** Adapts sync and gossip intervals to size and activity, and skips checks in partitions. */
+  /** Adapts sync and gossip rates to cluster size and activity, and probes less in a partition. */
   adaptivePace: { lan: true },
-  /** Maximum number of keys in one node's state. Up to as many deleted keys are remembered. */
+  /** Maximum number of keys in one node's state. Also limits the tombstones for deleted keys. */
   stateEntriesMax: { lan: 4096, range: [0, 1_000_000] },
   /** Maximum size of one node's state, in bytes, excluding large values. */
   stateBytesMax: { lan: 2 ** 20, range: [0, 2 ** 30] },
   /** How long a departed member's state is kept, capped at `tombstoneMs`. */
   departedStateMs: { lan: 31 * DAY_MS, range: [1000, 31 * DAY_MS] },
-  /** Maximum number of keys in the shared map. Up to as many deleted keys are remembered. */
+  /** Maximum number of keys in the shared map. Also limits the tombstones for deleted keys. */
   mapEntriesMax: { lan: 65_536, range: [0, 1_000_000] },
   /** Maximum memory for the map and other nodes' state, in bytes, excluding large values. */
   dataBytesMax: { lan: 2 ** 30, range: [0, 2 ** 32] },
@@ -97,16 +99,16 @@ const OPTIONS = {
   valueBytesMax: { lan: 16 * 2 ** 20, range: [1, 64 * 2 ** 20] },
   /** Maximum total size of the large values on this node, in bytes. */
   valuesBytesMax: { lan: 256 * 2 ** 20, range: [0, 2 ** 32] },
-  /** Maximum memory for retained events, in bytes. Capped at 1/12 of a container's limit. */
+  /** Maximum memory for retained events, in bytes. Capped at 1/12 of the container's memory. */
   eventBytesMax: { lan: 160 * 2 ** 20, range: [0, 2 ** 32] },
 
   /** Raises the probe interval and timeout while this node is missing replies (Lifeguard). */
   localHealth: { lan: true },
-  /** Lets helpers report a failed indirect ping (Lifeguard). */
+  /** Sends a nack to the requester when an indirect ping gets no reply (Lifeguard). */
   nacks: { lan: true },
-  /** Shortens the suspicion timeout with each additional accuser (Lifeguard). */
+  /** Shortens the suspicion timeout as more members confirm the suspicion (Lifeguard). */
   dynamicSuspicion: { lan: true },
-  /** Tells a suspect in the next packet, so it can refute immediately (Lifeguard). */
+  /** Notifies a suspected member in the next packet, so it can refute sooner (Lifeguard). */
   tellSuspect: { lan: true },
   /** Also probes over TCP if a ping gets no reply. Packets use TCP where UDP is blocked. */
   streamProbe: { lan: true },
@@ -116,17 +118,17 @@ const OPTIONS = {
   lastQuestion: { lan: true },
   /** Probes again instead of declaring a member dead if this node was paused. */
   pauseGuard: { lan: true },
-  /** Treats a reported death as a suspicion, if the reporter or the report is unreliable. */
+  /** Verifies an unreliable report that a member is dead, by treating it as a suspicion first. */
   doubt: { lan: true },
-  /** Ignores refused connections while over 10% of members refuse them, as with a firewall. */
+  /**
+   * Ignores refused connections while over 10% of members refuse them, which suggests a firewall.
+   */
   massRefusal: { lan: false },
   /** Sends events, writes and votes over TCP to members that support it. */
   channels: { lan: true },
-  /**
-   * Minimum cluster size for sending rare events over a fan-out tree. Below it, flooding is cheap.
-   */
+  /** Minimum cluster size at which infrequent events use a fan-out tree instead of flooding. */
   fanOutMembersMin: { lan: 128, range: [2, 1_000_000] },
-  /** Accusers needed to declare a member dead, capped at the number of other live members. */
+  /** How many members must agree to declare one dead, or all of them in a smaller cluster. */
   accusers: { lan: 1, range: [1, 16] },
 } satisfies Record<string, OptionValues>;
 
@@ -144,7 +146,7 @@ type ProtocolOptions = {
 
 /** Configuration of one node. Times are in milliseconds. */
 export interface HearsayConfig extends ProtocolOptions {
-  /** 1 to 128 bytes. */
+  /** Name of the node: 1 to 128 bytes. */
   readonly name: string;
   readonly tags: Tags;
   readonly seeds: readonly Address[];
@@ -204,7 +206,7 @@ export function hearsayConfig(
   checkZone(config, config.tags);
   const { probeIntervalMs, probeTimeoutMs } = config;
   if (probeTimeoutMs >= probeIntervalMs) {
-    const text = `${probeTimeoutMs} must be below probeIntervalMs, ${probeIntervalMs}`;
+    const text = `${probeTimeoutMs} must be less than probeIntervalMs (${probeIntervalMs})`;
     throw new UsageError('BAD_OPTION', `probeTimeoutMs: ${text}`);
   }
   // Copies share one hidden class in V8. Without that, each simulated node takes 1.2 kB more.
@@ -257,7 +259,7 @@ export function checkTags(tags: Tags, bytesMax = LARGE_TAGS_BYTES_MAX, what = 't
   if (bytes > bytesMax) {
     throw new UsageError(
       'TAGS_TOO_LARGE',
-      `${what}: ${bytes} bytes, with 2 for each pair, exceed the limit of ${bytesMax}`,
+      `${what}: ${bytes} bytes (including 2 per pair) exceed the limit of ${bytesMax}`,
     );
   }
 }
@@ -277,7 +279,7 @@ export function zoneProblem(tags: Tags): string | undefined {
     return 'the zone has a leading or trailing space, or a control character: remove it';
   }
   if (zoneOf({ tags: inlineTags(tags, 'unsound') }) === zone) return undefined;
-  return 'the zone and all shorter tags exceed 502 bytes: shorten them';
+  return 'the zone tag and all shorter tags together exceed 502 bytes: shorten them';
 }
 
 /** Refuses half a surrogate pair, because UTF-8 cannot encode it. */

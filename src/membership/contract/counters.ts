@@ -8,7 +8,7 @@ export interface ProtocolCounters {
   readonly probes: {
     /** Direct pings, and acks from the member itself, including late ones. */
     readonly direct: RequestCounts;
-    /** Ping requests sent to helpers, and acks relayed by them. */
+    /** Indirect ping requests sent to other members, and the acks they relayed. */
     readonly indirect: RequestCounts;
     readonly stream: RequestCounts;
     /** Failed probes by result. */
@@ -20,7 +20,7 @@ export interface ProtocolCounters {
   readonly relays: RequestCounts;
   /** Suspicions that a member has failed. */
   readonly suspicions: {
-    /** Started by this node's failed probes. */
+    /** Raised by this node after a failed probe. */
     readonly raised: number;
     /** First reported by other members. */
     readonly heard: number;

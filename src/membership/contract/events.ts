@@ -52,9 +52,9 @@ export interface ProbePath {
   readonly health: number;
 }
 
-/** A member that this node asked to ping an unresponsive member, and its answer. */
+/** A member that was asked to send an indirect ping, and the result. */
 export interface AskedHelper {
-  /** Name of the helper. */
+  /** Name of the member that was asked. */
   readonly name: string;
   /** How its ping failed. Undefined if the helper itself did not answer. */
   readonly met: ProbeFailure | undefined;
@@ -69,7 +69,7 @@ export type CommonEvent<M> =
   /** A member was declared dead. */
   | {
       readonly type: 'member-failed';
-      /** The member as it is now. */
+      /** The member's current details. */
       readonly member: M;
       /** The members whose probes failed, and how. */
       readonly accusers: readonly Accusation[];
@@ -86,7 +86,7 @@ export type CommonEvent<M> =
   | { readonly type: 'member-unsound'; readonly member: M }
   /** An unsound member has recovered, or has restarted. */
   | { readonly type: 'member-sound'; readonly member: M }
-  /** The last live member of a zone has failed. Only with `tuning.zones`. */
+  /** The last live member of a zone has failed. Requires `tuning.zones`. */
   | { readonly type: 'zone-lost'; readonly zone: string }
   /** A lost zone has a live member again. */
   | { readonly type: 'zone-returned'; readonly zone: string }
@@ -176,11 +176,11 @@ export type MembershipEvent =
 
 /** Data that no other member was known to have when this node left. */
 export interface Undelivered {
-  /** Number of published events. */
+  /** Number of undelivered events that this node published. */
   readonly events: number;
   /** True if this node's tags were too large to gossip, and no member fetched them. */
   readonly tags: boolean;
-  /** Keys in this node's own state. */
+  /** Undelivered keys in this node's own state. */
   readonly state: readonly string[];
   /**
    * Shared map keys that this node was the last to write, or whose previous value only it holds.

@@ -26,7 +26,7 @@ export interface ProbeRecord {
   readonly rttMs?: number;
 }
 
-/** How an ack arrived: directly from the member, through a helper, or over TCP. */
+/** How an ack arrived: directly from the member, through another member, or over TCP. */
 export type ProbeAnswer = 'direct' | 'indirect' | 'stream';
 
 /** Records by slot, so that a new instance replaces the record of the previous one. */

@@ -23,20 +23,20 @@ import type { Reader, SignatureScheme } from '../../core/index.ts';
 
 /** A node's permissions. Each pattern is an exact name, or a prefix followed by `*`. */
 export interface Role {
-  /** Topic patterns. */
+  /** Patterns for the topics that the node may publish to. */
   readonly publish: readonly string[];
-  /** Map key patterns. */
+  /** Patterns for the map keys that the node may write. */
   readonly write: readonly string[];
   readonly evict: boolean;
-  /** Message name patterns. Undefined allows all. */
+  /** Patterns for the messages that the node may send. If undefined, all are allowed. */
   readonly send?: readonly string[] | undefined;
-  /** Query name patterns. Undefined allows all. */
+  /** Patterns for the queries that the node may send. If undefined, all are allowed. */
   readonly query?: readonly string[] | undefined;
-  /** Job key and lock name patterns. Undefined allows all. */
+  /** Patterns for the job keys and locks that the node may use. If undefined, all are allowed. */
   readonly jobs?: readonly string[] | undefined;
-  /** Name patterns of the rings in which the node may own keys. Undefined allows all. */
+  /** Patterns for the rings in which the node may own keys. If undefined, all are allowed. */
   readonly rings?: readonly string[] | undefined;
-  /** Adapter name patterns, such as `socket.io/*`. Undefined allows all. */
+  /** Patterns for the adapters it may use, such as `socket.io/*`. If undefined, all are allowed. */
   readonly adapters?: readonly string[] | undefined;
 }
 
@@ -89,8 +89,9 @@ export function issueCertificate(
   if (decodeCertificate(bytes) !== undefined) return certificate;
   const advice =
     bytes.length > CERTIFICATE_BYTES_MAX
-      ? `${bytes.length} bytes exceed ${CERTIFICATE_BYTES_MAX}: use fewer or shorter patterns`
-      : `expected a name of 1 to ${NAME_BYTES_MAX} bytes and a key of ${SIGNING_KEY_BYTES}`;
+      ? `${bytes.length} bytes exceed the limit of ${CERTIFICATE_BYTES_MAX}: ` +
+        'use fewer or shorter patterns'
+      : `expected a name of 1 to ${NAME_BYTES_MAX} bytes and a ${SIGNING_KEY_BYTES}-byte key`;
   throw new UsageError('BAD_IDENTITY', `certificate: ${advice}`);
 }
 

@@ -1,17 +1,17 @@
 /** Reasons to reject an identity or its data. Don't reorder: the index is sent on the wire. */
 export const IDENTITY_FAULTS = {
-  missing: 'the sender has no identity, but the receiver demands one',
-  unexpected: 'the sender has an identity, but the receiver uses none',
-  unknown: 'the receiver has not seen the certificate of the sender yet',
+  missing: 'the sender has no identity, but the receiver requires one',
+  unexpected: 'the sender has an identity, but the receiver does not use identities',
+  unknown: "the receiver has not seen the sender's certificate yet",
   untrusted: 'the key is neither on the allow list nor certified by a trusted authority',
-  'other-key': 'the allow list has another key for this name',
+  'other-key': 'the allow list has a different key for this name',
   revoked: 'the key or its authority is revoked',
   expired: 'the certificate has expired, or a clock is ahead',
   'not-yet-valid': 'the certificate is not valid yet, or a clock is behind',
-  forged: 'the signature is not that of the author',
-  role: 'the role of the author does not allow this',
+  forged: 'the signature does not match the author',
+  role: "the author's role does not allow this",
   malformed: 'a signed message cannot be decoded, perhaps from a later release',
-  retired: 'the key or its authority is past its `until` in the trust file',
+  retired: 'the key or its authority is past its `until` date in the trust file',
 } as const;
 
 export type IdentityFault = keyof typeof IDENTITY_FAULTS;

@@ -17,7 +17,7 @@ export const RIGHTS: Readonly<Record<Right, RightDefinition>> = {
   publish: { verb: 'publish to', target: 'topics', routes: ['POST /v1/topics/{topic}'] },
   write: {
     verb: 'write',
-    target: 'keys of the map',
+    target: 'map keys',
     routes: ['PUT /v1/map/{key}', 'DELETE /v1/map/{key}'],
   },
   evict: {
@@ -28,7 +28,7 @@ export const RIGHTS: Readonly<Record<Right, RightDefinition>> = {
   send: { verb: 'send', target: 'messages', routes: [] },
   query: { verb: 'ask', target: 'queries', routes: ['POST /v1/query'] },
   jobs: { verb: 'run', target: 'jobs, and take locks', routes: ['POST /v1/locks/{name}'] },
-  rings: { verb: 'own keys of', target: 'rings', routes: [] },
+  rings: { verb: 'own keys in', target: 'rings', routes: [] },
   adapters: { verb: 'take part in', target: 'adapters', routes: ['PUT /v1/state/{key}'] },
 };
 

@@ -99,12 +99,12 @@ export function checkIdentity(identity: Identity, name: string, wallMs?: number)
   const presented = identity.certificate ?? { name, publicKey };
   if (presented.name !== name || !equalBytes(presented.publicKey, publicKey)) {
     const other = presented.name === name ? 'key' : `name (${JSON.stringify(presented.name)})`;
-    const text = `identity: the certificate is for another ${other}: issue one for this node`;
+    const text = `identity: the certificate is for a different ${other}: issue one for this node`;
     throw new UsageError('BAD_IDENTITY', text);
   }
   const grant = grantOf(presented, identity);
   if (grant === 'untrusted' && identity.certificate === undefined) {
-    const text = `no certificate is set, and the allow list has no ${JSON.stringify(name)}`;
+    const text = `no certificate is set, and ${JSON.stringify(name)} is not on the allow list`;
     throw new UsageError('BAD_IDENTITY', `identity.cert: ${text}: set one, or list this node`);
   }
   if (typeof grant === 'string') throw identityError(grant);
@@ -120,7 +120,7 @@ export function identityError(fault: IdentityFault): UsageError {
 /** Explains the problem and how to fix it. */
 export function faultText(fault: IdentityFault, detail?: string): string {
   const what = IDENTITY_FAULTS[fault] + (detail === undefined ? '' : ` (${detail})`);
-  return `${what}: ${ADVICE[fault] ?? 'check key, certificate and trust'}`;
+  return `${what}: ${ADVICE[fault] ?? 'check the key, certificate and trust file'}`;
 }
 
 const ALL_OR_NONE = 'give all nodes an identity, or none';

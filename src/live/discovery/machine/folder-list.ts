@@ -116,10 +116,10 @@ export class FolderList implements ProcessList {
   #gap(): string | undefined {
     const { path } = this.#folder;
     if (this.#files.hasLostProcess()) {
-      return `a running process has lost its file in ${path}: stop it if it is hung`;
+      return `a running process's file is missing from ${path}: stop that process if it is hung`;
     }
     return this.newForMs() > 0
-      ? `${path} is new, and may not list every process yet: wait`
+      ? `${path} was just created, and may not list every process yet: wait a moment`
       : undefined;
   }
 

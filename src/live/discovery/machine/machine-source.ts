@@ -162,8 +162,8 @@ export class MachineSource implements Source {
     const flags = KERNEL_FILES.map((path) => `--allow-fs-read=${path}`).join(' ');
     throw new HearsayError(
       'FOLDER_UNUSABLE',
-      `this process cannot join process ${other.pid}, because node --permission hides the ` +
-        `machine from ${other.isConfined ? 'that' : 'this'} one: start it with ${flags}`,
+      `this process cannot join process ${other.pid}, because node --permission hides ` +
+        `machine details from ${other.isConfined ? 'that' : 'this'} one: start it with ${flags}`,
     );
   }
 

@@ -76,7 +76,7 @@ export class ProcessFiles {
       fs.writeFileSync(draft, JSON.stringify(entry), { mode: 0o600 });
       server.on('error', () => {});
       removeOwnSocket = listenAt(server, socket);
-      if (!server.listening) throw new Error('it cannot hold a Unix socket');
+      if (!server.listening) throw new Error('it does not support Unix sockets');
       renameFile(draft, file);
     } catch (error) {
       remove();
