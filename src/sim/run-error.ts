@@ -14,7 +14,7 @@ export class RunError extends Error {
     const summary = `${what}${reason}${node === '' ? '' : ` (node ${node})`}`;
     super(
       `${summary}, ${elapsedMs} ms after the start. ` +
-        `To see it again, run the same simulation with seed ${seed}.`,
+        `To reproduce it, run the same simulation with seed ${seed}.`,
       { cause },
     );
     this.summary = summary;

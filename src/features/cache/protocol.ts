@@ -70,7 +70,7 @@ export class CacheFeature implements Feature, FreshnessNode, LeavingNode {
   /** @throws UsageError NOT_PERMITTED, or BAD_OPTION without channels */
   open(env: CacheEnv, name: string, limits: CacheLimits, version?: string): LocalCache {
     const { config, roster, self, selfSlot } = this.#view;
-    if (!config.channels) throw badArgument('cache', 'remove the option tuning.channels: false');
+    if (!config.channels) throw badArgument('cache', 'requires `tuning.channels` to be on');
     self.signer?.checkRole('adapters', rightOf(name));
     const cache = new LocalCache(name, limits, version);
     this.#caches.set(name, cache);

@@ -59,7 +59,7 @@ export function toJsonText(what: string, content: unknown): string {
     if (error instanceof RangeError) loss = 'it is nested too deeply';
     else loss = error instanceof Error ? error.message : 'toJSON threw';
   }
-  if (text === undefined) throw unusableError(what, loss ?? 'it has no text');
+  if (text === undefined) throw unusableError(what, loss ?? 'it has no JSON representation');
   return text;
 }
 
@@ -82,7 +82,7 @@ export function fromValue({ bytes, kind }: EncodedValue): Content {
 function unusableError(what: string, why: string): UsageError {
   return new UsageError(
     'VALUE_UNUSABLE',
-    `${what}: cannot serialize this value as JSON: ${why}: pass JSON data or a Uint8Array`,
+    `${what}: cannot serialize this value as JSON (${why}): pass JSON data or a Uint8Array`,
   );
 }
 

@@ -25,7 +25,7 @@ export function streamOptions(
   what: string,
   node: Pick<NodeHandle, 'warnOfUse' | 'wrapPromise'>,
 ): Pick<EventStreamOptions, 'onOverflow' | 'wrapPromise'> {
-  const advice = 'read it faster, raise `bufferMax`, or close it';
+  const advice = 'consume it faster, raise `bufferMax`, or close it';
   const text = `${what}: an iterator is dropping its oldest unread items: ${advice}`;
   return { onOverflow: () => node.warnOfUse(text), wrapPromise: node.wrapPromise };
 }

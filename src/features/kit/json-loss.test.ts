@@ -23,7 +23,10 @@ test.each([
   [{ pattern: /x/ }, 'pattern is an instance of RegExp'],
   [[undefined], '[0] is undefined'],
   [{ at: new Date(NaN) }, 'at is an invalid Date'],
-  [{ bytes: new Uint8Array(1) }, 'bytes is binary, which needs a Uint8Array as the whole value'],
+  [
+    { bytes: new Uint8Array(1) },
+    'bytes is binary data, which is only supported as a top-level Uint8Array',
+  ],
   [undefined, 'it is undefined'],
 ])('%s is refused with the path', (value, loss) => {
   expect(findJsonLoss(value)).toBe(loss);

@@ -62,10 +62,10 @@ function replaced(value: unknown): unknown {
 /** Returns the reason for bytes, errors and instances without fields, such as a Map. */
 export function unusableObject(value: object): string | undefined {
   if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
-    return 'is binary, which needs a Uint8Array as the whole value';
+    return 'is binary data, which is only supported as a top-level Uint8Array';
   }
   if (Object.prototype.toString.call(value) === '[object Promise]')
-    return 'is a Promise, which needs an `await`';
+    return 'is a Promise that was not awaited';
   const prototype = Object.getPrototypeOf(value) as object | null;
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   const isKept = isPlain || Array.isArray(value) || Object.keys(value).length > 0;

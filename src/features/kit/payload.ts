@@ -18,7 +18,7 @@ export function encodePayload(what: string, content: unknown, limit: PayloadLimi
       : pool.encode(JSON_KIND + toJsonText(what, content));
   const bytes = encoded.length - 1;
   if (bytes <= limit.bytesMax) return encoded;
-  const text = `${what}: ${bytes} bytes exceeds the limit of ${limit.bytesMax} for a ${limit.of}`;
+  const text = `${what}: ${bytes} bytes exceeds the ${limit.bytesMax}-byte limit for a ${limit.of}`;
   throw new UsageError(limit.code, text);
 }
 

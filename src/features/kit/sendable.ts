@@ -7,13 +7,13 @@
  */
 export type Sendable<T, Kept = never> = T extends Uint8Array
   ? T extends HasToJson
-    ? Refused<'a Buffer arrives as a Uint8Array: declare that'>
+    ? Refused<'a Buffer arrives as a Uint8Array: use that type instead'>
     : T
   : AsJson<T, Kept>;
 
 /**
- * Accepts JSON values typed with an `interface`, which TypeScript won't assign to `Json`. In mocks
- * and `Parameters`, where `V` is `object`, it accepts only what `Json` does.
+ * Accepts JSON values typed with an `interface`, which TypeScript won't assign to `Json`. When `V`
+ * is just `object`, as in mocks or `Parameters<…>`, it accepts only `Json`.
  */
 export type JsonLike<V> = V extends unknown
   ? keyof V extends never
@@ -44,13 +44,13 @@ type Loss<T> = T extends DateLike
     : T extends ReadonlySet<unknown>
       ? 'JSON has no Set: use an array'
       : T extends ArrayBufferLike | ArrayBufferView
-        ? 'bytes need a Uint8Array as the whole value'
+        ? 'binary data is only supported as a top-level Uint8Array'
         : T extends bigint | symbol
           ? 'JSON has no bigint or symbol: use a string'
           : T extends Function
-            ? 'a function or method does not arrive: use plain data'
+            ? 'functions and methods cannot be sent: use plain data'
             : T extends HasToJson
-              ? 'only the result of toJSON arrives: declare that'
+              ? 'only the result of toJSON is sent: use its type instead'
               : never;
 
 export interface DateLike {

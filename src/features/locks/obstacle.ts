@@ -38,15 +38,15 @@ function obstacleOfVoters({ node, voters, mayLead }: LockFeature): string {
 }
 
 const UNKNOWN_HOLDER =
-  'the lock record is new, or a process exited without calling `leave()`, so any lock may be held';
+  'the lock record is new, or a process exited without `leave()`, so locks may still be held';
 const UNREACHABLE =
-  'it does not answer: check that both have the same secret and cluster, and can reach each ' +
-  'other over UDP and TCP';
+  'it is not responding: check that both nodes have the same secret and cluster, and can reach ' +
+  'each other over UDP and TCP';
 const SAME_ADDRESS =
   'this node has the same address: set `advertise` to an address that all nodes can reach';
 const NO_VOTE = 'no leader has been elected yet: wait';
 const NO_VOTER =
-  'no leader has been elected yet: if this persists, check that a listed process is running';
+  'no leader has been elected yet: if this persists, check that at least one seed is running';
 const NO_ROLE =
   'no leader has been elected yet: if this persists, check that a running process has a role ' +
   "with `jobs: ['*']`";

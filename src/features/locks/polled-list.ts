@@ -17,7 +17,7 @@ export const LIST_AGE_MS_MAX = 5000;
 /** Leaves time for two renewals after the margins. */
 export const EXPIRY_MS_MIN = 10_000;
 export const SLOW_ADVICE =
-  'check its source, and if it is waiting for a busy pool, give it a dedicated connection';
+  'check its data source, and use a dedicated connection if it is waiting on a busy pool';
 
 export interface PolledListOptions {
   /** Milliseconds from any start. Never goes back. */
@@ -78,7 +78,7 @@ export class PolledList implements ProcessList {
     if (this.#failure !== undefined) return this.#failure;
     return this.addresses().length === 0
       ? `seeds: the function has not returned a list for ${this.#ageMsMax / 1000} s: ` + SLOW_ADVICE
-      : 'seeds: the function does not return the address of this node: add it to the source';
+      : "seeds: the function's result is missing this node's address: add it to the data source";
   }
 
   addresses(): readonly Address[] {

@@ -137,7 +137,7 @@ export class LockFeature implements Feature {
   applyForJob(env: LockEnv, job: JobRequest): void {
     this.node.members.checkRole(job.key);
     if (this.calls.jobs.size >= JOBS_MAX) {
-      const text = `runOnce: ${JOBS_MAX} jobs are undecided: await earlier ones`;
+      const text = `runOnce: ${JOBS_MAX} jobs are already pending: wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
     }
     this.client.applyForJob(env, job);

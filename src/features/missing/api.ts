@@ -14,7 +14,7 @@ export type WatchPort = (address: Address, report: (isOpen: boolean) => void) =>
 /** A process that is running but isn't a live member, as reported by the API and the CLI. */
 export interface ShownProcess {
   readonly address: string;
-  /** Null if the reporting node has never seen it as a member. */
+  /** Its member name, or null if the reporting node has never seen it as a member. */
   readonly name: string | null;
   /** Evidence that it's running: its socket accepts connections, or it renews its referee entry. */
   readonly sign: 'accepts' | 'renews';

@@ -48,7 +48,7 @@ export function isLarge(value: Uint8Array): boolean {
 
 /** Returns the reply that says why a large payload or answer does not reach the member `to`. */
 export function refusalOf(id: QueryId, to: string, why: keyof typeof CAUSES): QueryAnswer {
-  const text = `${to} gets at most ${QUERY_BYTES_MAX - 1} bytes, because ${CAUSES[why]}`;
+  const text = `${to} can receive at most ${QUERY_BYTES_MAX - 1} bytes, because ${CAUSES[why]}`;
   return { type: 'query-answer', id, outcome: 'too-large', value: encodeError(text) };
 }
 
@@ -58,6 +58,6 @@ const TCP_WAIT_SHARE = 2 / 3;
 const TCP_WAIT_MS_MAX = 30_000;
 
 const CAUSES = {
-  'no-channel': '`tuning.channels` is off: turn it on, or send less',
-  'no-tcp': 'only UDP reaches it: allow TCP between the members, or send less',
+  'no-channel': '`tuning.channels` is off: turn it on, or send less data',
+  'no-tcp': 'it is reachable only over UDP: allow TCP between members, or send less data',
 };

@@ -97,7 +97,7 @@ export class QueryFeature implements Feature {
   respond(env: QueryEnv, id: QueryId, value: Uint8Array): boolean {
     if (value.length <= LARGE_BYTES_MAX) return this.#reply(env, id, 'answered', value);
     this.#reply(env, id, 'too-large', NO_VALUE);
-    const text = `an answer of ${value.length} bytes exceeds ${LARGE_BYTES_MAX}`;
+    const text = `the answer is ${value.length} bytes, but the limit is ${LARGE_BYTES_MAX}`;
     throw new UsageError('QUERY_TOO_LARGE', text);
   }
 

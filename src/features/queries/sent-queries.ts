@@ -68,7 +68,7 @@ export class SentQueries {
     this.#view.self.signer?.checkRole('query', spec.name);
     if (this.#queries.size >= SENT_QUERIES_MAX) {
       const advice = 'wait for one to finish, or cancel one';
-      const text = `query: ${SENT_QUERIES_MAX} are already open: ${advice}`;
+      const text = `query: ${SENT_QUERIES_MAX} queries are already open: ${advice}`;
       throw new UsageError('TOO_MANY_QUERIES', text);
     }
     const { name, payload, where = {}, deadlineMs, acknowledge = true } = spec;
@@ -240,10 +240,10 @@ function checkQuerySpec(spec: QuerySpec): void {
   const { answersMax = 1, deadlineMs, name, names = [], payload, where = {} } = spec;
   checkQueryName(name);
   if (!Array.isArray(names) || names.some((one) => typeof one !== 'string')) {
-    throw new UsageError('BAD_OPTION', 'query: names must be a list of names');
+    throw new UsageError('BAD_OPTION', 'query: `names` must be an array of member names');
   }
   if (payload.length > LARGE_BYTES_MAX) {
-    const text = `query: a payload of ${payload.length} bytes exceeds ${LARGE_BYTES_MAX}`;
+    const text = `query: the payload is ${payload.length} B, but the limit is ${LARGE_BYTES_MAX} B`;
     throw new UsageError('QUERY_TOO_LARGE', text);
   }
   if (!isWithinRange(deadlineMs, QUERY_MS_MAX)) {

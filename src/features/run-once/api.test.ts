@@ -20,7 +20,7 @@ test('a minority runs nothing, says why, and uses up no vote', async () => {
   world.partition([['a']]);
   expect(await settle(call('a'))).toEqual(['no-majority']);
   expect(JSON.stringify(world.log)).toContain(
-    'a could vote, b has not replied yet, c has not replied yet',
+    'a is eligible to vote, b has not replied yet, c has not replied yet',
   );
   world.heal();
   world.crash('c');
@@ -55,7 +55,7 @@ test.each([1, 2, 3, 4].flatMap((seed) => ['a', 'b'].map((name) => ({ name, seed 
 
 test.each([
   ['was cut off', { type: 'partition', groups: [['c']] }],
-  ['has a clock that is behind', { type: 'wall-jump', node: 'c', byMs: -8000 }],
+  ['has a clock that is running behind', { type: 'wall-jump', node: 'c', byMs: -8000 }],
 ] as const)('a choice outlasts one of its voters, if the third one %s', async (_, fault) => {
   const { call, settle, world } = await four();
   world.apply(fault);

@@ -122,10 +122,10 @@ export class RunOnceApi {
   #warn({ key, dueMs }: JobRun, decision: JobDecision): void {
     const isSkipped = decision.result === 'no-majority';
     if (isSkipped ? decision.why === undefined : (decision.dueMs ?? dueMs) === dueMs) return;
-    const why = isSkipped ? `was skipped here: ${decision.why}` : OTHER_DUE;
+    const why = isSkipped ? `was skipped on this node: ${decision.why}` : OTHER_DUE;
     // After a leave, there is no later warning that could sum up the suppressed ones.
     const count = isSkipped && decision.isAbandoned ? 1 : this.#warnings.add(this.#now(), why);
-    const more = count > 1 ? ` (and ${count - 1} before it)` : '';
+    const more = count > 1 ? ` (and ${count - 1} earlier)` : '';
     if (count > 0) this.#handle.node.warn(`job ${JSON.stringify(key)}${more} ${why}`);
   }
 
@@ -134,12 +134,12 @@ export class RunOnceApi {
     const outcome = await this.#calls.start((voting, env, id) => voting.apply(env, { ...job, id }));
     if (outcome.result === 'voters-differ') {
       const [own, other] = [JSON.stringify(job.voters), JSON.stringify(outcome.voters)];
-      const text = `this call has the voters ${own}, but ${outcome.member} uses ${other}`;
+      const text = `this call uses the voters ${own}, but ${outcome.member} uses ${other}`;
       const advice = 'use one list for all jobs, and restart any members that used a different one';
       throw new UsageError('VOTERS_DIFFER', `runOnce: ${text}: ${advice}`);
     }
     if (outcome.result !== 'no-majority') return outcome;
-    return { result: 'no-majority', why: `no majority has voted: ${outcome.states.join(', ')}` };
+    return { result: 'no-majority', why: `no majority was reached: ${outcome.states.join(', ')}` };
   }
 }
 
@@ -153,7 +153,10 @@ export function sortedVoters(voters: readonly string[]): string[] {
   }
   if (new Set(names).size < names.length) throw badArgument(what, 'list each member only once');
   if (textBytes(names.join('')) > VOTERS_BYTES_MAX) {
-    throw badArgument(what, `the names exceed ${VOTERS_BYTES_MAX} bytes in total: use fewer`);
+    throw badArgument(
+      what,
+      `the names exceed ${VOTERS_BYTES_MAX} bytes in total: use fewer voters`,
+    );
   }
   return names.sort();
 }

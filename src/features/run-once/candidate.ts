@@ -117,9 +117,9 @@ export class Candidate {
         return `${name} ${isKnown(name) ? 'has not replied yet' : 'is not a known member'}`;
       if (report.vote?.ticket === this.ticket) return `${name} voted for this node`;
       if (report.vote !== undefined) return `${name} voted for another call`;
-      if (report.earlyMs > 0) return `${name} has a clock that is behind`;
+      if (report.earlyMs > 0) return `${name} has a clock that is running behind`;
       const isLate = report.abstains || (eligible.length > 0 && !eligible.includes(report));
-      return `${name} ${isLate ? 'started after the job was due' : 'could vote'}`;
+      return `${name} ${isLate ? 'started after the job was due' : 'is eligible to vote'}`;
     });
   }
 

@@ -59,7 +59,7 @@ describe.each(['named voters', 'voters', 'referee'] as const)('with %s', (decide
       world.elapsedMs - calledMs,
     ]);
     expect(await world.until(ended)).toEqual(['no-majority', expect.closeTo(1000)]);
-    expect(warnings).toContainEqual(expect.stringContaining('job "job" was skipped here'));
+    expect(warnings).toContainEqual(expect.stringContaining('job "job" was skipped on this node'));
   });
 
   test('a leaving node leaves its waiting job to the others', async () => {

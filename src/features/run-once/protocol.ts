@@ -46,7 +46,7 @@ export class RunOnceFeature implements Feature {
     this.#view.self.signer?.checkRole('jobs', job.key);
     checkDueTime(job, env.wallMs);
     if (this.#undecided.size >= CANDIDATES_MAX) {
-      const text = `runOnce: ${CANDIDATES_MAX} jobs are undecided: await earlier ones`;
+      const text = `runOnce: ${CANDIDATES_MAX} jobs are already pending: wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
     }
     const startMs = waitMs + this.#turnOf(env, job) * this.#startTurnMs(job);
@@ -287,10 +287,10 @@ export class RunOnceFeature implements Feature {
 
 function checkDueTime({ key, dueMs }: JobSpec, wallMs: number): void {
   if (Math.abs(dueMs - wallMs) <= VOTE_MS) return;
-  const advice = 'pass `due` as a Date or in ms since 1970, near `cluster.wallMs`';
+  const advice = 'pass `due` as a Date or in ms since 1970, close to `cluster.wallMs`';
   throw dueMs < wallMs
     ? new UsageError('JOB_TOO_OLD', `runOnce: "${key}" was due over 24 hours ago: ${advice}`)
-    : new UsageError('BAD_OPTION', `runOnce: "${key}" is due in over 24 hours: ${advice}`);
+    : new UsageError('BAD_OPTION', `runOnce: "${key}" is due over 24 hours from now: ${advice}`);
 }
 
 /** Their requests of one round fit the receive buffer of a voter. */

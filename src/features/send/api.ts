@@ -122,20 +122,20 @@ export class SendApi {
       throw new HearsayError('HANDLER_FAILED', message, { cause });
     }
     if (outcome === 'busy' && equalBytes(value, FINAL_REFUSAL)) {
-      const text = `send "${name}" to ${to}: it is leaving, and the handler did not run`;
+      const text = `send "${name}" to ${to}: the member is leaving, so the handler did not run`;
       throw new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
     }
     if (outcome === 'no-handler' && equalBytes(value, FORBIDDEN)) {
-      const text = `send "${name}" to ${to}: the role it assigns to this node does not allow this`;
-      throw new HearsayError('NOT_PERMITTED', `${text}: compare the trust files`);
+      const text = `send "${name}" to ${to}: the receiver does not allow this node's role`;
+      throw new HearsayError('NOT_PERMITTED', `${text}: check that the trust files match`);
     }
     const unknown = 'the handler may have run';
     const errors = {
       'too-large': ['MESSAGE_TOO_LARGE', "the handler's result exceeds 1 MiB"],
-      'no-handler': ['NO_HANDLER', 'it has no handler: call receive() on that member'],
-      busy: ['QUEUE_FULL', 'it has too many unanswered messages: try again later'],
-      unreachable: ['MEMBER_UNREACHABLE', `it has failed, left or restarted: ${unknown}`],
-      timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms: ${unknown}`],
+      'no-handler': ['NO_HANDLER', 'no handler is registered: call receive() on that member'],
+      busy: ['QUEUE_FULL', 'the member has too many unanswered messages: try again later'],
+      unreachable: ['MEMBER_UNREACHABLE', `the member failed, left or restarted; ${unknown}`],
+      timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms; ${unknown}`],
     } as const;
     const [code, text] = errors[outcome];
     throw new HearsayError(code, `send "${name}" to ${to}: ${text}`);
@@ -248,7 +248,9 @@ export class SendApi {
     if (this.#unhandled.size === UNHANDLED_MAX) return;
     const isLast = this.#unhandled.add(name).size === UNHANDLED_MAX;
     const text = `notify "${name}" from ${from} has no handler: call receive(), or check the name`;
-    this.#handle.node.warnOfUse(isLast ? `${text}; further names are not reported` : text);
+    this.#handle.node.warnOfUse(
+      isLast ? `${text}; further unhandled names will not be reported` : text,
+    );
   }
 }
 

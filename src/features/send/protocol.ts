@@ -69,7 +69,7 @@ export class SendFeature implements Feature {
       throw new HearsayError('NO_SUCH_MEMBER', `send: unknown member "${to}"`);
     }
     if (!roster.isLive(slot)) {
-      const text = `send: member "${to}" has the status ${roster.status(slot)}: choose a live one`;
+      const text = `send: member "${to}" has status "${roster.status(slot)}": choose a live member`;
       throw new HearsayError('MEMBER_UNREACHABLE', text);
     }
     const deadlineMs = env.now + timeoutMs;
@@ -77,7 +77,7 @@ export class SendFeature implements Feature {
       this.#hasRoom(member, payload, CHANNEL_BYTES_MAX) &&
       (id === NO_REPLY_ID || this.#sent.add(id, { member, id, deadlineMs, bytes: 0 }));
     if (!isAccepted) {
-      const text = `send: too many messages are queued for "${to}": await earlier ones`;
+      const text = `send: too many messages are queued for "${to}": wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
     }
     this.#sendPayload(env, member, { id, kind: 'request', name, bytes: payload, deadlineMs });

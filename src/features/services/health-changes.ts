@@ -3,7 +3,9 @@ import { UNCHECKED, type ServiceInstance } from './instance.ts';
 
 export const SERVICE_EVENTS = ['service-failed', 'service-healthy'] as const;
 
-/** Event from `cluster.services.on`. Withdrawing an instance or calling `leave()` emits none. */
+/**
+ * Event from `cluster.services.on`. Withdrawing an instance or calling `leave()` doesn't emit one.
+ */
 export interface ServiceEvent {
   /**
    * `service-failed` when the check starts failing, or the member is declared dead or unsound.

@@ -22,7 +22,7 @@ export interface ServiceInstance {
   readonly port: number;
   /** Tags passed to `services.offer`. */
   readonly tags: Tags;
-  /** Relative share of `pick` results. */
+  /** Relative weight, which determines how often `pick` chooses this instance. */
   readonly weight: number;
   /** Last reported load; 0 if none was reported. */
   readonly load: number;
@@ -109,7 +109,7 @@ export function entryProblem(entry: unknown): string | undefined {
     !Array.isArray(tags) &&
     Object.values(tags).every((tag) => typeof tag === 'string');
   if (!areTexts || JSON.stringify(tags).length > TAGS_LENGTH_MAX) {
-    return `tags: expected an object of strings, at most ${TAGS_LENGTH_MAX} characters as JSON`;
+    return `tags: expected string values, at most ${TAGS_LENGTH_MAX} characters in total as JSON`;
   }
   if (!isBetween(weight, 0, Number.MAX_SAFE_INTEGER))
     return 'weight: expected a non-negative number';

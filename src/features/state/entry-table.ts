@@ -132,7 +132,7 @@ export class EntryTable {
     }
     if (keys > stateEntriesMax) return `${stateEntriesMax} keys in one node's state`;
     const isFull = (keySpace?.bytes ?? 0) + addedBytes > stateBytesMax;
-    return isFull ? `${stateBytesMax} bytes of one node's state` : undefined;
+    return isFull ? `${stateBytesMax} bytes in one node's state` : undefined;
   }
 
   /** False for a tombstone that is older than all others, if their number is at its maximum. */

@@ -406,7 +406,7 @@ export class StateFeature implements Feature {
     const { bytes, kind } = value;
     const { valueBytesMax, valuesBytesMax } = this.#view.config;
     if (bytes.length > valueBytesMax) {
-      const text = `value: ${bytes.length} B exceeds ${valueBytesMax} B (tuning.valueBytesMax)`;
+      const text = `value: ${bytes.length} B exceeds tuning.valueBytesMax (${valueBytesMax} B)`;
       throw new UsageError('VALUE_TOO_LARGE', text);
     }
     if (bytes.length <= INLINE_BYTES_MAX) return value;
@@ -421,8 +421,11 @@ export class StateFeature implements Feature {
       replica.makeRoom(env, content.reference);
     }
     if (!this.#largeValues.put(env, content, isOwnState)) {
-      const text = `no room for a ${bytes.length} B large value: the limit is ${valuesBytesMax} B`;
-      throw new UsageError('DATA_FULL', `${text} (tuning.valuesBytesMax), so ${key} was not set`);
+      const text = `no room for a ${bytes.length} B value, so ${key} was not set`;
+      throw new UsageError(
+        'DATA_FULL',
+        `${text}: large values are limited to ${valuesBytesMax} B in total (tuning.valuesBytesMax)`,
+      );
     }
     return large;
   }

@@ -396,7 +396,10 @@ export class StateReplica {
     const limit = this.table.exceededLimit(entry, this.ownNodeId);
     if (limit === undefined) return;
     const where = entry.type === 'map' ? 'the map' : 'the state';
-    throw new UsageError('DATA_FULL', `${where} has no room for ${entry.key}: at most ${limit}`);
+    throw new UsageError(
+      'DATA_FULL',
+      `${where} has no room for ${entry.key}: the limit is ${limit}`,
+    );
   }
 }
 

@@ -93,7 +93,7 @@ export class EventPublisher {
     if (own !== undefined) return own;
     throw new HearsayError(
       'QUEUE_FULL',
-      `publish: ${ORIGINS_MAX} other members are already publishing`,
+      `publish: ${ORIGINS_MAX} other members are already publishing, which is the limit`,
     );
   }
 }

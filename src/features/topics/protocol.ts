@@ -401,8 +401,8 @@ export class TopicFeature implements Feature {
       if (channels.statusOf(peer).hasChannels !== false) continue;
       throw new UsageError(
         'EVENT_TOO_LARGE',
-        `an event of ${bytes} bytes exceeds the ${bytesMax} that member ${name} can accept: ` +
-          'leave `tuning.channels` on',
+        `the event is ${bytes} bytes, but member ${name} accepts at most ${bytesMax}: ` +
+          'turn on `tuning.channels` on that member',
       );
     }
   }

@@ -85,7 +85,7 @@ export function checkTopic(topic: string): void {
   if (bytes >= 1 && bytes <= TOPIC_BYTES_MAX && !/\p{Surrogate}/u.test(topic)) return;
   throw new UsageError(
     'BAD_TOPIC',
-    `topic: expected 1 to ${TOPIC_BYTES_MAX} bytes of text, not ${bytes} bytes of ${typeof topic}`,
+    `topic: expected a string of 1 to ${TOPIC_BYTES_MAX} bytes (got ${typeof topic}, ${bytes} B)`,
   );
 }
 
@@ -101,8 +101,8 @@ export function checkBody(body: Uint8Array): void {
   if (body.length <= BODY_BYTES_MAX) return;
   throw new UsageError(
     'EVENT_TOO_LARGE',
-    `an event of ${body.length} bytes exceeds ${BODY_BYTES_MAX}: store larger values in ` +
-      'cluster.map or cluster.state, and watch their key',
+    `the event is ${body.length} bytes, but the limit is ${BODY_BYTES_MAX}: store larger ` +
+      'values in cluster.map or cluster.state, and watch their key',
   );
 }
 

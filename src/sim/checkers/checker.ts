@@ -4,7 +4,7 @@ import type { HeldEntry, ResourceUsage, MemberView, Peer } from '../../core/inde
 export interface Observed {
   /** Current simulated time. */
   readonly elapsedMs: number;
-  /** When a node last started, stopped or had a fault; undefined while a fault is active. */
+  /** Time of the most recent node start, stop or fault; undefined while a fault is active. */
   readonly quietSinceMs: number | undefined;
   /** All nodes, including those that are down. */
   readonly nodes: readonly ObservedNode[];
@@ -19,7 +19,7 @@ export interface Observed {
 export interface ObservedNode {
   /** Name of the node in the simulation. */
   readonly name: string;
-  /** Name of the member. It differs from `name` only if several nodes claim one name. */
+  /** Its member name, which differs from `name` only if several nodes claim one name. */
   readonly member: string;
   /** Name of its cluster. */
   readonly cluster: string;
@@ -84,8 +84,8 @@ export function healthyFor(run: Observed, ms: number): ObservedNode[] {
 }
 
 /**
- * Returns the `healthyFor` nodes that have joined a cluster. Nodes that are still joining don't
- * share state yet.
+ * Like `healthyFor`, but returns only nodes that have joined a cluster. Nodes that are still
+ * joining don't share state yet.
  */
 export function membersFor(run: Observed, ms: number): ObservedNode[] {
   return healthyFor(run, ms).filter((node) => node.isUp && isMember(node));

@@ -58,7 +58,7 @@ test('completeness: a node that still lists a crashed member after the bound is 
       checker: 'completeness',
       node: 'a',
       atMs: 1_500,
-      text: 'b is listed as suspect, but it ended at 500 ms',
+      text: 'b is listed as suspect, but it stopped at 500 ms',
     },
   ]);
 });
@@ -127,9 +127,11 @@ test('no resurrection: a member returns only with a newer generation or incarnat
   expect(say('alive', 6, 10)).toEqual([]);
   expect(say('left', 6, 10)).toEqual([]);
   expect(say('suspect', 6, 10)).toEqual([
-    'b is suspect again after left, generation 10, incarnation 6',
+    'b went from left back to suspect (generation 10, incarnation 6)',
   ]);
-  expect(say('alive', 9, 9)).toEqual(['b is alive again after left, generation 9, incarnation 9']);
+  expect(say('alive', 9, 9)).toEqual([
+    'b went from left back to alive (generation 9, incarnation 9)',
+  ]);
   expect(say('alive', 0, 11)).toEqual([]);
   simulation.apply({ type: 'restart', node: 'a' });
   expect(say('alive', 0, 1)).toEqual([]);
@@ -145,7 +147,7 @@ test('no resurrection: a node that rejoined between two checks has dropped its t
     simulation.run(100);
   }
   expect(told(simulation)).toEqual([
-    'a 400: b is suspect again after dead, generation 1, incarnation 0',
+    'a 400: b went from dead back to suspect (generation 1, incarnation 0)',
   ]);
 });
 
@@ -400,7 +402,7 @@ test('one life: two live entries, an ended instance or an old address are report
   expect(simulation.violations).toEqual([]);
   simulation.run(200);
   expect(told(simulation)).toEqual([
-    'a 3100: c is listed as alive, but its instance of generation 1 has ended',
+    'a 3100: c is listed as alive, but that instance (generation 1) has stopped',
   ]);
   claim(a, c, 'alive');
   const twin = { ...a.protocol.view.find(({ name }) => name === 'c')!, peer: former };
@@ -415,7 +417,7 @@ test('one life: two live entries, an ended instance or an old address are report
   simulation.apply({ type: 'move', node: 'c', address: '10.1.1.1:7946' });
   simulation.run(1_500);
   expect(told(simulation).at(-1)).toMatch(
-    /^b .*c is listed as suspect, but its instance of generation/,
+    /^b .*c is listed as suspect, but that instance \(generation/,
   );
 });
 

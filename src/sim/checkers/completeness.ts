@@ -28,7 +28,7 @@ export class Completeness implements Checker {
         .filter(({ name, status }) => isLive(status) && gone.has(name))
         .map(
           ({ name, status }) =>
-            `${name} is listed as ${status}, but it ended at ${gone.get(name)} ms`,
+            `${name} is listed as ${status}, but it stopped at ${gone.get(name)} ms`,
         ),
     );
     for (const node of healthyFor(run, this.#boundMs)) {

@@ -82,16 +82,14 @@ test('state of an ended instance is reported', () => {
   const right = [node('n', [now], 2), node('m', [next])];
   expect(complaints(before, right, right)).toEqual([]);
   const kept = [node('n', [now], 2), node('m', [known, next])];
-  expect(complaints(before, kept, kept)).toEqual([
-    'm: one k is state of an instance of n that has ended',
-  ]);
+  expect(complaints(before, kept, kept)).toEqual(['m: one k belongs to a stopped instance of n']);
 });
 
 test('a deleted entry that returns is reported', () => {
   const value = shared('a', '1', 'x');
   const deleted = [node('n', [shared('a', '2')]), node('m', [shared('a', '2')])];
   const back = [node('n', [value]), node('m', [value], 2)];
-  expect(complaints(deleted, back, back).filter((text) => /is back/.test(text))).toHaveLength(4);
+  expect(complaints(deleted, back, back).filter((text) => /reappeared/.test(text))).toHaveLength(4);
   const unknown = [node('n', [value], 2), node('m', [value], 2)];
   expect(complaints(deleted, unknown, unknown)).toEqual([]); // No node that knew it is left.
 });

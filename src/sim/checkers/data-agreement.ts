@@ -7,7 +7,10 @@ import type { Checker, Observed, ObservedNode, Report } from './checker.ts';
 export interface DataAgreementOptions extends OfflinePeriodsOptions {
   /** Maximum time until all nodes agree, once there are no faults and no writes. */
   readonly boundMs: number;
-  /** Allows state from stopped instances, which a forged member may impersonate. Default: false. */
+  /**
+   * Tolerates state from stopped instances, since a forged member may impersonate them. Default:
+   * false.
+   */
   readonly ghosts?: boolean;
 }
 
@@ -112,7 +115,7 @@ export class DataAgreement implements Checker {
       const values = valuesOf(node, ({ owner }) => owner === undefined);
       const model = first.get(node.cluster) ?? { node: node.name, values };
       first.set(node.cluster, model);
-      reportDifference(node.name, values, model.values, `the state at ${model.node}`, report);
+      reportDifference(node.name, values, model.values, `${model.node}'s copy`, report);
     }
     for (const author of healthy) {
       const own = valuesOf(author, ({ isOwn }) => isOwn);
@@ -121,7 +124,7 @@ export class DataAgreement implements Checker {
       for (const node of healthy) {
         if (node.cluster !== author.cluster) continue;
         const known = valuesOf(node, (entry) => entry.owner === owner);
-        reportDifference(node.name, known, own, `the state of ${author.name}`, report);
+        reportDifference(node.name, known, own, `${author.name}'s own state`, report);
       }
     }
   }
@@ -134,7 +137,7 @@ export class DataAgreement implements Checker {
         const author = owner === undefined ? undefined : this.#authors.get(owner);
         const instance = author === undefined ? undefined : present.get(author);
         if (instance === undefined || instance === owner) continue;
-        report(node.name, `${owner} ${key} is state of an instance of ${author} that has ended`);
+        report(node.name, `${owner} ${key} belongs to a stopped instance of ${author}`);
       }
     }
   }
@@ -161,7 +164,7 @@ export class DataAgreement implements Checker {
         if (!isWithinRetention && entry.owner !== undefined) continue;
         const rank = deleted.get(nameOf(entry))?.rank;
         if (entry.content === undefined || rank === undefined || entry.rank > rank) continue;
-        report(node.name, `${nameOf(entry)} is back after its deletion: ${textOf(entry)}`);
+        report(node.name, `${nameOf(entry)} reappeared after being deleted: ${textOf(entry)}`);
       }
     }
   }

@@ -72,7 +72,7 @@ export class NoResurrection implements Checker {
       if (ended.returnedAs === member.peer) continue;
       const version = `generation ${member.start}, incarnation ${member.counter}`;
       const before = ended.member.status;
-      report(node.name, `${member.name} is ${member.status} again after ${before}, ${version}`);
+      report(node.name, `${member.name} went from ${before} back to ${member.status} (${version})`);
     }
     for (const ended of unseen.values()) ended.forgotten = true;
   }

@@ -32,7 +32,7 @@ function* complaints(run: Observed, members: readonly MemberView[]): Generator<s
     living.add(name);
     const owner = run.ownerOf(peer);
     if (owner?.isUp !== true || owner.self !== peer) {
-      yield `${name} is listed as ${status}, but its instance of generation ${start} has ended`;
+      yield `${name} is listed as ${status}, but that instance (generation ${start}) has stopped`;
     }
   }
 }

@@ -14,7 +14,7 @@ const VIOLATIONS_MAX = 1_000;
 export interface WatchOptions {
   /** Time between checks, in ms. Default: 1,000. */
   readonly everyMs?: number;
-  /** Collects violations and continues. Default: the first violation stops the run. */
+  /** Records violations instead of stopping. Default: the first violation stops the run. */
   readonly collect?: boolean;
 }
 

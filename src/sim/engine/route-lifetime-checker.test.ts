@@ -4,7 +4,7 @@ import { ANYONE, NOBODY, type Peer } from '../../core/index.ts';
 import { Simulation } from '../simulation.ts';
 
 const NETWORK = { latency: { type: 'constant', ms: 10 } } as const;
-const MISUSE = 'was neither kept nor met in this handler';
+const MISUSE = 'was neither kept nor seen in this handler';
 
 function pair(config: ScriptedConfig = {}) {
   const simulation = new Simulation({

@@ -70,7 +70,7 @@ export class RouteLifetimeChecker implements Book {
     if (this.#node === undefined || peer === this.#self || this.#seen.has(peer)) return;
     if (this.#kept.get(this.#node)?.has(peer) === true) return;
     const isFromCreate = this.#seenInCreate.get(this.#node)?.has(peer) === true;
-    assert(isFromCreate, `peer ${peer} was neither kept nor met in this handler`);
+    assert(isFromCreate, `peer ${peer} was neither kept nor seen in this handler`);
   }
 
   keep(peer: Peer): void {
@@ -86,7 +86,7 @@ export class RouteLifetimeChecker implements Book {
   forget(peer: Peer): void {
     const kept = this.#kept.get(this.#node!);
     const count = kept?.get(peer) ?? 0;
-    assert(count > 0, `forget of peer ${peer}, which is not kept`);
+    assert(count > 0, `cannot forget peer ${peer}, because it was not kept`);
     if (count > 1) kept!.set(peer, count - 1);
     else kept!.delete(peer);
     this.#seen.add(peer);

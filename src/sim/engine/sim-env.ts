@@ -40,7 +40,10 @@ export class SimEnv<P, M, E> implements Env<M, E> {
 
   attach(node: SimNode<P, E>): void {
     if (this.#node !== undefined) {
-      throw new UsageError('BAD_OPTION', 'a handler called a host: queue it for after the handler');
+      throw new UsageError(
+        'BAD_OPTION',
+        'a host was called from inside a handler: defer the call until the handler returns',
+      );
     }
     this.#node = node;
   }
@@ -76,7 +79,10 @@ export class SimEnv<P, M, E> implements Env<M, E> {
   }
 
   after(delayMs: number, timer: number, arg = 0): void {
-    assert(delayMs >= 0 && delayMs < Infinity, 'a delay is a number of milliseconds from 0');
+    assert(
+      delayMs >= 0 && delayMs < Infinity,
+      'a delay must be a non-negative number of milliseconds',
+    );
     this.#effects.after(this.#node ?? throwDetached(), delayMs, timer, arg);
   }
 

@@ -118,7 +118,10 @@ export class SimNode<P, E> {
   }
 }
 
-/** The TCP port drops packets, refuses connections, or accepts and immediately closes them. */
+/**
+ * How a TCP port fails: it drops packets, refuses connections, or accepts and immediately closes
+ * them.
+ */
 export type TcpFault = 'drops' | 'rejects' | 'accepts-and-closes';
 
 export interface SimNodeOptions {

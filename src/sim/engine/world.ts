@@ -113,7 +113,7 @@ export class SimWorld<P, E> {
   assertAddressFree(address: Address, node?: SimNode<P, E>): void {
     const occupant = this.nodeAt(address);
     if (occupant === undefined || occupant === node || !occupant.isAlive) return;
-    throw new UsageError('BAD_OPTION', `"${occupant.name}" is running at ${address}`);
+    throw new UsageError('BAD_OPTION', `"${occupant.name}" is already running at ${address}`);
   }
 
   /** Makes the current instance reachable at the node's address and by its route. */

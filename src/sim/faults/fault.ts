@@ -38,8 +38,8 @@ export type Fault =
    */
   | { readonly type: 'forget-flows'; readonly node?: string }
   /**
-   * Exhausts file descriptors: outgoing connections fail immediately, without the remote node being
-   * blamed.
+   * Exhausts file descriptors: outgoing connections fail immediately with a local error, so the
+   * remote node isn't suspected.
    */
   | { readonly type: 'descriptors'; readonly node: string; readonly are: 'short' | 'enough' }
   /** Fills the node's address table, so it has no room for new members. */
@@ -73,7 +73,8 @@ export interface Restart {
   readonly type: 'restart';
   readonly node: string;
   /**
-   * With 'kept' (the default), the last record is truncated at a random byte unless it's durable.
+   * What happens to the node's saved data. With 'kept' (the default), the last record is truncated
+   * at a random byte unless it was written durably.
    */
   readonly saved?: 'kept' | 'wiped';
   /** New address of the node. */

@@ -47,8 +47,8 @@ function checkEntries(
     if (!commands.includes(name)) {
       const nearest = nearestName(name, commands);
       const advice =
-        nearest === undefined ? `there are ${commands.join(', ')}` : `did you mean ${nearest}?`;
-      throw new FieldError([key, i, 'command'], `no command "${name}": ${advice}`);
+        nearest === undefined ? `choose one of ${commands.join(', ')}` : `did you mean ${nearest}?`;
+      throw new FieldError([key, i, 'command'], `there is no command "${name}": ${advice}`);
     }
     const advice = argumentAdvice?.(name, argument as string | undefined);
     if (advice !== undefined) fail([key, i, 'argument'], advice, argument);
@@ -62,7 +62,7 @@ function checkTimes(entries: readonly TimelineEntry[], { untilMs }: Scenario, ke
   if (late < 0) return;
   throw new FieldError(
     [key, late, 'atMs'],
-    `the run ends earlier, at ${untilMs} ms: see \`untilMs\``,
+    `this is after the run ends at ${untilMs} ms: raise \`untilMs\``,
   );
 }
 
@@ -81,7 +81,10 @@ function checkConfig(scenario: Scenario, design: ScenarioDesign): void {
     for (const [option, value] of Object.entries(given)) {
       if (!/fanout$/i.test(option) || !(Number(value) > nodes.length)) continue;
       const size = `${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'}`;
-      throw new FieldError([...place(option), option], `${String(value)} is more than the ${size}`);
+      throw new FieldError(
+        [...place(option), option],
+        `${String(value)} exceeds the cluster size of ${size}`,
+      );
     }
     try {
       design.checkConfig?.(given);

@@ -21,13 +21,13 @@ export function designKey(name: string, designs: NamedDesigns): string {
   const key = findDesign(name, designs);
   if (key !== undefined) return key;
   if (/\.[cm]?[jt]s$/.test(name))
-    throw new FieldError(['design'], `a scenario never loads code: add --design "${name}"`);
+    throw new FieldError(['design'], `a scenario file cannot load code: pass --design "${name}"`);
   const keys = Object.keys(designs);
   const nearest = nearestName(name, [
     ...keys,
     ...Object.values(designs).flatMap(({ aliases = [] }) => aliases),
   ]);
   const advice =
-    nearest === undefined ? `there are ${keys.join(', ')}` : `did you mean ${nearest}?`;
-  throw new FieldError(['design'], `no design "${name}"; ${advice}`);
+    nearest === undefined ? `choose one of ${keys.join(', ')}` : `did you mean ${nearest}?`;
+  throw new FieldError(['design'], `there is no design "${name}": ${advice}`);
 }

@@ -37,7 +37,7 @@ export class NodeNames {
   #advice(name: string): string {
     const all = this.#names;
     const nearest = all.length > NEAREST_MAX ? undefined : nearestName(name, all);
-    const known = `there are ${all.length}, from ${all[0]} to ${all.at(-1)}`;
+    const known = `the nodes are ${all[0]} to ${all.at(-1)} (${all.length} in total)`;
     const isNumbered = /\d$/.test(name);
     return nearest === undefined || isNumbered ? known : `did you mean ${nearest}?`;
   }

@@ -148,8 +148,11 @@ const config = defined('config', {
 
 const nodeList = list(
   fields({
-    name: described('Name of a node, or of several, such as a1..a9.', text),
-    'member?': described('Member name, if several nodes claim the same one. Default: name.', text),
+    name: described('A node name, or a range such as a1..a9.', text),
+    'member?': described(
+      'Member name, to let several nodes claim the same name. Default: the node name.',
+      text,
+    ),
     'atMs?': described('When the node starts. Default: 0.', time),
     'stepMs?': described('Delay between consecutive node starts. Default: 0.', time),
     'address?': described('Default: 10.0.0.1:7946 and so on.', address),
@@ -183,7 +186,7 @@ const network = fields({
 });
 
 export const scenarioFormat = fields({
-  'title?': described('A few words, shown above the results.', text),
+  'title?': described('A short title, shown above the results.', text),
   'description?': described('What happens, and what the run shows.', text),
   nodes: described('Number of nodes (named n0, n1, …), or a list of named nodes.', nodes),
   'design?': described(
@@ -200,11 +203,11 @@ export const scenarioFormat = fields({
     topologyFormat,
   ),
   'network?': described('Latency, loss and bandwidth of all links.', network),
-  'timeline?': described('Faults and commands, each with its time.', timeline),
+  'timeline?': described('Faults and commands, and when they happen.', timeline),
   'untilMs?': described('When the run ends. Default: 60 s after the last entry.', time),
   'checks?': described('Guarantees to check during the run.', list(check)),
   'seed?': described('Random seed. The same seed gives the same run. Default: 1.', integer(0)),
-  'wire?': described('Encodes every message, without changing the results.', flag),
+  'wire?': described('Runs every message through its codec. Does not affect the results.', flag),
   'security?': described('Adds the replay protection used with encryption.', flag),
   'snapshotEveryMs?': described('Mean time between snapshots of each log.', duration(1)),
   'faults?': described('Former name of `timeline`.', timeline),

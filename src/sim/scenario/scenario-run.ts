@@ -103,7 +103,7 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
   add(fault: ScenarioFault): void {
     const { elapsedMs } = this.#simulation;
     if (this.#hasStarted && fault.atMs <= elapsedMs) {
-      const text = `atMs: the run has reached ${elapsedMs} ms: pass a later time`;
+      const text = `atMs: the run has already reached ${elapsedMs} ms: pass a later time`;
       throw new UsageError('BAD_OPTION', text);
     }
     this.#schedule(fault.atMs, this.#taskOf(fault));
@@ -141,7 +141,7 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
     const { config, converged, design } = this.#parts;
     const isConverged = scenario.start === 'converged';
     if (isConverged && converged === undefined) {
-      const text = `start: nodes of ${design.name} cannot start converged`;
+      const text = `start: ${design.name} nodes cannot start converged`;
       throw new UsageError('BAD_OPTION', text);
     }
     const nodes = nodesOf(scenario);

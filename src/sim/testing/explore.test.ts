@@ -58,7 +58,7 @@ test('a failing seed is shrunk to the faults that cause the failure', async () =
   const found = await failure(explore({ seeds: 100, faults, test: together }));
   const types = found.faults.map(({ type }) => type).sort();
   expect(types).toEqual(['crash', 'heal', 'partition', 'restart']);
-  expect(found.message).toMatch(/with 2 of its 8 troubles/);
+  expect(found.message).toMatch(/with 2 of its 8 faults/);
   expect(found.message).toContain('"b runs while the network is cut" does not hold');
   const replay = { seeds: [found.seed], faults: found.faults, test: together };
   const again = await failure(explore(replay));
@@ -91,7 +91,7 @@ test('a test that is not deterministic gets a hint', async () => {
       },
     }),
   );
-  expect(found.message).toContain('does not fail the same way every time');
+  expect(found.message).toContain('is not deterministic');
   expect(found.message).toContain('Date, Math.random, real timers');
 });
 

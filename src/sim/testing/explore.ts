@@ -6,9 +6,11 @@ import { World } from './world.ts';
 
 /** Options for {@link explore}. */
 export interface Exploration {
-  /** Number of worlds to run, using random seeds 1, 2, 3 and so on, or a list of random seeds. */
+  /** A list of random seeds to test, or a count `n` to test seeds 1 to `n`. */
   readonly seeds: number | readonly number[];
-  /** The test to run in each world: start programs, advance time and assert. Throwing fails it. */
+  /**
+   * The test to run in each world: start programs, advance time and assert. It fails if it throws.
+   */
   readonly test: (world: World) => unknown;
   /**
    * Options for random faults, generated per seed, or a fixed list of faults for all seeds.
@@ -27,7 +29,7 @@ export interface Explored {
   readonly elapsedMs: number;
 }
 
-/** A failing seed, with the faults shrunk to a minimal set that still fails. */
+/** Thrown by `explore` when a seed fails. Its faults are shrunk to a minimal failing set. */
 export class ExploreError extends Error {
   override readonly name: string = 'ExploreError';
   /** Random seed of the world that failed. */
@@ -39,9 +41,9 @@ export class ExploreError extends Error {
     const faults = troubles.flat();
     const lines = faults.map((fault) => `    ${faultText(fault)},`);
     const list = lines.length === 0 ? '[]' : `[\n${lines.join('\n')}\n  ]`;
-    const after = passed === 0 ? '' : ` after ${passed} that passed`;
+    const after = passed === 0 ? '' : ` after ${passed} passed`;
     super(
-      `seed ${seed} fails${after}: ${text}\n${note}, pass this to \`explore\`:\n` +
+      `seed ${seed} failed${after}: ${text}\n${note}, pass this to \`explore\`:\n` +
         `  seeds: [${seed}],\n  faults: ${list},`,
       { cause: error },
     );
@@ -146,13 +148,13 @@ async function shrinkFailure(
   }
   const all = first.troubles.length;
   const left = failure.troubles.length;
-  const shrunk = left < all ? ` with ${left} of its ${all} troubles` : '';
-  return new ExploreError(failure, passed, `To see it again${shrunk}`);
+  const shrunk = left < all ? ` with ${left} of its ${all} faults` : '';
+  return new ExploreError(failure, passed, `To reproduce it${shrunk}`);
 }
 
 const NOT_REPEATABLE =
-  'It does not fail the same way every time: the test depends on more than `io`, perhaps on ' +
-  'Date, Math.random, real timers, or on state left by an earlier run.\nTo try it again';
+  'The failure is not deterministic: the test depends on something outside `io`, such as ' +
+  'Date, Math.random, real timers, or state left by an earlier run.\nTo retry it';
 
 function* seedsOf(seeds: number | readonly number[]): Iterable<number> {
   if (typeof seeds === 'object') return yield* seeds;

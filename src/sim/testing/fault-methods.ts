@@ -5,7 +5,10 @@ import type { LatencyModel } from '../../core/network/latency.ts';
 import type { TcpFault } from '../engine/sim-node.ts';
 import type { ZoneLatency } from '../../core/network/zone-latency.ts';
 
-/** The default mode is 'drop'. Cuts with different names can be active at the same time. */
+/**
+ * Options for a network cut. The default mode is 'drop'. Cuts with different names can be active at
+ * the same time.
+ */
 export interface CutOptions {
   readonly mode?: CutMode;
   readonly name?: string;

@@ -125,7 +125,7 @@ test('the log says once why the first lock of a referee waits', async () => {
     await cluster.lock('x', () => lines.push('held'));
   });
   await world.until(() => lines.includes('held'));
-  expect(lines.filter((line) => /may be held for another \d+ s/.test(line))).toHaveLength(1);
+  expect(lines.filter((line) => /may still be held for another \d+ s/.test(line))).toHaveLength(1);
 });
 
 test('the wait for the first leader of a stale list is no warning', async () => {

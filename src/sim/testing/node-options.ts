@@ -74,6 +74,6 @@ export function parseRole(identity: RoleOption = false): Role | undefined {
     return parseOptions(settingsObject({ identity: roleSchema }), { identity }).identity;
   }
   if (Object.hasOwn(BUILT_IN_ROLES, identity)) return BUILT_IN_ROLES[identity];
-  const advice = `choose one of ${Object.keys(BUILT_IN_ROLES).join(', ')}, or list the rights`;
+  const advice = `choose one of ${Object.keys(BUILT_IN_ROLES).join(', ')}, or list the permissions`;
   throw new UsageError('BAD_OPTION', `identity: unknown role ${identity}: ${advice}`);
 }

@@ -80,7 +80,9 @@ export class SeedList implements ProcessList {
   }
 
   get problem(): string | undefined {
-    return this.addresses().length > 0 ? undefined : 'a seed names no machine: start all seeds';
+    return this.addresses().length > 0
+      ? undefined
+      : 'a seed does not match any machine: start all seeds';
   }
 
   addresses(): readonly Address[] {

@@ -240,7 +240,7 @@ test('a program that throws fails the test, with seed and process', async () => 
   });
   const error = await rejection(world.run(5_000));
   expect(error).toMatchObject({ name: 'WorldError', seed: 11, cause: expect.any(TypeError) });
-  expect(error.message).toContain('the program of "a" threw: of all things');
+  expect(error.message).toContain('the program in "a" threw: of all things');
   expect(error.message).toContain('at 1.500 s with seed 11');
   expect(error.message).toContain('about to fall');
 });
@@ -275,7 +275,7 @@ test('a program that throws is restarted with `restartAfterMs`', async () => {
   );
   await world.run(4_000);
   expect(a.runs).toBe(3);
-  expect(a.log.map(({ text }) => text)).toContain('the program has thrown: Error: again');
+  expect(a.log.map(({ text }) => text)).toContain('the program threw: Error: again');
 });
 
 test('a scheduled function that throws fails the test', async () => {

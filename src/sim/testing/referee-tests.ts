@@ -10,8 +10,8 @@ export interface RefereeTestOptions {
   /** Returns a new client, as if from a separate process. All clients must use the same store. */
   readonly connect: () => Referee | PromiseLike<Referee>;
   /**
-   * Clock in ms since 1970: pass `Date.now`. Used to check `wallMs`, and to give each run fresh
-   * clusters.
+   * Returns the time in ms since 1970, so pass `Date.now`. Used to check `wallMs` and to generate
+   * unique cluster names for each run.
    */
   readonly now: () => number;
   /** Deletes a cluster's record, as an operator might. Setting it adds the deletion tests. */
@@ -66,11 +66,11 @@ interface Store {
 type Check = (store: Store) => Promise<void>;
 
 const CHECKS: Readonly<Record<string, Check>> = {
-  async 'has no record at first'({ connect }) {
+  async 'starts with no record'({ connect }) {
     await (await connect()).expect(undefined, 'before any write');
   },
 
-  async 'shows each write to all clients'({ connect }) {
+  async 'makes each write visible to all clients'({ connect }) {
     const [a, b] = [await connect(), await connect()];
     let record: RefereeRecord | undefined;
     for (const writer of [a, a, b, a, b, b]) {
@@ -79,19 +79,19 @@ const CHECKS: Readonly<Record<string, Check>> = {
     }
   },
 
-  async 'lets one of several clients create the record'({ connect }) {
+  async 'lets exactly one concurrent client create the record'({ connect }) {
     for (let round = 0; round < ROUNDS; round++) {
       await race(await connectMany(async () => connect(`-${round}`)), undefined);
     }
   },
 
-  async 'lets one of several clients replace a version'({ connect }) {
+  async 'lets exactly one concurrent client replace a version'({ connect }) {
     const clients = await connectMany(connect);
     let record = await clients[0]!.write(undefined);
     for (let round = 0; round < ROUNDS; round++) record = await race(clients, record);
   },
 
-  async 'does not create a record that exists'({ connect }) {
+  async 'refuses to create a record that already exists'({ connect }) {
     const record = await (await connect()).write(undefined);
     await (await connect()).expectRefusal(undefined, record);
   },
@@ -109,23 +109,23 @@ const CHECKS: Readonly<Record<string, Check>> = {
     await writeMany([await connect(), await connect()], new Set());
   },
 
-  async 'keeps clusters apart'({ connect }) {
+  async 'isolates clusters from each other'({ connect }) {
     const records = new Map<Client, RefereeRecord>();
     for (const suffix of SIMILAR_SUFFIXES) {
       const client = await connect(suffix);
-      await client.expect(undefined, 'after writes of other clusters');
+      await client.expect(undefined, 'after writes to other clusters');
       records.set(client, await client.write(await client.write(undefined)));
     }
     for (const [client, record] of records) {
-      await client.expect(record, 'after writes of other clusters');
+      await client.expect(record, 'after writes to other clusters');
     }
   },
 
-  async 'keeps a text unchanged'({ connect }) {
+  async 'stores text unchanged'({ connect }) {
     await keepTexts(connect, ODD_TEXTS);
   },
 
-  async 'keeps a text of 250 kB'({ connect }) {
+  async 'stores 250 kB of text'({ connect }) {
     const letters = Array.from({ length: LARGE_BYTES }, (_, i) => (mix32(i) >>> 0) % 36);
     // Random letters resist compression, and escapes make the quotes longer.
     const large = [letters.map((n) => n.toString(36)).join(''), '"'.repeat(LARGE_BYTES / 2)];
@@ -135,7 +135,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     );
   },
 
-  async 'tells the time in ms since 1970, if it has a clock'({ connect, now }) {
+  async 'reports the time in ms since 1970, if it has a clock'({ connect, now }) {
     const client = await connect();
     const missing = await client.read();
     const created = await client.replace(undefined, newText());
@@ -143,7 +143,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     for (const { wallMs } of [missing, created, refused, await client.read()]) {
       if (wallMs === undefined) continue;
       const isClose = typeof wallMs === 'number' && Math.abs(wallMs - now()) < CLOCK_ERROR_MS;
-      demand(isClose, `returned the ${typeof wallMs} ${wallMs} as wallMs at ${now()}`);
+      demand(isClose, `returned wallMs ${wallMs} (${typeof wallMs}) when the time was ${now()}`);
     }
   },
 };
@@ -158,7 +158,7 @@ const DELETION_CHECKS: Readonly<Record<string, Check>> = {
     await a.expectRefusal(deleted, await b.write(undefined));
   },
 
-  async 'repeats no version after a deletion'({ connect, remove }) {
+  async 'never reuses a version after a deletion'({ connect, remove }) {
     const versions = new Set<string>();
     for (let round = 0; round < 3; round++) {
       await writeMany([await connect()], versions);
@@ -178,8 +178,11 @@ async function connectMany(connect: () => Promise<Client>): Promise<Client[]> {
 async function race(clients: Client[], old: RefereeRecord | undefined): Promise<RefereeRecord> {
   const answers = await Promise.all(clients.map(async (each) => each.replace(old, newText())));
   const won = answers.flatMap(({ record }) => record ?? []);
-  demand(won.length === 1, `confirmed ${won.length} of ${clients.length} writes of one version`);
-  for (const client of clients) await client.expect(won[0], 'after writes at the same time');
+  demand(
+    won.length === 1,
+    `confirmed ${won.length} of ${clients.length} writes to the same version`,
+  );
+  for (const client of clients) await client.expect(won[0], 'after concurrent writes');
   return won[0]!;
 }
 
@@ -187,7 +190,10 @@ async function writeMany(clients: Client[], versions: Set<string>): Promise<void
   let record: RefereeRecord | undefined;
   for (let i = 0; i < ROUNDS; i++) {
     record = await clients[i % clients.length]!.write(record);
-    demand(!versions.has(record.version), `gave the version ${record.version} to two texts`);
+    demand(
+      !versions.has(record.version),
+      `used version ${record.version} for two different writes`,
+    );
     versions.add(record.version);
   }
 }
@@ -228,7 +234,7 @@ class Client {
 
   async write(old: RefereeRecord | undefined, text = newText()): Promise<RefereeRecord> {
     const { record } = await this.replace(old, text);
-    demand(record !== undefined, `refused to replace ${described(old)}, which is the newest`);
+    demand(record !== undefined, `refused to replace ${described(old)}, which is the latest`);
     return record;
   }
 

@@ -131,10 +131,10 @@ export class SimulatedProcess implements Process {
     if (!run.isAlive) return;
     const { restartAfterMs } = this.#options;
     if (restartAfterMs === undefined) {
-      this.#context.onError(`the program of "${this.name}"`, error);
+      this.#context.onError(`the program in "${this.name}"`, error);
       return;
     }
-    this.#context.worldLog.write(this.name, 'error', `the program has thrown: ${String(error)}`);
+    this.#context.worldLog.write(this.name, 'error', `the program threw: ${String(error)}`);
     this.#context.onExit(this.name, restartAfterMs);
   }
 
@@ -165,7 +165,7 @@ export class SimulatedProcess implements Process {
     // Listener errors fail the run. A real node would log them and continue, but a test may not
     // read the log.
     const listenerThrew = (type: string, error: unknown): void => {
-      if (run.isAlive) this.#context.onError(`a listener of ${type} in "${this.name}"`, error);
+      if (run.isAlive) this.#context.onError(`a listener for ${type} in "${this.name}"`, error);
     };
     const cluster = new Cluster(platform, { ...options, logger, onListenerError: listenerThrew });
     await cluster.join({ signal: given.signal });

@@ -52,7 +52,7 @@ export class VirtualClockDriver {
   /** Runs until a condition holds. Returns false after `maxMs`. */
   async run(holds: () => boolean, maxMs: number): Promise<boolean> {
     if (!(Number.isFinite(maxMs) && maxMs >= 0)) {
-      const text = `expected 0 or more milliseconds, not the ${typeof maxMs} ${maxMs}`;
+      const text = `expected 0 or more milliseconds, not ${maxMs} (${typeof maxMs})`;
       throw new UsageError('BAD_OPTION', text);
     }
     if (this.#isRunning) {

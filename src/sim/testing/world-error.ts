@@ -37,7 +37,7 @@ export class WorldError extends Error {
     const options = Object.entries(status.options).map(
       ([name, value]) => `${name}: ${JSON.stringify(value)}`,
     );
-    const again = `To see it again, run the same test in new World({ ${options.join(', ')} }).`;
+    const again = `To reproduce it, run the same test in new World({ ${options.join(', ')} }).`;
     super(`${summary}\n${describeWorld(status)}\n${again}`, { cause });
     this.summary = summary;
     this.seed = status.seed;
@@ -52,7 +52,7 @@ export function describeWorld({ seed, elapsedMs, trace, faults, log }: WorldStat
   return [
     `  at ${seconds(elapsedMs)} with seed ${seed}, trace ${trace}`,
     ...(faults.length > 0 ? ['  faults:'] : []),
-    ...(hidden > 0 ? [`    (${hidden} earlier ones)`] : []),
+    ...(hidden > 0 ? [`    (${hidden} earlier faults omitted)`] : []),
     ...shown.map((fault) => `    ${faultText(fault)}`),
     ...(log.length > 0 ? ['  last lines of the log:'] : []),
     ...log.slice(-LINES_SHOWN).map((line) => `    ${lineText(line)}`),

@@ -31,8 +31,8 @@ export interface WorldOptions {
   /** Latency and loss. Default: a local network, 0.2 to 2 ms each way, without loss. */
   readonly network?: Partial<NetworkModel>;
   /**
-   * Faults and their times. If you pass a function, it's called when time first advances, with the
-   * names of the processes started so far.
+   * Faults to inject, and when. If you pass a function, it's called when time first advances, with
+   * the names of the processes started so far.
    */
   readonly faults?:
     | readonly TimedFault[]
@@ -208,9 +208,7 @@ export class World extends FaultMethods {
   async until<T>(what: (() => boolean) | Promise<T>, maxMs = WAIT_MS_MAX): Promise<T | void> {
     if (typeof what === 'function') {
       if (await this.#advance(what, maxMs)) return;
-      throw this.#worldError(
-        `the condition did not hold within ${maxMs / 1000} s: ${String(what)}`,
-      );
+      throw this.#worldError(`the condition was not met within ${maxMs / 1000} s: ${String(what)}`);
     }
     if (typeof (what as Partial<Promise<T>> | undefined)?.then !== 'function') {
       throwBadOption('until: expected a function or promise, such as () => count === 3');
@@ -309,7 +307,7 @@ export class World extends FaultMethods {
         cause = error;
       }
       if (held === false)
-        throw (this.#failure = this.#worldError(`"${name}" does not hold`, cause));
+        throw (this.#failure = this.#worldError(`invariant "${name}" does not hold`, cause));
     }
   }
 

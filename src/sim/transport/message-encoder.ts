@@ -67,7 +67,7 @@ export class MessageEncoder<M> {
     const message = this.#codec.decode(reader, this.#book);
     const isRead = message !== undefined && reader.ok && reader.left === 0;
     if (isRead) return message;
-    assert(bytes !== sent, 'the codec decodes what it encoded, to its end');
+    assert(bytes !== sent, 'the codec must fully decode what it encoded');
     this.#counters.messagesRejected++;
     return undefined;
   }
@@ -86,7 +86,7 @@ export class MessageEncoder<M> {
     this.bytesEncoded = this.#writer.length;
     assert(
       this.bytesEncoded <= this.bytes,
-      `sizeOf says ${this.bytes} B and the encoding has ${this.bytesEncoded}`,
+      `sizeOf says ${this.bytes} B, but the encoded message is ${this.bytesEncoded} B`,
     );
     this.#payload = this.#writer.copy();
   }

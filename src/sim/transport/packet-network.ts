@@ -51,7 +51,7 @@ export class PacketNetwork<P extends Protocol<M, E>, M, E> {
     if (bytes > this.#bytesMax) {
       throw new UsageError(
         'MESSAGE_TOO_LARGE',
-        `a message of ${bytes} B exceeds a packet's ${this.#bytesMax}: use sendReliably`,
+        `a ${bytes} B message exceeds the packet limit of ${this.#bytesMax} B: use sendReliably`,
       );
     }
     return bytes;

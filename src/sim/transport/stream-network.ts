@@ -68,7 +68,7 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     if (bytes > this.#bytesMax) {
       throw new UsageError(
         'MESSAGE_TOO_LARGE',
-        `a message of ${bytes} B exceeds a stream message's ${this.#bytesMax}: split it`,
+        `a ${bytes} B message exceeds the stream limit of ${this.#bytesMax} B: split it`,
       );
     }
     this.#world.counters.streamMessages++;

@@ -75,7 +75,7 @@ function checkOptions(given: ObserveOptions): CheckedObserveOptions {
   for (const [option, systems] of Object.entries(SYSTEM_OPTIONS)) {
     const isGiven = options[option as keyof typeof SYSTEM_OPTIONS] !== undefined;
     if (isGiven && !systems.some((one) => one === system))
-      throw new UsageError('BAD_OPTION', `${option}: is only for ${systems.join(' and ')}`);
+      throw new UsageError('BAD_OPTION', `${option}: only applies to ${systems.join(' and ')}`);
   }
   const places = nodes.flatMap((text) => parseHostPort(text, PORTS[system]) ?? []);
   if (places.length === 0) {

@@ -5,7 +5,7 @@ export interface ObserveOptions {
    * memberlist-based systems too.
    */
   readonly system: ObservedSystem;
-  /** Nodes to poll, as `host:port`. One is enough; if it fails, another takes its place. */
+  /** Nodes to poll, as `host:port`. One is enough: if it fails later, another member is polled. */
   readonly nodes: string | readonly string[];
   /** Serf, Consul, Nomad: the gossip key in base64. If the keyring has several, pass them all. */
   readonly key?: string | readonly string[];
@@ -26,7 +26,7 @@ export interface ObserveOptions {
   readonly tls?: boolean | ObserveTls;
   /**
    * Cassandra: IP address at which the nodes reach this process, with or without a port. Default:
-   * this machine's address on the route to them, and any free port.
+   * the local address used to connect to them, and any free port.
    */
   readonly advertise?: string;
   /** Time between polls, in ms. Default: 1,000. */

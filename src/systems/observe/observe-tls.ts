@@ -6,7 +6,7 @@ import { parseSwitch } from '../../core/setting-text.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import type { ObserveTls } from './observe-options.ts';
 
-const PEM = 'expected the contents of a PEM file, which contains -----BEGIN';
+const PEM = 'expected the contents of a PEM file, including its -----BEGIN line';
 /** Never prints the value, because it can be a private key. */
 const pemSetting = z.string(PEM).includes('-----BEGIN ', PEM).optional();
 

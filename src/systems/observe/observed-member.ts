@@ -2,7 +2,7 @@ import type { Status } from '../../core/index.ts';
 
 /** A member of another system's cluster, such as Serf, Redis Cluster or Cassandra. */
 export interface ObservedMember {
-  /** Unique in its cluster. Serf: the name; Redis: the node ID; Cassandra: the host ID. */
+  /** Unique identifier: the node name in Serf, node ID in Redis, or host ID in Cassandra. */
   readonly name: string;
   /** Gossip address as `host:port`. For Redis, the client address. */
   readonly address: string;
@@ -19,10 +19,10 @@ export interface ObservedMember {
 
 type MemberEventType =
   | 'member-joined'
-  /** Alive again after it was dead or had left. */
+  /** A member that had failed or left is back. */
   | 'member-rejoined'
   | 'member-suspected'
-  /** Suspected, then alive. */
+  /** A suspected member turned out to be alive. */
   | 'member-refuted'
   | 'member-failed'
   | 'member-left'

@@ -41,7 +41,7 @@ export class TcpExchange {
       const why = this.#isInHandshake
         ? '. If it does not use TLS, leave out `tls`'
         : `: ${question}`;
-      const text = `${place} did not answer in ${timeoutMs} ms${socket.connecting ? '' : why}`;
+      const text = `${place} did not answer within ${timeoutMs} ms${socket.connecting ? '' : why}`;
       socket.destroy(new HearsayError('NO_ANSWER', text));
     }, timeoutMs);
     socket.on('error', () => {}); // The reads report it.
@@ -162,8 +162,8 @@ export class TcpExchange {
 
 const DIAL_FAILURES: ReadonlyMap<string, string> = new Map([
   ['ECONNREFUSED', 'refuses connections'],
-  ['ENOTFOUND', 'has no address: check the name'],
-  ['EAI_AGAIN', 'has no address: the DNS server does not answer'],
+  ['ENOTFOUND', 'could not be resolved: check the host name'],
+  ['EAI_AGAIN', 'could not be resolved: the DNS server is not responding'],
 ]);
 
 export function placeText({ host, port }: HostPort): string {
@@ -176,29 +176,33 @@ function tlsFailure(place: string, cause: unknown): HearsayError | undefined {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = namesOf((cause as { readonly cert?: PeerCertificate }).cert);
     const advice = 'pass this name as `tls.servername`';
-    const text = `the certificate of ${place} is for ${names}: ${advice}`;
+    const text = `the certificate from ${place} was issued for ${names}: ${advice}`;
     return new HearsayError('WRONG_KEY', text, { cause });
   }
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
-    const advice = 'renew it, or correct the clock of this machine';
-    const text = `the certificate of ${place} is not valid at this time (${code}): ${advice}`;
+    const advice = 'renew it, or correct the system clock';
+    const text = `the certificate from ${place} is expired or not yet valid (${code}): ${advice}`;
     return new HearsayError('WRONG_KEY', text, { cause });
   }
   if (code.endsWith('UNRECOGNIZED_NAME')) {
-    const text = `${place} does not serve this name: pass the right one as \`tls.servername\``;
+    const text = `${place} rejected the server name: pass the right one as \`tls.servername\``;
     return new HearsayError('WRONG_KEY', text, { cause });
   }
   if (/^ERR_SSL_.*ALERT/.test(code)) {
     const advice = 'pass a certificate from its CA as `tls.cert`, and its key as `tls.key`';
-    return new HearsayError('WRONG_KEY', `${place} refuses this client: ${advice}`, { cause });
+    return new HearsayError('WRONG_KEY', `${place} rejected the TLS handshake: ${advice}`, {
+      cause,
+    });
   }
   if (code.startsWith('ERR_SSL_')) {
     const advice = 'if it does not use TLS, leave out `tls`';
-    return new HearsayError('BAD_ANSWER', `${place} sends no valid TLS: ${advice}`, { cause });
+    return new HearsayError('BAD_ANSWER', `${place} sent an invalid TLS response: ${advice}`, {
+      cause,
+    });
   }
   if (/CERT|SIGNATURE/.test(code)) {
     const advice = 'pass its CA as `tls.ca`';
-    const text = `the certificate of ${place} is not trusted (${code}): ${advice}`;
+    const text = `the certificate from ${place} is not trusted (${code}): ${advice}`;
     return new HearsayError('WRONG_KEY', text, { cause });
   }
   return undefined;

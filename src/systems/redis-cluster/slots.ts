@@ -42,7 +42,7 @@ export function parseSlots(text: string): SlotSet {
     if (first === undefined || Number(last) >= SLOTS || Number(first) > Number(last))
       throw new UsageError(
         'BAD_OPTION',
-        `slots: expected ranges up to 16383, such as 0-5460: ${part}`,
+        `slots: expected ranges up to 16383, such as 0-5460, not ${part}`,
       );
     for (let slot = Number(first); slot <= Number(last); slot++)
       slots[slot >> 3]! |= 1 << (slot & 7);

@@ -93,12 +93,12 @@ export class CacheHandle {
     if (data === undefined && content !== undefined)
       throw new UsageError(
         'VALUE_UNUSABLE',
-        `${this.describe(key)}: serialize returned nothing: return the data to cache`,
+        `${this.describe(key)}: serialize() returned undefined, but must return the data to cache`,
       );
     return encode(this.describe(key), data, limitBytes, (name) => {
       if (serializer && data instanceof Uint8Array) return;
       const text = `cache "${this.name}": an instance of ${name} loses its class when cached`;
-      const advice = serializer ? 'convert it in serialize' : 'give the cache a serializer';
+      const advice = serializer ? 'convert it in serialize()' : 'set the `serializer` option';
       this.node.warnOfUse(`${text}: use plain data, or ${advice}`);
     });
   }

@@ -16,10 +16,11 @@ export interface CacheStats {
   /** Reads served immediately from this process's memory. */
   readonly hits: number;
   /**
-   * All other reads. A miss that another member or a concurrent call serves doesn't cause a load.
+   * Reads that weren't hits. A miss served by another member or a concurrent call doesn't cause a
+   * load.
    */
   readonly misses: number;
-  /** Loader calls in this process. For Keyv, `set` calls after a miss. */
+  /** Loader calls in this process. With Keyv, this counts `set` calls that follow a miss. */
   readonly loads: number;
   /** Loads that failed. */
   readonly failedLoads: number;
@@ -232,7 +233,7 @@ export class Cache<T = unknown> {
     if (extra > 0) throw badArgument(what, 'too many arguments: delete each key or tag separately');
     if (scope === 'key') checkKey(what, name);
     if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
-    warnOfWildcard(this.#node, what, name, 'give the entries one tag, and use `deleteByTag`');
+    warnOfWildcard(this.#node, what, name, 'tag the entries and use `deleteByTag`');
     return this.#write(what, { scope, name, store });
   }
 
@@ -249,7 +250,7 @@ export class Cache<T = unknown> {
     if (unconfirmed.length > 0) this.#handle.counts.unconfirmed++;
     if (silent.length > 0) {
       const text = `${listedNames(silent)} did not confirm an invalidation`;
-      const causes = 'may be paused, cut off or switched off';
+      const causes = 'may be paused, unreachable or powered off';
       this.#context.warn('unconfirmed', `cache "${this.name}": ${text}, and ${causes}`);
     }
     if (this.#node.isGuest && confirmed.length + silent.length === 0) {

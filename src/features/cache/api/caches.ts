@@ -26,7 +26,7 @@ export class Caches implements CacheContext {
     handle.events.on('cache-cut-off', ({ isCutOff, silent }) => {
       if (!isCutOff) return handle.node.logger.info('cache: most members are responding again');
       const seconds = CUT_OFF_MS / 1000;
-      const effect = `so entries are used for only ${seconds} s, and loaders run more often`;
+      const effect = `so entries are served for only ${seconds} s and loaders will run more often`;
       this.warn('cut off', `cache: no reply from ${listedNames(silent)}, ${effect}`);
     });
   }
@@ -69,7 +69,7 @@ export class Caches implements CacheContext {
     if (this.#byName.size === CACHES_MAX)
       throw badArgument(
         'cache',
-        `${CACHES_MAX} caches are open: use fewer, with longer keys or tags`,
+        `${CACHES_MAX} caches are already open: combine some, using key prefixes or tags`,
       );
     const cache = new Cache(name, settingsOf(name, options, DEFAULTS, this.warnOfUse), this);
     this.#byName.set(name, cache);

@@ -23,8 +23,8 @@ export interface CacheOptions<T = Untyped> {
    */
   readonly bytesMax?: number | undefined;
   /**
-   * While a load is failing or taking far longer than usual, serves a value that expired at most
-   * this many ms ago, and retries with backoff. Deleted values are never served. Default: 0.
+   * How long after expiry a value may still be served if its load fails or is unusually slow, in
+   * ms. The load is retried with backoff. Deleted values are never served. Default: 0.
    */
   readonly staleOnErrorMs?: number | undefined;
   /**
@@ -34,8 +34,8 @@ export interface CacheOptions<T = Untyped> {
   readonly timeoutMs?: number | undefined;
   /**
    * Change this when the shape or tags of your values change. Processes share values only if their
-   * versions match, but invalidations reach all versions. A string or number; together with the
-   * cache name, at most 127 bytes. Default: none, which counts as a separate version.
+   * versions match, but invalidations reach all versions. A string or number, limited to 127 bytes
+   * including the cache name. Default: none, which counts as a separate version.
    */
   readonly version?: string | number | undefined;
   /**
@@ -48,7 +48,7 @@ export interface CacheOptions<T = Untyped> {
 
 /** Serializes and deserializes cache values. Not called for `null` or `undefined`. */
 export interface Serializer<T = Untyped> {
-  /** Returns data that a cache could store without a serializer. */
+  /** Converts a value to plain data that the cache can store. */
   serialize(value: NonNullable<T>): unknown;
   /** Restores a value. Called on every read, with a fresh copy of the serialized data. */
   deserialize(data: Untyped): T;
@@ -64,7 +64,10 @@ export interface EntryOptions {
 
 /** Options for `cache.getOrLoad`. */
 export interface LoadOptions extends EntryOptions {
-  /** Rejects this call with the signal's reason. A load in progress continues for other callers. */
+  /**
+   * Aborting it rejects this call with the signal's reason. A load in progress continues for other
+   * callers.
+   */
   readonly signal?: AbortSignalLike | undefined;
 }
 
@@ -192,8 +195,8 @@ function versionOf(version: string | number): string {
 
 function durationOf(what: string, ms: unknown, min: number, warn: (text: string) => void): number {
   if (typeof ms !== 'number' || !(ms >= min))
-    throw badArgument(what, `expected a number of milliseconds, at least ${min}, not ${shown(ms)}`);
-  if (ms > TTL_MS_MAX) warn(`${what}: capped at the limit of one day: use at most ${TTL_MS_MAX}`);
+    throw badArgument(what, `expected a duration of at least ${min} ms, not ${shown(ms)}`);
+  if (ms > TTL_MS_MAX) warn(`${what}: capped at the maximum of one day (${TTL_MS_MAX} ms)`);
   return Math.min(ms, TTL_MS_MAX);
 }
 

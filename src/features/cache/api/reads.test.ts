@@ -197,7 +197,7 @@ test('a number is a key, and what cannot work as written is named', async () => 
     'seven',
     'seven',
   ]);
-  expect(warnings.join()).toMatch(/capped at the limit of one day.*was read with a tag/);
+  expect(warnings.join()).toMatch(/capped at the maximum of one day.*was read with a tag/);
   expect(await settle(b.delete(7))).toMatchObject([{ found: true }]);
   await expect(a.get('😀'.slice(0, 1))).rejects.toThrow('lone surrogate');
 });

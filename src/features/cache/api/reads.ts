@@ -23,7 +23,7 @@ import { decode } from './value.ts';
  * isn't cached.
  *
  * A test or wrapper that calls a loader may omit `setOptions`. `Side` exists only to allow this: it
- * selects the first shape inside a loader, and the second at a call site.
+ * makes `setOptions` always present inside a loader, but optional for callers.
  */
 // A conditional type would stay unresolved for a loader inside a generic wrapper.
 // oxlint-disable-next-line typescript/no-explicit-any -- Only `any` selects the index signature.
@@ -189,9 +189,9 @@ export class Reads {
     complete(({ misses }, env) => misses.finishLoad(env, id, value, ttlMs, finalTags));
     if (tagsFit) {
       const excess = this.#cache.excessOf(key, value, tags);
-      if (excess !== undefined) context.warn('large', `${excess}, so it is loaded more often`);
+      if (excess !== undefined) context.warn('large', `${excess}, so it will be loaded more often`);
     } else {
-      const text = `${this.#cache.describe(key)}: its tags exceed a limit, so it is not cached`;
+      const text = `${this.#cache.describe(key)}: not cached because its tags exceed a limit`;
       context.warn('tags', `${text}: set at most ${TAGS_MAX} tags of 1 to ${TAG_BYTES_MAX} bytes`);
     }
     return value;
@@ -209,7 +209,7 @@ export class Reads {
           const what = this.#cache.describe(key);
           const text = `${what}: its loader did not finish within ${timeoutMs} ms`;
           const advice =
-            'raise timeoutMs, or check that it does not await getOrLoad for the same key';
+            'raise timeoutMs, or check that the loader does not await getOrLoad for the same key';
           const error = new HearsayError('LOAD_TIMEOUT', `${text}: ${advice}`);
           reject(error);
           controller.abort(error);

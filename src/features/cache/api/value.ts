@@ -49,7 +49,7 @@ export function encode(
     const why = error instanceof RangeError ? 'value is nested too deeply' : message;
     throw new UsageError(
       'VALUE_UNUSABLE',
-      `${what}: ${why}: use plain data, or give the cache a serializer`,
+      `${what}: ${why}: use plain data, or set the \`serializer\` option`,
     );
   }
 }

@@ -51,7 +51,7 @@ export class HoldWatch {
     if (!this.#warnings.allow(now)) return;
     const seconds = Math.floor(forMs / 1000);
     node.warn(
-      `this process has held the lock ${label} for over ${seconds} s while others wanted it: ` +
+      `this process has held the lock ${label} for over ${seconds} s while others were waiting: ` +
         'look for hung work or a missing release(), or set a limit with `holdMsMax`',
     );
   }

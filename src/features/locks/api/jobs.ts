@@ -56,7 +56,7 @@ export class LeaderJobs implements JobDecider {
     return (
       `a clock was ahead, so jobs due in the next ${Math.ceil(aheadMs / 1000)} s may already ` +
       "have run: wait, or fix all clocks, stop all processes and delete the referee's record, " +
-      'if any'
+      'if there is one'
     );
   }
 
@@ -107,8 +107,8 @@ const MAY_HAVE_RUN =
 const ABANDONED =
   'this process left before the lock leader answered, and if it was chosen, no other process ' +
   'will run the job: check whether it ran';
-const IN_SECONDS = 'it was due in 1970: pass `due` as a Date or in milliseconds, not in seconds';
-const NOT_DUE = "it is not due yet by the leader's clock: compare the machines' clocks";
+const IN_SECONDS = 'its due time is in 1970: pass `due` as a Date or in milliseconds, not seconds';
+const NOT_DUE = "it is not due yet by the leader's clock: check the machines for clock skew";
 const TOO_LATE = 'the lock leader or the referee did not answer in time';
 const LEFT: Decision = { result: 'left' };
 /** More than a first leader allows for clocks that differ. */

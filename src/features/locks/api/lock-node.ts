@@ -132,7 +132,7 @@ export class LockNode {
       handle.node.warnOfTimeout(`this machine's clock is ${how} the referee's: ${CLOCK_ADVICE}`);
     });
     handle.events.on('lock-leader-found', () => {
-      if (this.#warned !== undefined) handle.node.logger.info('locks and jobs can be granted now');
+      if (this.#warned !== undefined) handle.node.logger.info('locks and jobs can now be granted');
       this.#warned = undefined;
     });
   }
@@ -242,7 +242,7 @@ export class LockNode {
 
   /** See `Cluster.locks`. */
   async report(): Promise<LockInfo[]> {
-    if (this.skips(() => 'the list of the locks')) return [];
+    if (this.skips(() => 'the list of locks')) return [];
     this.check('locks');
     return (this.#report ??= this.#askLeader().finally(() => (this.#report = undefined)));
   }
@@ -332,9 +332,9 @@ const NO_LIST =
   'this node has no complete list of processes: call `joinCluster` without `name`, set a ' +
   '`referee`, or use the same `seeds` addresses on all members';
 const RESET =
-  'the referee has lost a write, which can give a lock two holders: a failover needs a ' +
-  'synchronous standby, and all processes must stop before its record is deleted or ' +
-  'restored from a backup (REFEREE_FAILED)';
+  'the referee has lost a write, which can give a lock two holders: use a synchronous standby ' +
+  'for failover, and stop all processes before deleting its record or ' +
+  'restoring it from a backup (REFEREE_FAILED)';
 const PASSES_ON = 'and its lock will be released when the lease expires';
 const CLOCK_ADVICE = "fix whichever is wrong, because jobs are scheduled by the referee's clock";
 const CLOCK_WARNING_MS = 600_000;

@@ -27,7 +27,10 @@ export interface LockOptions {
    * Infinity to disable the warning.
    */
   readonly holdMsMax?: number | undefined;
-  /** Cancels the wait with ABORTED. Once the function is running, it aborts the lease's signal. */
+  /**
+   * Cancels the wait, so the call rejects with ABORTED. If the function is already running, aborts
+   * the lease's signal instead.
+   */
   readonly signal?: AbortSignalLike | undefined;
   /**
    * How long to wait for the lock before rejecting with LOCK_TIMEOUT, in ms. Default: no limit.
@@ -59,7 +62,10 @@ export function checkOptions(options: LockOptions): void {
     throw badArgument('lock: signal', 'expected an AbortSignal');
   }
   if (!isDelay(timeoutMs))
-    throw badArgument('lock: timeoutMs', `pass 1 to ${TIMER_MS_MAX}, or use \`ifAvailable\``);
+    throw badArgument(
+      'lock: timeoutMs',
+      `pass a value from 1 to ${TIMER_MS_MAX}, or use \`ifAvailable\``,
+    );
   if (!isDelay(holdMsMax)) throw badArgument('lock: holdMsMax', `expected 1 to ${TIMER_MS_MAX}`);
 }
 

@@ -6,8 +6,8 @@ import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts
 import type { LockNode } from './lock-node.ts';
 
 /**
- * Passed to a lock's or singleton's function. A lease is the right to hold the lock for a limited
- * time. It's renewed for as long as the function runs.
+ * Passed to the function that a lock or singleton runs. A lease is the right to hold the lock for a
+ * limited time. It's renewed for as long as the function runs.
  */
 export interface Lease {
   /**
@@ -162,7 +162,7 @@ export class LockQueue {
     events.on('lock-reserved', ({ id, ms }) => {
       const call = this.#calls.get(id);
       if (call === undefined || this.#reservations.add(node.platform.now()) === 0) return;
-      const text = `the lock ${call.label} is reserved for up to ${Math.ceil(ms / 1000)} s more`;
+      const text = `the lock ${call.label} is reserved for up to another ${Math.ceil(ms / 1000)} s`;
       node.handle.node.warn(`${text}: ${RESERVED}`);
     });
     events.on('lock-shortened', () => node.handle.node.warnOfUse(SHORTENED));
@@ -185,7 +185,7 @@ export class LockQueue {
     const unused = names.filter((name) => !this.#names.has(name)).length;
     if (this.#names.size + unused > LOCKS_MAX) throw tooManyError(call.label);
     if (unused < names.length && this.#count - this.#names.size >= WAITERS_MAX) {
-      const text = `lock: this process already has ${WAITERS_MAX} calls queued: await earlier ones`;
+      const text = `lock: ${WAITERS_MAX} calls are already queued here: wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
     }
     this.#node.handle.command('lock', (locks, env) => locks.acquire(env, call.request));
@@ -218,8 +218,8 @@ export class LockQueue {
     for (const call of this.#calls.values()) {
       const what = `lock ${call.label}: this node is leaving or has stopped`;
       const advice = call.isGranted
-        ? 'stop the work'
-        : 'catch this error, which every waiting call receives';
+        ? 'stop any work that relies on the lock'
+        : 'all waiting calls are rejected, so catch this error';
       call.abort(new HearsayError('NOT_RUNNING', `${what}: ${advice}`));
     }
   }
@@ -268,7 +268,7 @@ export function overrunText({ label, request }: QueuedCall, overMs: number): str
   const advice = request.leaseMs === undefined ? 'set' : 'raise';
   return (
     `the function holding the lock ${label} ran for ${overMs} ms after its lease expired, so ` +
-    'another process may have held the lock: stop when `signal` is aborted, and for work that ' +
+    'another process may have held the lock: stop when `signal` is aborted, and if the work ' +
     `blocks the event loop, ${advice} \`leaseMs\``
   );
 }
@@ -279,7 +279,10 @@ function tooManyError(label: string, leaseMs = LEASE_MS): HearsayError {
       ? `at most ${LONG_LOCKS_MAX} locks can have a \`leaseMs\` above ${LONG_LEASE_MS}, and ` +
         `${LOCKS_MAX} can be held in total: lower it, or`
       : `at most ${LOCKS_MAX} locks can be held:`;
-  return new HearsayError('TOO_MANY_LOCKS', `lock: ${label} was refused: ${limit} release others`);
+  return new HearsayError(
+    'TOO_MANY_LOCKS',
+    `lock: ${label} was refused: ${limit} release other locks`,
+  );
 }
 
 const UNNAMED = 'more locks have lost their leases, too many to list';

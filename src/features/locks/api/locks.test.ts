@@ -97,7 +97,7 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
       [{ name: 'migrations', token: 0, waiters: [other.name] }],
     ]);
     expect(warnings.filter((text) => text.includes('reserved'))).toEqual([
-      expect.stringMatching(/"migrations" is reserved for up to 3\d\d s more/),
+      expect.stringMatching(/"migrations" is reserved for up to another 3\d\d s/),
     ]);
   });
 

@@ -32,8 +32,8 @@ export interface Singleton {
 export type Locked<T> = (lease: Lease) => T;
 
 /**
- * A lock's function ran past a lease set with `leaseMs`, or past `holdMsMax`, so another process
- * may have held the lock in the meantime. The `code` is LOCK_LOST.
+ * Thrown when a function holding a lock outlasts `holdMsMax` or a lease set with `leaseMs`, so
+ * another process may have held the lock in the meantime. The `code` is LOCK_LOST.
  */
 export class LockLostError extends HearsayError {
   /** The function's return value. Undefined if `holdMsMax` was exceeded. */
@@ -250,7 +250,7 @@ export class LocksApi {
       );
     }
     if (!this.#queue.has(name) && !this.#singletons.has(name)) return;
-    const text = `lock: ${JSON.stringify(name)} would wait for itself`;
+    const text = `lock: ${JSON.stringify(name)} would deadlock waiting for itself`;
     const isOuter = (call: QueuedCall): boolean =>
       this.#holding.has(call) && call.request.names.includes(name);
     if (this.#singletons.has(name)) {
@@ -260,7 +260,7 @@ export class LocksApi {
       );
     }
     if (this.#context?.getStore()?.some(isOuter)) {
-      throw new UsageError('LOCK_NESTED', `${text}: pass down the outer call's lease instead`);
+      throw new UsageError('LOCK_NESTED', `${text}: reuse the outer call's lease instead`);
     }
   }
 }

@@ -133,7 +133,7 @@ export class SingletonLoop {
   /** The abort may have caused an error after it, so that gives only a warning. */
   #report(error: unknown, lease: Lease | undefined): void {
     const { node } = this.#node.handle;
-    const what = `${lease ? '' : 'the lock of '}the singleton ${this.#call.label}`;
+    const what = `${lease ? '' : 'the lock for '}the singleton ${this.#call.label}`;
     if (lease === undefined ? !this.#isOver : !this.#wasAborted) {
       node.calls.singletons.failed++;
       node.listeners.errors.add(what, this.#function, error);

@@ -43,7 +43,7 @@ export class OutdatedMembers {
 
 export function outdatedText(name: string): string {
   return (
-    `member ${name} runs release 0.2, with which this release shares no locks: ` +
+    `member ${name} runs release 0.2, which cannot share locks with this release: ` +
     'upgrade all processes to release 0.3 and then to 0.4 first'
   );
 }

@@ -327,21 +327,21 @@ export function endsByItself(reason: string): boolean {
 }
 
 export const CRASH_LOOP =
-  'is one of several short-lived addresses, as in a crash loop, and each restarts the wait: ' +
+  'is one of several short-lived addresses that keep delaying the election, as in a crash loop: ' +
   'stop the process that keeps restarting, or give it a fixed address; a `referee` prevents this';
 export const GROWING =
-  'started recently, and each new process restarts the wait for the first election: ' +
-  'start the processes together, or configure a `referee`, which avoids this wait';
-const EMPTY = 'has had no process for less than';
+  'started recently, and each new process delays the first election: ' +
+  'start the processes together, or configure a `referee`, which avoids this delay';
+const EMPTY = 'has been down for less than';
 const SILENT =
   'is listed but does not answer: check that it is reachable and running this ' +
   'release, or remove it';
 const UNLISTED =
-  'is a member, but discovery does not list it: if this persists, check that it ' +
+  'is a member, but discovery does not list it: if this persists, check that discovery ' +
   'lists every process';
 const REJECTED =
-  'refuses connections, but its process is still renewing its entry: check the firewall ' +
-  'and `advertise`';
+  'refuses connections, but its process is still renewing its discovery entry: check the ' +
+  'firewall and `advertise`';
 const SHARED =
   'is the address of two running processes: set `advertise` to an address that all nodes can reach';
 /** Steady clocks may err by 1 % in opposite directions. */

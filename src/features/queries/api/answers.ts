@@ -4,7 +4,9 @@ import type { Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import type { WrapPromise } from '../../../membership/api/node-handle.ts';
 
-/** One member's answer to a query, with either a `value` or an `error`. `from` is its name. */
+/**
+ * One member's answer to a query, with either a `value` or an `error`. `from` is the member's name.
+ */
 export type Answer<T = Content> =
   /** `value` is undefined if the handler returned nothing. */
   | { readonly from: string; readonly value: T | undefined }

@@ -149,13 +149,14 @@ function failureIn(result: unknown): string | undefined {
       .map(failureIn)
       .find(Boolean);
   const fields = Object(result) as Record<string, unknown>;
-  if ('flushHeaders' in fields) return 'the check returned a request: wait for its response';
+  if ('flushHeaders' in fields)
+    return 'the check returned an HTTP request: await its response instead';
   // The responses of fetch, node:http and axios, and the results of Promise.allSettled.
   const { ok, reason, value, statusCode, status = statusCode } = fields;
   if (status === 'rejected') return failureText(reason);
   if (status === 'fulfilled') return failureIn([value]);
   if (typeof status === 'number' && status >= 300) return `HTTP status ${status}`;
-  return ok === false ? 'the result of the check is not `ok`' : undefined;
+  return ok === false ? 'the check returned a result that is not `ok`' : undefined;
 }
 
 /** All members get this text. */

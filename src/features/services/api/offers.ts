@@ -24,14 +24,15 @@ export interface OfferOptions extends CheckOptions {
   /** Port on which the instance listens. A member can offer one service on several ports. */
   readonly port: number;
   /**
-   * Host that others use to reach the instance. Defaults to this member's IP address, which also
-   * replaces `0.0.0.0` and `::`.
+   * Host that others use to reach the instance. Defaults to this member's IP address, which is also
+   * used if you pass `0.0.0.0` or `::`.
    */
   readonly host?: string | undefined;
   /** Labels for the `where` filter to match. Default: none. */
   readonly tags?: Tags | undefined;
   /**
-   * Relative share of `pick` results. With 0, the instance is listed but never picked. Default: 1.
+   * Relative weight, which determines how often `pick` chooses this instance. With 0, the instance
+   * is listed but never picked. Default: 1.
    */
   readonly weight?: number | undefined;
 }

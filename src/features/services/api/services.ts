@@ -21,7 +21,7 @@ import {
 
 /** Filters the instances returned by `list`, `pick` and `watch`. */
 export interface ServiceFilter {
-  /** Only instances with all of these tags. */
+  /** Matches only instances that have all of these tags. */
   readonly where?: Tags | undefined;
 }
 

@@ -5,7 +5,7 @@ import type { StateEvent } from '../env.ts';
 import { wholeOf } from '../large-values/content.ts';
 import { bytesOf, isInline, lengthOf, type HeldValue } from '../value.ts';
 
-/** A key changed in a member's state, which may be this node's own. */
+/** Emitted when a key changes in any member's state, including this node's. */
 export type StateChange = {
   readonly type: 'state-changed';
   /** Name of the member. */
@@ -23,7 +23,7 @@ export type StateChange = {
   readonly version: number;
 };
 
-/** A key in the shared map changed. */
+/** Emitted when a key in the shared map changes. */
 export type MapChange = {
   readonly type: 'map-changed';
   /** The key that has changed. */

@@ -18,11 +18,11 @@ export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> 
 
 /** Options for `state.watch`, `map.watch` and `everywhere.watch`. */
 export interface WatchOptions extends SubscribeOptions {
-  /** First emits a change for each existing key. Default: false. */
+  /** If true, starts by emitting a change for each existing key. Default: false. */
   readonly present?: boolean;
   /**
-   * Maximum number of unread changes. Past this limit or 64 MiB, an `overflow` replaces the oldest.
-   * Default: 4,096.
+   * Maximum number of unread changes. Beyond this limit or 64 MiB, the oldest are dropped and an
+   * `overflow` event is emitted. Default: 4,096.
    */
   readonly bufferMax?: number;
 }
@@ -111,7 +111,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     if (typeof options !== 'function') node.warnOfOptions(`${label}.watch`, options, WATCH_OPTIONS);
     else
       node.warnOfUse(
-        `${label}.watch: does not take a listener: iterate over its result with \`for await\``,
+        `${label}.watch does not take a listener: iterate over its result with \`for await\``,
       );
     warnOfPrefix(node, label, prefix);
     const signal = signalOf(`${label}.watch`, options);

@@ -124,7 +124,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
 }
 
 function notJoinedError(what: string): HearsayError {
-  const text = `${what}: this node has not joined a cluster yet: no seed has answered: try again`;
+  const text = `${what}: this node has not joined yet, because no seed has answered: try again`;
   return new HearsayError('JOIN_TIMEOUT', text);
 }
 

@@ -85,7 +85,7 @@ export class WriteWaits {
         reject(
           new HearsayError(
             'WRITE_TIMEOUT',
-            `${what} ${key}: ${text}: the write will still be replicated`,
+            `${what} ${key}: ${text}; the write will still be replicated`,
           ),
         );
       });
@@ -145,9 +145,9 @@ export class WriteWaits {
 }
 
 function missingText({ isApplied, replicas }: Progress, wanted: number): string {
-  if (!isApplied) return 'this node has not loaded the map';
-  if (replicas < wanted) return `only ${replicas} of ${wanted} other members have confirmed`;
-  return 'the disk has not confirmed';
+  if (!isApplied) return 'this node did not load the map';
+  if (replicas < wanted) return `only ${replicas} of ${wanted} other members confirmed`;
+  return 'the disk write did not complete';
 }
 
 const TIMEOUT_MS = 5000;

@@ -45,7 +45,7 @@ export class PendingMapWrites {
       return true;
     }
     if (this.#pending.size >= PENDING_WRITES_MAX && !this.#pending.has(key)) {
-      const text = `map: ${PENDING_WRITES_MAX} writes are queued; wait for map-ready`;
+      const text = `map: ${PENDING_WRITES_MAX} writes are queued: wait for the map-ready event`;
       throw new UsageError('DATA_FULL', text);
     }
     this.#pending.set(key, value);

@@ -58,8 +58,8 @@ export interface PublishOptions {
    */
   readonly trace?: boolean | undefined;
   /**
-   * Waits for room if the send queue is full, instead of rejecting with QUEUE_FULL. Calls keep
-   * their order. Default: false.
+   * Waits for room if the send queue is full, instead of rejecting with QUEUE_FULL. Events are
+   * still published in call order. Default: false.
    */
   readonly wait?: boolean | undefined;
 }

@@ -20,8 +20,8 @@ import type { JsonLike } from '../../kit/sendable.ts';
 /** Options for `topic.on` and `topic.events`. */
 export interface ListenOptions extends SubscribeOptions {
   /**
-   * First replays the earlier events that the cluster still has, up to 4,096 per publisher, marked
-   * as `replayed`. Default: false.
+   * If true, starts by replaying earlier events that the cluster still has, up to 4,096 per
+   * publisher, marked as `replayed`. Default: false.
    */
   readonly replay?: boolean | undefined;
 }
@@ -106,8 +106,8 @@ export class Topic<T> implements AsyncIterable<TopicNotice<T> | { readonly type:
 
   /**
    * Returns an async iterator over events and gaps, which ends on `close()` or when the node
-   * leaves. If more than `bufferMax` events (default: 4,096) or 64 MiB are unread, an `overflow`
-   * replaces the oldest.
+   * leaves. If more than `bufferMax` events (default: 4,096) or 64 MiB are unread, the oldest are
+   * dropped and an `overflow` event is emitted.
    */
   events(
     options: ListenOptions & { readonly bufferMax?: number } = {},

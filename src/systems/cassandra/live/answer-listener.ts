@@ -80,7 +80,7 @@ export class AnswerListener extends EventEmitter<{
       const messages = stream.push(chunk);
       for (const message of messages ?? []) this.emit('message', message, stream.from);
       if (messages !== undefined) return;
-      const text = `${socket.remoteAddress} connected to answer, but sent invalid data`;
+      const text = `${socket.remoteAddress} connected back, but sent invalid data`;
       this.#flaw = new HearsayError('BAD_ANSWER', text);
       socket.destroy();
     });
@@ -91,5 +91,7 @@ const CONNECTIONS_MAX = 8;
 
 function certificateError(cause: Error): HearsayError {
   const advice = 'pass a certificate that the nodes trust as `tls.cert`, and its key as `tls.key`';
-  return new HearsayError('WRONG_KEY', `no TLS connection for the answer: ${advice}`, { cause });
+  return new HearsayError('WRONG_KEY', `the node could not connect back over TLS: ${advice}`, {
+    cause,
+  });
 }

@@ -138,7 +138,7 @@ export class GossipSession {
     // The list contains the node itself. Its heartbeat serves as the clock.
     const isValid = states?.some(({ address }) => address === from) === true;
     if (isValid) this.#events.emit('answer', { from, states });
-    else this.#flaw = new HearsayError('BAD_ANSWER', `${this.#place} sent no valid member list`);
+    else this.#flaw = new HearsayError('BAD_ANSWER', `${this.#place} sent an invalid member list`);
   }
 
   /** The node sends nothing over this connection after the handshake, but it can close it. */
@@ -157,15 +157,15 @@ export class GossipSession {
     const flaw = this.#flaw ?? this.#listener.flaw;
     if (flaw !== undefined) return flaw;
     if (this.#partitioners.length === 1) {
-      return new HearsayError('NO_ANSWER', `${this.#place} does not answer any more`);
+      return new HearsayError('NO_ANSWER', `${this.#place} has stopped responding`);
     }
     if (this.#hasEcho) {
-      const text = `${this.#place} runs, but does not answer for the cluster "${this.#cluster}"`;
+      const text = `${this.#place} is running, but does not respond for cluster "${this.#cluster}"`;
       const advice = 'pass its `cluster_name` as `cluster`, or wait until it has started';
       return new HearsayError('WRONG_CLUSTER', `${text}: ${advice}`);
     }
-    const text = `${this.#place} did not connect to ${this.#listener.address} to answer`;
-    const advice = 'pass an address that it can reach as `advertise`';
+    const text = `${this.#place} did not connect back to ${this.#listener.address}`;
+    const advice = 'set `advertise` to an address that it can reach';
     return new HearsayError('NO_ANSWER', `${text}: ${advice}`);
   }
 }

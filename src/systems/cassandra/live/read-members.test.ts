@@ -201,7 +201,7 @@ newer.writeUInt32BE(14, 4);
 newer.writeUInt32BE(checksum(newer.subarray(0, 8)), 8);
 
 test.each([
-  ['is silent', 'NO_ANSWER', 'did not answer in', () => {}],
+  ['is silent', 'NO_ANSWER', 'did not answer within', () => {}],
   ['closes', 'NO_ANSWER', 'TLS', (socket: Socket) => socket.end()],
   ['is older', 'BAD_ANSWER', 'Cassandra 4', (socket: Socket) => socket.write('\0\0\0\v')],
   ['is newer', 'BAD_ANSWER', 'newer', (socket: Socket) => socket.write(newer)],

@@ -30,7 +30,7 @@ export async function askNode(contact: Contact, options: AskNodeOptions): Promis
   try {
     const view = parseClusterView(await listNodes(exchange, place, options), contact.to);
     if (view === undefined) {
-      const text = `${place} does not answer like a Redis Cluster node: ${question}`;
+      const text = `${place} does not appear to be a Redis Cluster node: ${question}`;
       throw new HearsayError('BAD_ANSWER', text);
     }
     if (contact.id === undefined || contact.id === view.from) return view;
@@ -92,16 +92,20 @@ function refusalOf(place: string, reply: string): HearsayError | undefined {
   return found && new HearsayError(found[1], `${place} ${found[2]}`);
 }
 
-const WRONG_LOGIN = 'refuses this `username` or `password`';
+const WRONG_LOGIN = 'rejected this `username` or `password`';
 
 const REFUSALS: readonly (readonly [pattern: RegExp, code: ErrorCode, text: string])[] = [
-  [/^NOAUTH /, 'WRONG_KEY', 'needs a password: set `password`, and `username` if it has users'],
+  [
+    /^NOAUTH /,
+    'WRONG_KEY',
+    'needs a password: set `password`, and `username` if it uses ACL users',
+  ],
   [/^WRONGPASS /, 'WRONG_KEY', WRONG_LOGIN],
   [/^ERR invalid password/, 'WRONG_KEY', WRONG_LOGIN], // Redis 5 and older.
   [
     /^ERR wrong number of arguments for 'auth'/,
     'WRONG_KEY',
-    'is older than Redis 6 and has no users: leave out `username`',
+    'is older than Redis 6 and does not support users: leave out `username`',
   ],
   [
     /^NOPERM /,
@@ -124,6 +128,6 @@ const REFUSALS: readonly (readonly [pattern: RegExp, code: ErrorCode, text: stri
   [
     /^ERR This instance has cluster support disabled/,
     'BAD_ANSWER',
-    'is a standalone Redis: use a node that runs with `cluster-enabled yes`',
+    'is a standalone Redis server: use a node that runs with `cluster-enabled yes`',
   ],
 ];

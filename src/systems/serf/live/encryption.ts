@@ -28,7 +28,7 @@ export function parseKeys(texts: readonly string[]): Buffer[] {
     if (isKeyLength(key.length)) return key;
     throw new UsageError(
       'BAD_SECRET',
-      `key: has ${key.length} bytes: pass the 16, 24 or 32 bytes of the cluster's key in base64`,
+      `key: expected 16, 24 or 32 bytes, not ${key.length}: pass the cluster's key in base64`,
     );
   });
 }

@@ -82,7 +82,7 @@ const schema = settingsObject({
   seeds: listSetting(
     checkedText(
       (text) => (parseHostPort(text, PORT)?.port ?? 0) > 0,
-      'host:port, such as 10.0.0.4',
+      'host:port, such as 10.0.0.4:7946',
     ),
   ),
   bind: checkedTextSetting((text) => isIpPort(text, 0), IP_ADVICE),

@@ -47,7 +47,7 @@ const LIST = '_serf_list-keys';
 const CHANGES: Readonly<Record<string, KeyChange>> = {
   [LIST]: (keys) => keys,
   '_serf_install-key': (keys, key) => {
-    if (!isKeyLength(key.length)) return 'a key has 16, 24 or 32 bytes';
+    if (!isKeyLength(key.length)) return 'a key must be 16, 24 or 32 bytes';
     if (keys.some((one) => one.equals(key))) return keys;
     return keys.length < KEYS_MAX ? [...keys, key] : 'this member has too many keys';
   },
@@ -57,6 +57,6 @@ const CHANGES: Readonly<Record<string, KeyChange>> = {
       : 'requested key is not in the keyring',
   '_serf_remove-key': (keys, key) =>
     keys[0]!.equals(key)
-      ? 'this key encrypts: use another one first'
+      ? 'cannot remove the primary key: switch to another key first'
       : keys.filter((one) => !one.equals(key)),
 };

@@ -126,8 +126,8 @@ function checkAnswer(message: MemberlistMessage): MemberlistMessage {
   const why = type === MessageType.Error ? header.text('Error') : `message ${type}`;
   const isAboutKey = /encrypt|decrypt/.test(why);
   throw isAboutKey
-    ? new HearsayError('WRONG_KEY', `the cluster has another key, or none: ${why}`)
-    : new HearsayError('BAD_ANSWER', `the node did not send its members: ${why}`);
+    ? new HearsayError('WRONG_KEY', `the cluster uses a different key or is not encrypted: ${why}`)
+    : new HearsayError('BAD_ANSWER', `the node did not send its member list: ${why}`);
 }
 
 export function membersOf(

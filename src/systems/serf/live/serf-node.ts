@@ -59,11 +59,11 @@ export interface SerfNodeEvents {
   'member-failed': SerfMemberEvent;
   /** A member has left. */
   'member-left': SerfMemberEvent;
-  /** The tags of a member have changed. */
+  /** A member's tags have changed. */
   'member-updated': SerfMemberEvent;
   /** A member has published an event. */
   'user-event': SerfUserEvent;
-  /** Invalid input was dropped, `count` times since the last such event. */
+  /** Invalid input was dropped. `count` is the number of drops since the last such event. */
   rejected: { readonly reason: string; readonly source: string; readonly count: number };
   /** A query handler threw, or its answer was too large or too late. No answer is sent. */
   'answer-failed': { readonly name: string; readonly error: unknown };
@@ -108,7 +108,7 @@ interface OpenQuery {
   readonly names: Set<string>;
 }
 
-/** This process as a member of a Serf cluster. */
+/** This process's handle to a Serf cluster, returned by `joinSerf`. */
 export class SerfNode extends TypedEvents<SerfNodeEvents> {
   /** Name of this node. */
   readonly name: string;
@@ -143,7 +143,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
   publish(name: string, payload: string | Uint8Array = '', options: SerfPublishOptions = {}): void {
     const bytes = Buffer.from(payload);
     if (Buffer.byteLength(name) + bytes.length > EVENT_BYTES_MAX)
-      throw new UsageError('EVENT_TOO_LARGE', 'Serf allows 512 bytes for name and payload');
+      throw new UsageError('EVENT_TOO_LARGE', 'Serf limits the name and payload to 512 bytes');
     const coalesce = options.coalesce === true;
     this.#host.call((protocol, env) =>
       protocol.messages.publish(env, name, bytes.toString('latin1'), { coalesce }),
@@ -164,7 +164,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     const signal = onlySignalOf('query', options);
     const bytes = Buffer.from(payload);
     if (Buffer.byteLength(name) + bytes.length > QUERY_BYTES_MAX)
-      throw new UsageError('QUERY_TOO_LARGE', 'Serf allows 1024 bytes for name and payload');
+      throw new UsageError('QUERY_TOO_LARGE', 'Serf limits the name and payload to 1024 bytes');
     const text = bytes.toString('latin1');
     const waitMs = timeoutMs > 0 ? Math.min(timeoutMs, QUERY_MS_MAX) : 0;
     const id = this.#host.call((protocol, env) =>
@@ -176,13 +176,16 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     return answers as AsyncIterable<SerfAnswer>;
   }
 
-  /** Answers queries with this name. */
+  /** Registers a handler for queries with this name. */
   answer(name: string, handler: SerfQueryHandler, options?: SubscribeOptions): void {
     const signal = onlySignalOf('answer', options);
     if (name.startsWith(OWN_PREFIX))
-      throw new UsageError('BAD_OPTION', `${name}: Serf itself uses names with ${OWN_PREFIX}`);
+      throw new UsageError(
+        'BAD_OPTION',
+        `${name}: names that start with ${OWN_PREFIX} are reserved by Serf`,
+      );
     if (this.#handlers.has(name))
-      throw new UsageError('HANDLER_TAKEN', `another handler answers ${name}`);
+      throw new UsageError('HANDLER_TAKEN', `query ${name} already has a handler`);
     this.#handlers.set(name, handler);
     onAbort(signal, () => this.#handlers.delete(name));
   }
@@ -195,7 +198,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     this.#host.call((protocol) => protocol.setMeta(meta));
   }
 
-  /** Leaves the cluster. Resolves when this node has stopped, after 2 s. */
+  /** Leaves the cluster. Resolves once this node has stopped, which takes 2 s. */
   async leave(): Promise<void> {
     if (this.#host.isStopped) return;
     this.#isLeaving = true;
@@ -272,11 +275,11 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
     if (typeof result === 'undefined' || this.#host.isStopped) return;
     const bytes = Buffer.from(result);
     if (bytes.length > QUERY_BYTES_MAX)
-      throw new UsageError('QUERY_TOO_LARGE', 'Serf allows 1024 bytes for an answer');
+      throw new UsageError('QUERY_TOO_LARGE', 'Serf limits an answer to 1024 bytes');
     if (performance.now() > deadline)
       throw new HearsayError(
         'NO_ANSWER',
-        `the handler took longer than the ${timeoutMs} ms of the query`,
+        `the handler exceeded the query's ${timeoutMs} ms timeout`,
       );
     this.#host.answer(query, bytes);
   }
@@ -292,7 +295,7 @@ export class SerfNode extends TypedEvents<SerfNodeEvents> {
 export function metaOf(tags: Readonly<Record<string, string>>, traits: Uint8Array): Uint8Array {
   const encoded = encodeTags(tags);
   if (encoded.length > TAGS_BYTES_MAX)
-    throw new UsageError('TAGS_TOO_LARGE', 'Serf allows 512 bytes for all tags of a member');
+    throw new UsageError('TAGS_TOO_LARGE', "Serf limits a member's tags to 512 bytes in total");
   // Not `joinMeta`, because each import of the library would then load the codec of Serf.
   return Uint8Array.of(traits.length, ...traits, ...encoded);
 }

@@ -102,7 +102,7 @@ async function waitUntilListed(attempt: JoinAttempt, node: SerfNode): Promise<vo
     const hasClocks = node.members.length > 1;
     if (listed !== undefined && isLive(listed) && hasClocks) return;
     if (performance.now() > attempt.endMs) {
-      const text = `${name} has not joined after ${attempt.joinTimeoutMs} ms`;
+      const text = `${name} did not join within ${attempt.joinTimeoutMs} ms`;
       throw new HearsayError('JOIN_TIMEOUT', `${text}: ${timeoutCause(node, listed)}`);
     }
     await sleep(POLL_MS);
@@ -110,9 +110,10 @@ async function waitUntilListed(attempt: JoinAttempt, node: SerfNode): Promise<vo
 }
 
 function timeoutCause(node: SerfNode, listed: WireMember | undefined): string {
-  if (node.members.length === 1) return 'the members do not answer at their advertised addresses';
+  if (node.members.length === 1)
+    return 'the members are not responding at their advertised addresses';
   if (listed === undefined || listed.address === node.address) return 'the seeds do not list it';
-  return `a failed member at ${listed.address} keeps the name for a minute: try again then`;
+  return `a failed member at ${listed.address} holds this name for a minute: try again after that`;
 }
 
 /** Each seed gets the whole member list. */
@@ -123,7 +124,7 @@ const RETRY_MS = 500;
 /** @throws HearsayError WRONG_CLUSTER */
 function checkProgram({ members, userState }: MemberlistMessage): void {
   if (userState[0] !== SerfType.PushPull) {
-    const advice = 'it uses memberlist for another program: observe it with `observeCluster`';
+    const advice = 'it runs another memberlist-based program: observe it with `observeCluster`';
     throw new HearsayError('WRONG_CLUSTER', `this is not a Serf cluster; ${advice}`);
   }
   const foreign = members.map(programOf).find((program) => program !== undefined);
@@ -144,7 +145,7 @@ function ownTraits(members: readonly WireMember[], name: string, address: Addres
 function checkName(members: readonly WireMember[], name: string, address: Address): void {
   const owner = members.find((member) => member.name === name && isLive(member));
   if (owner === undefined || owner.address === address) return;
-  const where = `${owner.address} already has the name ${name}`;
+  const where = `${owner.address} is already using the name ${name}`;
   throw new HearsayError(
     'NAME_TAKEN',
     `${where}: use another name, or wait until that member is dead`,
@@ -178,7 +179,7 @@ async function advertisedAddress(
   if (advertise !== undefined) return address;
   const isReachable = isLoopback(ipOf(address)) ? usable.some(isLocal) : usable.length > 0;
   if (isReachable) return address;
-  const text = `the members, such as ${members[0]}, cannot reach this node at ${address}`;
+  const text = `members such as ${members[0]} cannot reach this node at ${address}`;
   throw new HearsayError(
     'ADDRESS_UNAVAILABLE',
     `${text}: set \`bind\` to an address in their network`,

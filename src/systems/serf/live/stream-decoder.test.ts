@@ -54,7 +54,9 @@ test('another key, no key or another label is named', () => {
   const encrypted = encodeStream(pushPull([]), { keys, label: 'prod' }, true);
   const read = (secrets: ConstructorParameters<typeof StreamDecoder>[0], bytes = encrypted) =>
     new StreamDecoder(secrets, true).push(bytes);
-  expect(() => read({ keys: other, label: 'prod' })).toThrow(withCode('WRONG_KEY', 'another key'));
+  expect(() => read({ keys: other, label: 'prod' })).toThrow(
+    withCode('WRONG_KEY', 'a different key'),
+  );
   expect(() => read({ keys: [], label: 'prod' })).toThrow(withCode('WRONG_KEY', 'is encrypted'));
   expect(() => read({ keys, label: 'test' })).toThrow(withCode('WRONG_CLUSTER', 'label'));
   const bytes = encodeStream(pushPull([]), plain, true);

@@ -111,7 +111,7 @@ export class StreamDecoder {
    */
   push(part: Uint8Array): MemberlistMessage | undefined {
     this.#input.bytes(part);
-    if (this.#input.length > BYTES_MAX + MEMBER_BYTES_MAX) throw badMessage('is longer than 20 MB');
+    if (this.#input.length > BYTES_MAX + MEMBER_BYTES_MAX) throw badMessage('is larger than 20 MB');
     return this.#unwrap() ? this.#read() : undefined;
   }
 
@@ -158,13 +158,13 @@ export class StreamDecoder {
     const data = Buffer.from(buffer, byteOffset, total);
     if (data.length < 5) return false;
     const length = data.readUInt32BE(1);
-    if (length > BYTES_MAX) throw badMessage('is longer than 20 MB');
+    if (length > BYTES_MAX) throw badMessage('is larger than 20 MB');
     if (data.length < 5 + length) return false;
     const extra = Buffer.concat([data.subarray(0, 5), Buffer.from(label)]);
     const plain = decrypt(keys, data.subarray(5, 5 + length), extra);
     // Members from before labels answer one with an error, which is encrypted without it.
-    const other = label === '' ? 'another key' : 'another key, or no label';
-    if (plain === undefined) throw new HearsayError('WRONG_KEY', `the cluster has ${other}`);
+    const other = label === '' ? 'a different key' : 'a different key, or no label';
+    if (plain === undefined) throw new HearsayError('WRONG_KEY', `the cluster uses ${other}`);
     this.#isDecrypted = true;
     this.#replaceBy(plain);
     return true;
@@ -176,11 +176,14 @@ export class StreamDecoder {
     if (!from.ok) return false;
     if (compressed.number('Algo') !== 0) {
       const advice = 'in Loki, Mimir and Tempo, set `compression_algorithm` to lzw';
-      throw new HearsayError('BAD_ANSWER', `the cluster compresses without LZW: ${advice}`);
+      throw new HearsayError(
+        'BAD_ANSWER',
+        `the cluster uses a compression algorithm other than LZW: ${advice}`,
+      );
     }
     const plain = expandLzw(compressed.bytes('Buf'), BYTES_MAX);
     if (plain?.[0] === undefined || plain[0] === MessageType.Compressed)
-      throw badMessage('has invalid or too much compressed data');
+      throw badMessage('contains invalid or oversized compressed data');
     this.#replaceBy(plain);
     return true;
   }
@@ -202,7 +205,7 @@ export class StreamDecoder {
     }
     const lengthField = this.#type === MessageType.User ? 'UserMsgLen' : 'UserStateLen';
     const end = this.#offset + header.number(lengthField);
-    if (!(end <= BYTES_MAX)) throw badMessage('is longer than 20 MB');
+    if (!(end <= BYTES_MAX)) throw badMessage('is larger than 20 MB');
     if (this.#data.length < end) return this.#incomplete();
     const userState = this.#data.slice(this.#offset, end);
     return { type: this.#type!, header, members: this.#members, userState };
@@ -249,11 +252,11 @@ const TLS_ALERT = 21;
 function otherProtocolError(firstByte: number): HearsayError {
   const text =
     firstByte === TLS_ALERT
-      ? 'the port uses TLS: use its gossip port, and `tls` if that uses TLS'
+      ? 'this port uses TLS: use the gossip port, and set `tls` if that port also uses TLS'
       : 'the port does not speak memberlist: use the gossip port, such as 8301 for Consul';
   return new HearsayError('BAD_ANSWER', text);
 }
 
 function badMessage(fault: string): HearsayError {
-  return new HearsayError('BAD_ANSWER', `the answer ${fault}: is this a member of the cluster?`);
+  return new HearsayError('BAD_ANSWER', `the response ${fault}: is this a member of the cluster?`);
 }
