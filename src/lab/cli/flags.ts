@@ -24,7 +24,9 @@ export function listOption(name: string, parameter: Parameter): Option {
     if (name === 'topology') return splitTopologies(text);
     // This is a valid list too, so it is not refused.
     if (name === 'nodes' && /^[1-4],(?!000)\d{3}$/.test(text))
-      warn(`nodes: ${text} is a list of two sizes. For one, write ${text.replace(',', '')}`);
+      warn(
+        `nodes: ${text} is read as two sizes. For a single size, write ${text.replace(',', '')}`,
+      );
     return readList(parameter, text);
   };
   const option = new Option(`${flag} <${placeholder},…>`, help).argParser(parser(read));

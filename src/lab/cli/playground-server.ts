@@ -21,7 +21,7 @@ export async function servePlayground(
     return pages.respond(request, own && path === '' ? 'own.html' : path);
   });
   const url = `${server.url}/`;
-  process.stdout.write(`The playground is at ${url} until you press Ctrl-C.\n`);
+  process.stdout.write(`The playground is at ${url} (press Ctrl-C to stop).\n`);
   if (isOpened) openBrowser(url);
 }
 
@@ -36,7 +36,10 @@ export function writePlayground(folder: string): void {
     throw new HearsayError('FAILED', 'the playground is not built: run `npm run build`');
   }
   if (existsSync(folder) && readdirSync(folder).length > 0 && !hasPlayground(folder)) {
-    throw new UsageError('BAD_OPTION', `--out: ${folder} has other files: choose an empty folder`);
+    throw new UsageError(
+      'BAD_OPTION',
+      `--out: ${folder} contains other files: choose an empty folder`,
+    );
   }
   cpSync(source, folder, { recursive: true });
   process.stdout.write(`The playground is in ${folder}. Any web server can serve it.\n`);
@@ -53,6 +56,6 @@ function openBrowser(url: string): void {
     win32: ['cmd', '/c', 'start', url],
   }[process.platform as string] ?? ['xdg-open', url];
   const browser = spawn(command!, args, { stdio: 'ignore', detached: true });
-  browser.on('error', () => process.stderr.write(`No browser opened. Open ${url} yourself.\n`));
+  browser.on('error', () => process.stderr.write(`Could not open a browser. Go to ${url}\n`));
   browser.unref();
 }

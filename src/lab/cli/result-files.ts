@@ -20,14 +20,17 @@ export interface OutputFlags {
 }
 
 export function addOutputFlags(command: Command): Command {
-  return addTableFlags(command).option('--chart <file>', 'also draw a chart, as .svg or .png');
+  return addTableFlags(command).option(
+    '--chart <file>',
+    'also save a chart to an .svg or .png file',
+  );
 }
 
 /** For commands that have nothing to draw. */
 export function addTableFlags(command: Command): Command {
   return command
-    .option('--csv <file>', 'also write each result to a CSV file; - is stdout')
-    .option('--html, --report <file>', 'also write a report, as .html')
+    .option('--csv <file>', 'also write each result to a CSV file (- for stdout)')
+    .option('--html, --report <file>', 'also save a report to an .html file')
     .addOption(languageOption());
 }
 
@@ -39,7 +42,8 @@ export function checkOutputFlags(
   const { lang, out } = flags;
   const [first, second] = onStdout(flags);
   if (second) exitWithUsageError(command, `--${second}`, `--${first} already uses stdout`);
-  if (out === '-') exitWithUsageError(command, '--out', 'use a file, or --json for stdout');
+  if (out === '-')
+    exitWithUsageError(command, '--out', 'pass a file name, or use --json to write to stdout');
   const [csv, chart, report] = FORMATS.map((name) => (name === first ? undefined : flags[name]));
   const { topology = [] } = command.opts<OwnFlags>();
   const used = new Set(
@@ -48,7 +52,7 @@ export function checkOutputFlags(
   for (const [flag, file] of Object.entries({ csv, chart, out, report })) {
     if (file === undefined) continue;
     if (!existsSync(dirname(file)))
-      exitWithUsageError(command, `--${flag}`, `there is no folder ${dirname(file)}`);
+      exitWithUsageError(command, `--${flag}`, `the folder ${dirname(file)} does not exist`);
     if (used.has(fullPath(file)))
       exitWithUsageError(command, `--${flag}`, `${file} would be overwritten: choose another name`);
     used.add(fullPath(file));

@@ -16,7 +16,7 @@ import { systemKey } from '../systems/system-names.ts';
 const FILE_BYTES_MAX = 4 * 2 ** 20;
 
 const NO_FILE =
-  'this needs a scenario such as examples/scenarios/crash-under-loss.yaml. ' +
+  'pass a scenario file such as examples/scenarios/crash-under-loss.yaml. ' +
   'Without one, try `hearsay sim converge`';
 
 /**
@@ -33,12 +33,16 @@ export function readScenarioFile<T>(
     return parse(usualScenario(own));
   }
   if (/\.[cm]?[jt]s$/.test(path))
-    exitWithUsageError(command, 'file', `${path} is a program: write --design ${path}`);
+    exitWithUsageError(
+      command,
+      'file',
+      `${path} is a program, not a scenario: use --design ${path}`,
+    );
   if (systemKey(path.split(',')[0]!) && !existsSync(path))
-    exitWithUsageError(command, 'file', `there is no ${path}: use --design ${path}`);
+    exitWithUsageError(command, 'file', `${path} is not a file: use --design ${path}`);
   const example = installedExample(path);
   if (example !== undefined)
-    exitWithUsageError(command, 'file', `there is no ${path}: use ${example}`);
+    exitWithUsageError(command, 'file', `${path} is not a file: use ${example}`);
   try {
     const file = new YamlFile(path, { bytesMax: FILE_BYTES_MAX });
     try {

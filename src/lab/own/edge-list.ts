@@ -31,7 +31,7 @@ const SEPARATORS = [/<?-+>|--|\s[-–—]\s/, DELIMITER, /\s/, /(?<=\d)[-–—]
 export function parseEdges(text: string, path: string): Edge[] {
   const all = linesOf(text.normalize('NFKC'), path);
   const lines = hasHeader(all) ? nodeFields(all[0]!, all.slice(1), path) : all;
-  if (lines.length === 0) throw new FileError(path, `it has no edges: ${ADVICE}`);
+  if (lines.length === 0) throw new FileError(path, `the file has no edges: ${ADVICE}`);
   const hasNumbers = 2 * lines.filter(isNumbered).length > lines.length;
   const labelOf = (field: string): string =>
     hasNumbers ? String(Number(field.replace(/^n/i, ''))) : field;
@@ -42,7 +42,8 @@ export function parseEdges(text: string, path: string): Edge[] {
     if (problem !== undefined) throw new FileError(place, `${problem}: ${ADVICE}`);
     const pair = line.fields.map(labelOf);
     for (const label of pair) if (!places.has(label)) places.set(label, place);
-    if (places.size > NODES_MAX) throw new FileError(place, `the limit is ${NODES_MAX} nodes`);
+    if (places.size > NODES_MAX)
+      throw new FileError(place, `too many nodes: the limit is ${NODES_MAX}`);
     return pair;
   });
   const labels = [...places.keys()];
@@ -56,7 +57,7 @@ export function parseEdges(text: string, path: string): Edge[] {
 }
 
 const ADVICE = 'write one pair of nodes per line, such as "0 1"';
-const AMBIGUOUS = 'its columns are ambiguous: name them all, with source and target for the nodes';
+const AMBIGUOUS = 'ambiguous columns: name them all, and call the node columns source and target';
 
 function linesOf(text: string, path: string): Line[] {
   if (/^\s*\[/.test(text)) return jsonLines(text, path);
@@ -102,7 +103,7 @@ function jsonLines(text: string, path: string): Line[] {
     const items = JSON.parse(text) as unknown[];
     return items.map((item) => ({ number: 0, fields: [item].flat().map(String) }));
   } catch (error) {
-    throw new FileError(path, `it is not valid JSON: ${(error as Error).message}`);
+    throw new FileError(path, `invalid JSON: ${(error as Error).message}`);
   }
 }
 

@@ -8,9 +8,9 @@ export interface GossipModule<State = any, Measures extends object = object> {
   readonly measure?: ((world: GossipWorld<State>) => Measures) | undefined;
   /** Throws to report a violation. It replaces the built-in checks. */
   readonly check?: ((world: GossipWorld<State>) => void) | undefined;
-  /** Ends a run of `converge`, which reports the first round in which it returns true. */
+  /** Return true to end a `sim converge` run, which then reports the round it reached. */
   readonly done?: GossipDone<State> | UnrelatedExport;
-  /** What the search may inject, such as `['loss', 'pause']`. */
+  /** The faults that `sim search` may inject, such as `['loss', 'pause']`. */
   readonly faults?: readonly string[] | undefined;
 }
 
@@ -24,11 +24,11 @@ type UnrelatedExport = object | string | number | bigint | boolean | symbol | nu
 export interface GossipWorld<State = any> {
   /** The `state()` of each running node, by name. */
   readonly states: Readonly<Record<string, State>>;
-  /** Round 0 is before any message has arrived. */
+  /** The current round. In round 0, no message has arrived yet. */
   readonly round: number;
   /** Milliseconds since the run began. */
   readonly now: number;
-  /** All calls of `write` so far. */
+  /** Every `write` call so far. */
   readonly writes: readonly GossipWrite[];
   readonly isFinal: boolean;
 }
@@ -45,7 +45,7 @@ export type LabProgram<Message = any, Options = any> = (
   node: LabNode<Message>,
   options: Options,
 ) => GossipAgent<Message> & {
-  /** Any JSON. It is read once per round. */
+  /** Returns the node's state as any JSON value. Called once per round. */
   readonly state?: () => unknown;
 };
 
@@ -53,7 +53,7 @@ export type LabProgram<Message = any, Options = any> = (
 export interface LabNode<Message = any> extends GossipNode<Message> {
   /** The node's index, starting at 0. */
   readonly index: number;
-  /** The size of the network. */
+  /** The number of nodes in the network. */
   readonly count: number;
   /** Returns up to `count` different random peers, in constant time per peer. */
   pickPeers(count: number): string[];
@@ -83,14 +83,14 @@ export interface GossipNode<Message = unknown> {
   /** Runs a function periodically, starting at a random point in the first period. */
   every(ms: number, run: () => void): void;
   after(ms: number, run: () => void): void;
-  /** Adds a line to the playground and to `sim replay`. */
+  /** Logs a line, which appears in the playground and in `sim replay`. */
   log(text: unknown): void;
 }
 
 /** One running node. The built-in measures and checks use `members` and `values`. */
 export interface GossipAgent<Message = unknown> {
   receive(message: Message, from: string): void;
-  /** Omit members that are unknown or removed. */
+  /** Returns each member's status, by name. Omit unknown and removed members. */
   members?(): Readonly<Record<string, GossipStatus>>;
   write?(key: string, value: string): void;
   values?(): Readonly<Record<string, unknown>>;

@@ -5,7 +5,8 @@
  */
 export function jsonText(value: unknown, what: string): string {
   const problem = notJson(value);
-  if (problem !== undefined) throw new Error(`${what} is not JSON, because it has ${problem}`);
+  if (problem !== undefined)
+    throw new Error(`${what} is not valid JSON, because it contains ${problem}`);
   return JSON.stringify(value);
 }
 
@@ -27,7 +28,7 @@ export function notJson(value: unknown, depth = 0): string | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : `the number ${value}`;
   if (value === undefined) return 'the value undefined: use null';
   if (typeof value !== 'object') return `a ${typeof value}`;
-  if (depth > DEPTH_MAX) return 'an object that contains itself';
+  if (depth > DEPTH_MAX) return 'a circular reference';
   const isList = Array.isArray(value);
   if (!isList && value.constructor !== Object && kindOf(value) !== 'Object') {
     const remedy = value instanceof Map ? 'Object.fromEntries(map)' : 'an array or a plain object';

@@ -40,7 +40,7 @@ export function configsOf(
   const roster = { names, indexes, copiedNames: 0 };
   const neighbours = neighboursOf(scenario.topology, names.length);
   const apart = separatedPair(neighbours, names.length)?.map((node) => names[node]);
-  if (apart) refuse(`topology: it is disconnected: no path from ${apart.join(' to ')}`);
+  if (apart) refuse(`topology: the graph is disconnected: no path from ${apart.join(' to ')}`);
   const drawn: number[][][] = [];
   const peersOf = (index: number, peers: unknown): OwnConfig['peers'] => {
     if (peers === undefined) return neighbours?.[index];

@@ -125,7 +125,7 @@ export class OwnDesign implements ScenarioDesign {
       const example = 'export function done({ states }) { return … }';
       throw new FileError(
         name,
-        `to say when it has converged, return state() and add \`${example}\``,
+        `to define when it has converged, return state() and add \`${example}\``,
       );
     }
     if (!hasState) throw new FileError(name, 'done(world) needs an agent that returns state()');
@@ -225,7 +225,7 @@ export class OwnDesign implements ScenarioDesign {
   checkRepeats(scenario: Scenario, { traceHash }: Outcome, tasks?: RoundTasks): void {
     if (this.open(scenario, undefined, tasks).runUntil().outcome.traceHash === traceHash) return;
     const what =
-      'two runs with one seed differ, due to Math.random, a clock, or state in the module';
+      'two runs with the same seed differ, due to Math.random, a clock or module-level state';
     throw new FileError(this.name, `${what}: ${KEEP_STATE_INSIDE}`);
   }
 
@@ -249,8 +249,11 @@ export class OwnDesign implements ScenarioDesign {
   /** @throws FileError unless the program has a member list */
   requireMembers(): void {
     if (this.hasMembers) return;
-    const remedy = ': `hearsay sim run` measures values() and state()';
-    throw new FileError(this.name, `this needs members(), which the file does not return${remedy}`);
+    const remedy = '. To measure values() and state(), use `hearsay sim run`';
+    throw new FileError(
+      this.name,
+      `this command needs members(), which the file does not return${remedy}`,
+    );
   }
 
   /** @throws FileError unless the program has a member list or values */
@@ -258,7 +261,7 @@ export class OwnDesign implements ScenarioDesign {
     if (this.hasMembers || this.hasValues) return;
     throw new FileError(
       this.name,
-      'the demo times changes of members() or values(): return one of them',
+      'the demo measures changes in members() or values(), so return one of them',
     );
   }
 

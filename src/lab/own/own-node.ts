@@ -140,7 +140,10 @@ export class OwnNode {
     this.#phase = 'idle';
     const problem = notJson(state);
     if (problem === undefined) return frozenCopy(state);
-    throw new ResultError(`state() is not JSON, because it has ${problem}`, this.#agent.state);
+    throw new ResultError(
+      `state() is not valid JSON, because it contains ${problem}`,
+      this.#agent.state,
+    );
   }
 
   #interface(): LabNode {
@@ -205,13 +208,13 @@ export class OwnNode {
 
   #checkActive(): void {
     if (this.#phase === 'idle')
-      throw new Error(`it uses the node of ${this.#config.name}: ${KEEP_STATE_INSIDE}`);
+      throw new Error(`it uses ${this.#config.name}'s node object: ${KEEP_STATE_INSIDE}`);
   }
 
   #countEffect(verb: string): void {
     this.#checkActive();
     if (this.#phase === 'reading')
-      throw new Error(`it ${verb} in members(), values() or state(), which may only read`);
+      throw new Error(`it ${verb} in members(), values() or state(), which must be read-only`);
     // The clock can also jump back.
     if (Math.abs(this.#nowMs - this.#effectsSinceMs) >= 1000) {
       this.#effectsSinceMs = this.#nowMs;
@@ -237,7 +240,7 @@ function checkedAgent(agent: Agent | undefined): Agent {
       throw new Error(`${name} must be a function`);
   }
   if ('values' in agent && !('write' in agent))
-    throw new Error('values() needs write(key, value): return anything else from state()');
+    throw new Error('values() needs write(key, value); for other data, use state()');
   if ('write' in agent && !('values' in agent || 'state' in agent))
     throw new Error('write(key, value) needs values() or state(), to show what a node has stored');
   return agent;
@@ -251,5 +254,5 @@ function isLabel(type: unknown): type is string {
 function checkTimer(name: string, ms: number, msMin: number, run: unknown): void {
   if (Number.isFinite(ms) && ms >= msMin && typeof run === 'function') return;
   const hint = ms === undefined ? ': give each option a default, as in { intervalMs = 500 }' : '';
-  throw new Error(`node.${name} needs a time of at least ${msMin} ms, then a function${hint}`);
+  throw new Error(`node.${name} needs a time of at least ${msMin} ms and a function${hint}`);
 }

@@ -38,7 +38,7 @@ export function ownProtocolDesign(
 }
 
 function noWire(): never {
-  throw new Error('`wire` does not apply to a custom protocol, whose messages are already text');
+  throw new Error('`wire` does not apply to a custom protocol, whose messages are already JSON');
 }
 
 export class OwnProtocol
@@ -99,7 +99,7 @@ export class OwnProtocol
 
   random(): Random {
     if (this.#env !== undefined) return this.#env.random;
-    throw new Error('it draws random numbers in state(), which may only read');
+    throw new Error('it draws random numbers in state(), which must be read-only');
   }
 
   send(to: number, message: OwnMessage): void {

@@ -51,7 +51,7 @@ export class RoundObserver {
       if (typeof returned === 'boolean') return undefined;
       const kind = kindOf(returned).toLowerCase();
       if (kind === 'promise') return 'it returned a promise: do not use async';
-      return `its result is of type ${kind}: return true or false`;
+      return `it returned a value of type ${kind}: return true or false`;
     });
   }
 

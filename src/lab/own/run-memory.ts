@@ -36,7 +36,7 @@ export function callWatched<R>(
     cachesValue(call) ||
     (continues(previous, answer) && answersDifferently(call, previous, world))
   )
-    onMemory('it remembers an earlier run: reset its variables in round 0');
+    onMemory('it keeps state from an earlier run: reset its variables in round 0');
   return result;
 }
 

@@ -30,7 +30,7 @@ export function shownScenario(design: OwnDesign, choice: PageChoice, given?: obj
   const usual = { nodes, timeline, network: { latency: 100 } };
   const base = parseScenario({ ...(given ?? usual), design: design.name }, designs);
   if (nodesOf(base).length > SHOWN_NODES_MAX)
-    throw new UsageError('BAD_OPTION', `nodes: the page can draw at most ${SHOWN_NODES_MAX}`);
+    throw new UsageError('BAD_OPTION', `nodes: the playground can show at most ${SHOWN_NODES_MAX}`);
   const { faults = base.faults, loss = base.network.loss ?? 0, seed = base.seed } = choice;
   const untilMs = Math.max(0, ...faults.map(({ atMs }) => atMs - lastFaultMs(base))) + base.untilMs;
   return parseScenario(

@@ -17,7 +17,9 @@ const en = {
       partition: `a partition cut off ${group.join(' and ')}`,
       heal: 'the network recovered',
       loss:
-        percent > 0 ? `the network began to lose ${percent} % of the messages` : 'the loss ended',
+        percent > 0
+          ? `the network began to lose ${percent} % of the messages`
+          : 'the packet loss ended',
       reordering: percent > 0 ? 'messages began to arrive out of order' : 'the reordering ended',
       duplication: percent > 0 ? 'some messages began to arrive twice' : 'the duplication ended',
       'pair-cut': `the link between ${pair.join(' and ')} was cut`,
@@ -35,10 +37,10 @@ const en = {
   returns: (member: string, count: number): string =>
     count === 0
       ? `${member} has sent nothing since.`
-      : `So ${member} came back ${count === 1 ? 'once' : `${count} times`} without running again.`,
+      : `So ${member} came back ${count === 1 ? 'once' : `${count} times`} without restarting.`,
   falseAlarms: (count: number): string =>
-    `That was ${count === 1 ? 'a false positive' : `one of ${count} false positives`} on a calm ` +
-    'network: news of a member can take longer than the timeout.',
+    `That was ${count === 1 ? 'a false positive' : `one of ${count} false positives`} on a ` +
+    "healthy network, because a member's updates can take longer to arrive than the timeout.",
   messages: (from: string, to: string, count: number): string =>
     count === 0
       ? `After that, ${to} got no message from ${from}.`
@@ -47,14 +49,15 @@ const en = {
   lost: (from: string, to: string, seconds: number): string =>
     `${from} sent its last message to ${to} at ${seconds} s, and that one was lost.`,
   flaws: {
-    ghost: ({ key, node, value }: Flaw): string => `${node} lists the stopped ${key} as ${value}`,
+    ghost: ({ key, node, value }: Flaw): string =>
+      `${key} is down, but ${node} lists it as ${value}`,
     missing: ({ key, node, value }: Flaw): string =>
-      `${key} runs, but ${node} ${value ? `lists it as ${value}` : 'does not list it'}`,
+      `${key} is running, but ${node} ${value ? `lists it as ${value}` : 'does not list it'}`,
     different: ({ key, node, other, otherValue, value }: Flaw): string =>
       `${key} is ${short(otherValue!)} at ${other}, but ${short(value ?? 'missing')} at ${node}`,
     lost: ({ key, node }: Flaw): string => `no node has ${key}, which ${node} wrote`,
     stale: ({ key, node, value }: Flaw): string =>
-      `all nodes have the old ${short(value!)} for ${key}, which ${node} had overwritten`,
+      `all nodes have the old value ${short(value!)} for ${key}, which ${node} had overwritten`,
     unwritten: ({ key, value }: Flaw): string =>
       `all nodes have ${short(value!)} for ${key}, which nobody wrote`,
   },

@@ -51,17 +51,17 @@ test.for([
 });
 
 test.for([
-  ['', 'e: it has no edges'],
+  ['', 'e: the file has no edges'],
   ['0 1\n2', 'e:2: expected 2 nodes'],
   ['0,1\n#REF!,2', 'e:2: "#REF! 2" is not a pair'],
   ['0 1 2', 'e:1: expected 2 nodes'],
   ['0 1\n1 x', 'e:2: "1 x" is not a pair of node numbers'],
   ['0 1\n1 -2', 'e:2: "1 -2" is not a pair of node numbers'],
   ['0 1\n\n2 3', 'e:3: the topology is disconnected: no path from 0 to 2'],
-  ['nr,von,nach\n1,1,2\n2,2,3', 'e: its columns are ambiguous'],
-  ['from to\n1 1 2\n2 2 3', 'e: its columns are ambiguous'],
+  ['nr,von,nach\n1,1,2\n2,2,3', 'e: ambiguous columns'],
+  ['from to\n1 1 2\n2 2 3', 'e: ambiguous columns'],
   ['source,target,weight\n0,1,1\n1,,2', 'e:3: expected 2 nodes'],
-  ['[[0, 1]', 'not valid JSON'],
+  ['[[0, 1]', 'invalid JSON'],
 ] as const)('refuses the edges %j', ([text, error]) => {
   expect(() => parseEdges(text, 'e')).toThrow(error);
 });

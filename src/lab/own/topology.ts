@@ -17,7 +17,7 @@ export function gridColumns(count: number): number {
 export function neighboursOf(topology: Topology | undefined, count: number): Neighbours {
   if (topology === undefined || topology === 'full') return undefined;
   const size = sizeOf(topology) ?? count;
-  if (size !== count) refuse(`topology: its edges link ${size} nodes, but the run has ${count}`);
+  if (size !== count) refuse(`topology: the edges connect ${size} nodes, but the run has ${count}`);
   const lists = Array.from({ length: count }, (): number[] => []);
   for (const [a, b] of typeof topology === 'string' ? edgesOf(topology, count) : topology) {
     lists[a]!.push(b);

@@ -29,7 +29,7 @@ const ANSWERS: Texts = {
       return `${capitalized(all)} ${know} in ${seconds(medianMs)} s${worst}.`;
     }
     const often = `in only ${completeRuns} of ${runs} runs, taking ${seconds(medianMs)} s`;
-    const worst = isNews ? `gossip misses ${missed}` : `it takes over a minute for ${missed}`;
+    const worst = isNews ? `gossip misses ${missed}` : `it takes ${missed} of them over a minute`;
     return `${capitalized(all)} ${know} ${often}. In the worst run, ${worst}.`;
   },
   zh({ completeRuns, medianMs, missedMax, nodes, question, runs, worstMs }) {

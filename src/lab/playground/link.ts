@@ -122,7 +122,9 @@ export function fieldsIn(link: string, keys: readonly string[]): ReadonlyMap<str
     const [key = '', value = ''] = splitAt(part, '=');
     if (!keys.includes(key)) {
       const nearest = nearestName(key, keys);
-      refuse(`unknown "${key}"${nearest === undefined ? '' : `: did you mean ${nearest}?`}`);
+      refuse(
+        `unknown parameter "${key}"${nearest === undefined ? '' : `: did you mean ${nearest}?`}`,
+      );
     }
     fields.set(key, decoded(value));
   }

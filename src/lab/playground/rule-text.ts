@@ -33,7 +33,7 @@ const TEXTS = {
     'push-pull': (ms: number, fanout: number) =>
       `Every ${ms} ms, each node exchanges updates with ${others(fanout)}.`,
     stop: (rounds: number) => `It stops after ${rounds === 1 ? 'one round' : `${rounds} rounds`}.`,
-    stopAfterRounds: (k: number) => `It stops once it has sent the update in ${k} rounds.`,
+    stopAfterRounds: (k: number) => `It stops after sending the update in ${k} rounds.`,
     stopAfterCopies: (k: number) => `It stops sending the update after ${k} copies.`,
     never: 'It never stops.',
     changed: (system: string) => `${system} itself uses a different rule.`,

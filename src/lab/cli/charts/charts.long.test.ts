@@ -88,8 +88,6 @@ test.each([{ chart: 'a.jpg' }, { report: 'a.txt' }])('%j is refused before a run
 
 test('a Chinese PNG needs a font that has the characters', () => {
   const noFonts = { loadSystemFonts: false };
-  expect(pngProblem('zh', noFonts)).toMatch(
-    /no installed font has Chinese characters: install one/,
-  );
+  expect(pngProblem('zh', noFonts)).toMatch(/no Chinese font is installed: install one/);
   expect(pngProblem('en', noFonts)).toBeUndefined();
 });

@@ -124,10 +124,10 @@ export function pngProblem(language: Language, fonts: Fonts = {}): string | unde
     // Optional, because it is too large for all users of the library.
     resvg = createRequire(import.meta.url)('@resvg/resvg-js') as typeof ResvgPackage;
   } catch {
-    return 'PNG needs another package: npm install @resvg/resvg-js, or write an .svg file';
+    return 'PNG needs an extra package: run npm install @resvg/resvg-js, or use an .svg file';
   }
   if (language !== 'zh' || hasChinese(resvg, fonts)) return undefined;
-  return 'no installed font has Chinese characters: install one, write .svg, or add --lang en';
+  return 'no Chinese font is installed: install one, use an .svg file, or add --lang en';
 }
 
 /** Without a font, all characters look the same. */

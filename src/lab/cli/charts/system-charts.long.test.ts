@@ -68,7 +68,7 @@ test('an undetected crash has a lower bound, and nodes that stop are named', () 
   const text = comparisonText(comparison([10]), SIM_TEXTS.en);
   expect(text).toMatch(/^serf +>80 +>80 +0\.3 /m);
   expect(text).toMatch(/^akka +7\.0 +7\.0 +0\.3 +3 +5\.0 +- +100$/m);
-  expect(text).toContain('akka: 2 nodes stop in the partition.');
+  expect(text).toContain('akka: 2 nodes stop during the partition.');
 });
 
 test('the summary names a protocol that misses a failure, and the size behind its bytes', () => {

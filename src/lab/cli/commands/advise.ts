@@ -68,7 +68,7 @@ Examples:
 export function registerAdvise(sim: Command): void {
   const command = sim.command('advise');
   addOutputFlags(command)
-    .description('find settings that detect failures in time with little traffic')
+    .description('find settings that meet your detection time and traffic limits')
     .addOption(
       designOption('system to tune; also accepts consul and redis', ADVISED_DESIGNS).default(
         'hearsay',
@@ -84,7 +84,7 @@ export function registerAdvise(sim: Command): void {
     )
     .option(
       '--bytes-per-second <b>',
-      'traffic limit per node (default: 1000 for hearsay, else no limit)',
+      'traffic limit per node (default: 1000 for hearsay, none for others)',
       integerBetween(1, 10 ** 9),
     )
     .addOption(seedOption().argParser(integerBetween(0, 2 ** 52)))

@@ -11,11 +11,11 @@ import { addSweepFlags, planSweepOf, withOwnValue } from './sweep.ts';
 import { ownDesign } from '../own/loaded-design.ts';
 
 const HELP = `
-Without a file, this is the standard comparison: crashes, joins, traffic,
-held-back messages and a partition. It takes a few minutes, with 3 runs; use
-more --runs to tell close protocols apart. Each cluster warms up for 3 minutes
-of simulated time, plus up to 30 s that depend on the seed. Traffic is measured
-at each size, and the rest only at the middle size.
+Without a file, this runs the standard comparison: crashes, joins, traffic,
+held-back messages and a partition. The default 3 runs take a few minutes; raise
+--runs to tell close results apart. Each cluster warms up for 3 minutes of
+simulated time, plus up to 30 s depending on the seed. Traffic is measured at
+every cluster size, and everything else only at the middle size.
 
 With a file, each protocol runs that scenario, as in \`hearsay sim sweep\`.
 Failed checks are reported as results, so the exit code stays 0.
@@ -29,7 +29,7 @@ Examples:
 export function registerCompare(sim: Command): void {
   const command = sim
     .command('compare')
-    .description('hearsay, Serf, Cassandra, Redis and others, side by side');
+    .description('compare hearsay, Serf, Cassandra, Redis and others');
   addSweepFlags(command, (file, vary) =>
     file === undefined
       ? planStandard(command, vary)

@@ -40,7 +40,7 @@ export function registerDesigns(sim: Command): void {
   const all = Object.keys(SYSTEM_NAMES);
   const command = addTableFlags(sim.command('designs'))
     .description('list the systems with their options, defaults and native names')
-    .argument('[name]', 'only this system')
+    .argument('[name]', 'show only this system')
     .addOption(designOption('same as the name argument', all))
     .option('--json', 'print JSON: an array with one object per system')
     .addHelpText('after', HELP)
@@ -105,7 +105,7 @@ function optionsText(options: readonly ListedOption[], lang: Language): string {
 }
 
 const en = {
-  title: 'Which options do the systems have?',
+  title: 'What options does each system have?',
   summary:
     'Each option is shown with its default and its name in the real system. ' +
     'Set it under `config` in a scenario, or with --vary.',

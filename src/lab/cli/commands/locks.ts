@@ -30,10 +30,10 @@ deploys, crashes, pauses, partitions and clock skew. A lock must never have two
 holders, tokens must never decrease, and no job may run twice. Locks and jobs
 must recover after the faults. Exits with code 1 if there was a violation.
 
-file-referee, postgres, kubernetes and idle-referee use a referee (an external
-arbiter) that can fail, lag or lose its record. In upgrade-*, deploys turn it on
-and off. dns, seeds, one-machine, table and links use voters. The other kinds
-are scripted sequences.
+The kinds file-referee, postgres, kubernetes and idle-referee use a referee (an
+external arbiter) that can fail, lag or lose its record. In upgrade-*, deploys
+turn it on and off. The kinds dns, seeds, one-machine, table and links use
+voters. The rest are scripted sequences.
 
 Examples:
   hearsay sim locks --seeds 2000
@@ -45,7 +45,7 @@ export function registerLocks(sim: Command): void {
     .description('look for bugs in locks and jobs: run deploys with random faults')
     .option(
       '--runs, --seeds <n>',
-      `number of runs (default: ${SEEDS_DEFAULT}, with --trace 1)`,
+      `number of runs (default: ${SEEDS_DEFAULT}, or 1 with --trace)`,
       integerBetween(1, SEEDS_MAX),
     )
     .option(
@@ -55,7 +55,9 @@ export function registerLocks(sim: Command): void {
       1,
     )
     .addOption(
-      new Option('--kind <kind>', 'only this source or sequence of faults').choices(LOCK_RUN_KINDS),
+      new Option('--kind <kind>', 'run only this kind of scenario (see below)').choices(
+        LOCK_RUN_KINDS,
+      ),
     )
     .option('--first', 'stop after the first violation')
     .addOption(new Option('--trace', 'print what happens in each run').conflicts('json'))

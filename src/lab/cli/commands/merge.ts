@@ -22,10 +22,11 @@ export function registerMerge(sim: Command): void {
     .action(async (files: readonly string[], flags: PlanFlags) => {
       checkOutputFlags(command, flags);
       const merged = await readResults(files);
-      if (merged === undefined) return exitWithUsageError(command, 'files', 'no results yet');
+      if (merged === undefined)
+        return exitWithUsageError(command, 'files', 'they contain no results yet');
       const name = merged.head.experiment?.name;
       if (name !== undefined && !Object.hasOwn(VIEWS, name))
-        exitWithUsageError(command, 'files', `there is no ${name}`);
+        exitWithUsageError(command, 'files', `unknown experiment "${name}"`);
       const view =
         name === undefined ? undefined : (await VIEWS[name as keyof typeof VIEWS]()).view;
       const own = merged.rows.find((row) => 'ownMeasures' in row) as SweepRow | undefined;

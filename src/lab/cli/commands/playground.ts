@@ -21,7 +21,7 @@ export function registerPlayground(program: Command): void {
     )
     .option(
       '--port <port>',
-      'local port; 0 picks a free one, as --design does',
+      'local port; 0 (the default with --design) picks a free one',
       integerBetween(0, 65_535),
       PORT,
     )

@@ -77,6 +77,6 @@ function replayIn(data: object): Replay {
     if (!ownDesign()) return replay;
     return { ...replay, scenario: scenarioIn(data) };
   }
-  const advice = 'this is a scenario without a recorded run: use `hearsay sim run`';
+  const advice = 'this file is a scenario, not a recorded run: use `hearsay sim run`';
   throw new FieldError(['nodes'], advice, true);
 }

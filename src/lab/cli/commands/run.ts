@@ -59,8 +59,8 @@ const RUNS_DEFAULT = 5;
 const WRITE_MEASURES = ['messagesPerWrite', 'writeLatencyMedianMs', 'writeLatencyMaxMs'];
 
 const HELP = `
-FILE describes a cluster, its network, and faults and commands on a timeline, in
-YAML or JSON. See docs/reference/scenarios.md, and examples/scenarios/.
+FILE is YAML or JSON that describes a cluster, its network, and a timeline of
+faults and commands. See docs/reference/scenarios.md and examples/scenarios/.
 Exits with code 1 if a run fails one of the file's checks.
 
 Examples:
@@ -89,14 +89,18 @@ export function registerRun(sim: Command): void {
       const names = lists.map(({ name }) => name);
       const varied = lists.flatMap(({ name, values }) => (values.length > 1 ? name : []));
       if (ownDesign() && names.some((name) => name === 'design' || name === 'intervalMs'))
-        exitWithUsageError(command, '--design', 'use `hearsay sim sweep` for these lists');
+        exitWithUsageError(
+          command,
+          '--design',
+          'to compare designs or intervals, use `hearsay sim sweep`',
+        );
       return answerEach(command, names, (flags: RunFlags) => {
         const scenario = readScenario(command, file, flags, names);
         warnIfIgnored(names, [scenario]);
         return () => answer(scenario, flags, varied);
       });
     });
-  const measure = new Option('--measure <name>', 'which of your measures --chart draws');
+  const measure = new Option('--measure <name>', 'the measure() value to plot with --chart');
   addOwnDesign(addScenarioFlags(command), ...workloadOptions(), measure);
   addLessonFlags(command);
 }
@@ -184,7 +188,7 @@ function readScenario(
   const { live, nodes } = flags;
   return readScenarioFile(command, file, (data) => {
     if (nodes !== undefined && 'nodes' in data && Array.isArray(data.nodes)) {
-      const text = 'the file lists its nodes by name: change it there';
+      const text = 'the file lists its nodes by name, so edit the file instead';
       exitWithUsageError(command, '--nodes', text);
     }
     const written = withOwnDesign('scenario' in data ? (data.scenario as object) : data);

@@ -65,10 +65,10 @@ export function registerSearch(sim: Command): void {
     .addOption(
       new Option(
         '--faults <set>',
-        'half-broken: only a minority has faults; cache: short cache-only runs; ' +
-          'bursts: many of 36 to 64 members change at once; ' +
+        'half-broken: faults hit only a minority; cache: short cache-only runs; ' +
+          'bursts: many simultaneous changes in a cluster of 36 to 64; ' +
           'application: deploys of a program that uses discovery. ' +
-          `For your own protocol, none or a list of: ${FAULT_NAMES.join(', ')}`,
+          `For your own protocol, pass none or any of: ${FAULT_NAMES.join(', ')}`,
       ).default('all'),
     )
     .option(
@@ -77,7 +77,7 @@ export function registerSearch(sim: Command): void {
       integerBetween(0, 1_000_000),
       400,
     )
-    .option('--first', 'stop after the first violation, as with --design FILE')
+    .option('--first', 'stop after the first violation (implied by --design FILE)')
     .option('--out <dir>', 'directory for recorded scenarios', '.')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
@@ -96,7 +96,7 @@ async function searchEach(
 ): Promise<void> {
   checkOutputFlags(command, files);
   if (files.faults === APPLICATION && files.design !== 'hearsay') {
-    exitWithUsageError(command, '--design', 'only hearsay runs an application');
+    exitWithUsageError(command, '--design', '--faults application only works with hearsay');
   }
   const faults = faultsOf(command, String(files.faults));
   const hasSizes = (command.opts<{ nodes?: number[] }>().nodes?.length ?? 0) > 1;

@@ -18,7 +18,7 @@ export const SIM_COMMANDS: CommandModules = underHeadings({
     compare: async () => (await import('./compare.ts')).registerCompare,
   },
   'More experiments:': Object.fromEntries(EXPERIMENTS.slice(MAIN_COUNT)),
-  'Predict your own cluster:': {
+  'Predict how your cluster will behave:': {
     advise: async () => (await import('./advise.ts')).registerAdvise,
     run: async () => (await import('./run.ts')).registerRun,
     show: async () => (await import('./show.ts')).registerShow,

@@ -71,7 +71,9 @@ Examples:
   hearsay sim sweep crash.yaml --vary nodes=10,100 --shard 1/2 --out 1.jsonl`;
 
 export function registerSweep(sim: Command): void {
-  const command = sim.command('sweep').description('run a scenario file with many settings');
+  const command = sim
+    .command('sweep')
+    .description('run a scenario file with each combination of settings');
   addSweepFlags(
     command,
     (file, vary) =>
@@ -90,7 +92,7 @@ export function addSweepFlags(
 ): Command {
   addScenarioFlags(command)
     .argument('[file]', 'a scenario in YAML or JSON')
-    .option('--vary <name=values>', 'any parameter with its values; repeatable', addParameter)
+    .option('--vary <name=values>', 'a parameter and the values to try; repeatable', addParameter)
     .action(async (file: string | undefined, flags: PlanFlags & { vary?: SweepParameter[] }) => {
       checkOutputFlags(command, flags);
       const plan = planOf(file, [...(flags.vary ?? []), ...scenarioLists(command)]);

@@ -15,7 +15,7 @@ Examples:
     question: 'How fast does push-sum find the mean?',
     about:
       'The error is the distance of the worst estimate from the exact mean, in percent. ' +
-      'Values are between 0 and 100. The share in a lost message never returns.',
+      'Values are between 0 and 100. The share carried by a lost message is gone for good.',
     labels: { error: 'error, %' },
   },
   zh: {

@@ -31,19 +31,19 @@ const TEXTS = {
     worst: 'Worst',
     legend:
       'Traffic is what the average and the busiest ' +
-      'member sent while the simulation ran. "conns" are TCP connections opened per member. ' +
+      'member sent during the run. "conns" counts TCP connections opened per member. ' +
       '"false" counts member-failed events about members that were running or had left cleanly.',
     crash:
-      'One member also crashes, during or after the change. "crash" is the time from then until ' +
-      'all know of it. "agree" ignores that member.',
+      'One member also crashes, during or after the change. "crash" is the time until every ' +
+      'member detects it. "agree" ignores that member.',
     counts: (nodes: number, counts: string[]) =>
       `Members that change, out of ${nodes}: ${counts.join(', ')}.`,
     period: (seconds: string) => ` in ${seconds} s`,
-    bound: '">" marks a lower bound. The counts of unfinished runs are incomplete.',
+    bound: '">" marks a lower bound. Counts from unfinished runs are incomplete.',
     axes: [
       'seconds until all lists agree',
-      'seconds until all know of the crash',
-      'kB per member over the whole run (lengths differ)',
+      'seconds until all members detect the crash',
+      'kB per member over the whole run (run lengths vary)',
     ],
     axis: (title: string) => `${title}: median (worst)`,
   },
@@ -77,9 +77,9 @@ Changes, and how many members take part unless you set --count:
   merge    half were cut off and listed as dead, and the partition heals
   churn    a tenth leave in turn, and members with new names replace them
 
-Latency is 0.2 to 2 ms. A run ends 4 s after the lists agree and all know of
-the crash. Bytes include each message's envelope, but no IP, UDP or TCP headers.
---tag-bytes stops at 500: larger tags travel as state, not in member updates.
+Latency is 0.2 to 2 ms. A run ends 4 s after the lists agree and all detect the
+crash. Bytes include each message's envelope, but no IP, UDP or TCP headers.
+--tag-bytes is capped at 500: larger tags travel as state, not member updates.
 
 Examples:
   hearsay sim burst --design hearsay,serf --loss 1% --runs 5
@@ -147,7 +147,7 @@ Examples:
     return { vconcat };
   },
   en: {
-    question: 'How soon do the lists agree when many members change?',
+    question: 'How soon do member lists agree after many simultaneous changes?',
     about: 'The time to agree is measured from the end of the change.',
     labels: {
       count: 'members changing',

@@ -16,7 +16,7 @@ Examples:
     question: 'One cluster or several?',
     about:
       'Costs are per node. While writing, each node sets a 100-byte key every 10 s. ' +
-      'Up to 32 members, each receives a write once. Above that, gossip sends several copies.',
+      'With up to 32 members, each gets one copy of a write. Above that, gossip sends several.',
     labels: {
       writingBytesPerSecond: 'writing, bytes/s',
       idleBytesPerSecond: 'idle, bytes/s',

@@ -19,7 +19,7 @@ import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
 const en = {
-  question: 'How fast does every node learn of every other node?',
+  question: 'How fast do the nodes discover each other?',
   about: 'A round counts as soon as one node has started it.',
   labels: {
     timeMs: 'time, ms',
@@ -33,19 +33,19 @@ const en = {
     done: 'done()',
     members: 'members()',
   } as Record<string, string>,
-  seed: 'All nodes start with the same seed node. For random peers: --peers 2.',
+  seed: 'All nodes start with the same seed node. For random peers, pass --peers 2.',
   model: 'The model has no latency or timeouts, and counts a whole table as one message.',
-  oneMode: 'CSV and JSON have only one of the modes, unless you pass --mode push,push-pull.',
+  oneMode: 'CSV and JSON include only one mode, unless you pass --mode push,push-pull.',
   mixed: `Sizes above ${AUTO_PACKETS_MAX} use the model.`,
   optimistic:
-    'With a seed node, the model is too fast for pull and push-pull, most of all at fanout 1. ' +
+    'With a seed node, the model is optimistic for pull and push-pull, especially at fanout 1. ' +
     'Use --peers 2 or --engine packets.',
   timeouts: (where: string) =>
     `Timeouts could have fired (${where}): the model ran longer than --suspect-after.`,
   remedy:
     'Isolated groups never meet, and unresponsive members are dropped: ' +
     'try more --peers, less --loss or a longer --suspect-after.',
-  ownRemedy: '`hearsay sim search` with this file can tell why.',
+  ownRemedy: 'Run `hearsay sim search` on this file to find out why.',
   done: {
     question: 'How many rounds does the protocol need to converge?',
     about: "A run ends in the first round in which the file's done(world) returns true.",
@@ -101,9 +101,9 @@ export const view: ViewOf<typeof converge> = {
   experiment: converge,
   description: 'rounds until all nodes know each other, or your protocol is done',
   help: `
-Without options, this prints an overview of 5 to 1,000 nodes from the model.
+Without options, this prints the model's results for 5 to 1,000 nodes.
 Otherwise --engine auto simulates every packet up to ${AUTO_PACKETS_MAX} nodes, and uses the
-model above that. Only the heartbeat protocol has a model, and it has no
+model above that. Only the heartbeat protocol has a model, and it ignores
 latency. Without --max-rounds or --until, a run stops after two simulated
 minutes, or after 240 rounds of --interval.
 
@@ -111,7 +111,7 @@ If the --design file exports done(world), the result is the first round in
 which it returns true. With --peers or a --topology other than full, such a
 run stops after ${SPARSE_ROUNDS_MAX} rounds.
 
-Without --mode, the table shows push and push-pull. --json and --csv then have
+Without --mode, the table shows push and push-pull. --json and --csv then use
 push-pull for one size and fanout (1 run), and push for several (5 runs).
 
 --classic is short for --nodes 5,10,20,50,100 --fanout 2,3,5 --peers 2

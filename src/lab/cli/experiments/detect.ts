@@ -21,7 +21,7 @@ export const view: ViewOf<typeof detect> = {
 All nodes know each other at the start. Times are in ms after the crash.
 A node that already lists the victim as dead counts as knowing of the crash.
 
-A run starts 30 s before the crash, and ends 30 s after all know of it, or at
+A run starts 30 s before the crash, and ends 30 s after all nodes know, or at
 the time limit. Each false suspicion or death in that time counts once. Compare
 their rates per node-hour, because runs differ in length. The "believed" rows
 count each node that accepted them, as do all rows for a custom protocol.
@@ -55,7 +55,7 @@ Examples:
   en: {
     question: 'How soon is a crash detected?',
     about:
-      'Times count from the crash, and traffic is measured before it. ' +
+      'Times are measured from the crash, and traffic is measured before it. ' +
       'A suspicion or death is false if the node was healthy.',
     labels: {
       powerOff: 'power off',

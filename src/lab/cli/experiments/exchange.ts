@@ -17,8 +17,8 @@ Examples:
   en: {
     question: 'Push, pull or push-pull?',
     about:
-      'Each node starts with one 100-byte entry. Rounds are those that an average entry needs to ' +
-      'reach all nodes (a dash: some need over 200). Costs count until the slowest has arrived.',
+      'Each node starts with one 100-byte entry. "rounds" is how long an average entry takes to ' +
+      'reach all nodes (a dash if any takes over 200). Costs add up until the last one arrives.',
     labels: {
       exchangeMessages: 'msgs/exchange',
       messages: 'msgs/node',

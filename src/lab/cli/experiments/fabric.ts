@@ -24,8 +24,7 @@ Examples:
   },
   en: {
     question: 'Fabric: how does a peer get a block?',
-    about:
-      'Latencies are the medians of each run. A peer is missed if it has no block after 2 min.',
+    about: 'Latencies are per-run medians. A peer counts as missed if it has no block after 2 min.',
     labels: {
       push: 'by push, %',
       pushMs: 'push, ms',

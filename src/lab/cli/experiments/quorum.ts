@@ -9,8 +9,8 @@ const { before, apart } = QUORUM_PHASES;
 const en = {
   question: 'Gossip or a quorum: what works in a partition?',
   about:
-    `A minority of the nodes is cut off from second ${before} to ${apart}. ` +
-    'An operation is done if it takes at most 0.5 s. A lock needs a majority of the votes.',
+    `A minority of the nodes is cut off between ${before} s and ${apart} s. ` +
+    'An operation counts as done if it finishes within 0.5 s. A lock needs a majority vote.',
   labels: {
     when: 'when',
     operation: 'operation',

@@ -17,7 +17,7 @@ Examples:
     question: 'Redis Cluster: how long does a failover take?',
     about:
       'PFAIL is a local suspicion. It becomes FAIL when a majority of the masters agrees. ' +
-      'A dash means over 10 timeouts.',
+      'A dash means it took longer than 10 timeouts.',
     labels: {
       timeout: 'timeout (ms)',
       slotKnownMs: 'slot move known to all, ms',

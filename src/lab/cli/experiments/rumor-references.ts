@@ -85,7 +85,7 @@ function comparisonRow(comparison: Comparison, lang: Language): Row {
 const en = {
   question: 'Do the results agree with the literature?',
   summary: (agreeing: number, all: number): string =>
-    `${agreeing} of ${all} results agree with their reference.`,
+    `${agreeing} of ${all} results agree with the reference values.`,
   heading: ({ mode, source, stop }: Comparison['reference']): string =>
     `${mode}, stop rule ${stop} (${source})`,
   agreeing: 'results that agree',

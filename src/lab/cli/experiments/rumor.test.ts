@@ -42,7 +42,7 @@ test('rumor says if latency leads out of the theory', async () => {
     (await hearsay(...`sim rumor --nodes 50 --runs 3 ${flags}`.split(' '))).out;
   const slow = await rumorWith('--mode push-pull --latency 0.1..0.6');
   expect(slow).toContain(', latency 0.1..0.6\n');
-  expect(slow).toContain('no theory for rounds if messages take longer than a round');
+  expect(slow).toContain('cannot predict the rounds if messages take longer than one round');
   expect(await rumorWith('--latency 0.6')).toContain('\nTheory for "rounds": log2 n + ln n');
 });
 

@@ -6,7 +6,7 @@ import { printReferences } from './rumor-references.ts';
 const en = {
   question: 'How does one rumor spread?',
   about:
-    'Rounds count until all nodes know, or with a stop rule until none sends. ' +
+    'Rounds are counted until all nodes know or, with a stop rule, until all stop sending. ' +
     'The residue is the fraction of nodes that the rumor never reached.',
   labels: {
     lastTold: 'last new node, round',
@@ -14,15 +14,16 @@ const en = {
     curve: 'nodes reached, %',
     latency: 'latency', // In rounds.
   } as Record<string, string>,
-  late: 'There is no theory for rounds if messages take longer than a round.',
+  late: 'Theory cannot predict the rounds if messages take longer than one round.',
   rules: {
     none: 'A node never stops sending the rumor.',
     'infect-and-die': 'A node sends the rumor for one round.',
     'blind-coin': 'After each round, a node stops sending with probability 1/k.',
     'blind-counter': 'A node sends the rumor for k rounds.',
-    'feedback-coin': 'A node stops with probability 1/k for each contact that knew the rumor.',
-    'feedback-counter': 'A node stops after k successive rounds in which all contacts knew it.',
-    'transmit-limited': 'A node stops after the round of its k-th transmission.',
+    'feedback-coin': 'A node stops with probability 1/k whenever a peer already knew the rumor.',
+    'feedback-counter':
+      'A node stops after k rounds in a row in which all contacts knew the rumor.',
+    'transmit-limited': 'A node stops after the round in which it sends its k-th copy.',
   },
 };
 
@@ -69,7 +70,7 @@ The stop rule decides when a node stops sending:
   blind-counter     after k rounds
   feedback-coin     with probability 1/k for each contact that knew the rumor
   feedback-counter  after k successive rounds in which all contacts knew it
-  transmit-limited  after the round of its k-th transmission
+  transmit-limited  after the round in which it sends its k-th copy
 
 Examples:
   hearsay sim rumor --mode push --nodes 100,10000 --fanout 1,3 --runs 20

@@ -19,7 +19,7 @@ const en = {
   >,
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
-    `Fewest bytes: ${parts.join(', ')}. These thresholds are rough: few values were tried.`,
+    `Fewest bytes: ${parts.join(', ')}. These thresholds are rough, as few values were tried.`,
 };
 
 const zh: typeof en = {
@@ -56,7 +56,7 @@ learns nothing.
 
   full       sends all entries
   checksum   sends all entries if a checksum differs
-  digest     sends each owner's latest version, then what is newer
+  digest     sends each owner's latest version, then any newer entries
   three-way  the same, but replies only with versions it lacks (Cassandra)
   rateless   sends coded "symbols" until the differences are found (hearsay)
 

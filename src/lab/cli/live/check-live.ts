@@ -14,10 +14,10 @@ import { isPossible } from './live-faults.ts';
 export function checkLive(scenario: Scenario, data: object): void {
   const { config, design, network } = scenario;
   const refuse = (path: FieldPath, why: string): never => {
-    throw new FieldError(path, `--live cannot do this: ${why}`);
+    throw new FieldError(path, `--live does not support this: ${why}`);
   };
   if (design !== 'hearsay') refuse(['design'], 'real agents only run hearsay');
-  if (scenario.start === 'converged') refuse(['start'], 'real agents have to join');
+  if (scenario.start === 'converged') refuse(['start'], 'real agents cannot start out converged');
   const nodes = nodesOf(scenario);
   if (nodes.length > NODES_MAX) {
     refuse(['nodes'], `each agent is a 70 MB process, so use at most ${NODES_MAX} nodes`);
@@ -34,7 +34,7 @@ export function checkLive(scenario: Scenario, data: object): void {
   const impossible = entries.findIndex((entry) => !isPossible(entry));
   if (impossible >= 0) refuse([key, impossible, 'type'], IN_SIMULATOR);
   const call = entries.findIndex((entry) => 'command' in entry && entry.command in CALL_COMMANDS);
-  if (call >= 0) refuse([key, call, 'command'], 'only the simulator has this command');
+  if (call >= 0) refuse([key, call, 'command'], 'this command only exists in the simulator');
 }
 
 /** The entries of the timeline as written, and the name of their field. */
@@ -46,6 +46,6 @@ function timelineOf(data: object): readonly [key: string, readonly ScenarioFault
   return [key, entries as object[] as ScenarioFault[]];
 }
 
-const IN_SIMULATOR = 'only the simulator has this fault';
+const IN_SIMULATOR = 'this fault only exists in the simulator';
 /** More would need more memory and CPU time than most machines have. */
 const NODES_MAX = 50;

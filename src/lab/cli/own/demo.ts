@@ -43,7 +43,7 @@ export async function runOwnDemo(command: Command): Promise<void> {
   const [design, texts] = [ownDesign()!, OWN_TEXTS[lang].demo];
   const nodes =
     (command.getOptionValueSource('nodes') !== 'cli' && sizeOf(design.topology)) || given;
-  if (nodes > NODES_MAX) refuse(`topology: it has ${nodes} nodes, and the limit is ${NODES_MAX}`);
+  if (nodes > NODES_MAX) refuse(`topology: ${nodes} nodes is over the limit of ${NODES_MAX}`);
   design.requireTables();
   const print = (text: string): void => void (json || writeText(text));
   print(`${wrapped(texts.head(design.name, nodes, RUNS))}\n`);

@@ -60,7 +60,7 @@ export async function loadFile(design: string, activity = new Activity()): Promi
   const exported = await importFile(path, url, activity, errorOf);
   const reload = async (): Promise<Exports> => {
     if (sourceOf(path) !== source)
-      throw new FileError(path, 'it changed while the command was running');
+      throw new FileError(path, 'the file changed while the command was running');
     return importFile(path, freshUrl(), activity, errorOf);
   };
 
@@ -111,7 +111,7 @@ async function importFile(
   } = { ...module, ...Object(module.default) } as GossipModule;
   if (typeof program !== 'function') {
     const example = 'export default function agent(node, options) { … }';
-    throw new FileError(path, `its default export is not a function: write \`${example}\``);
+    throw new FileError(path, `the default export is not a function: write \`${example}\``);
   }
   return { check, done, faults, measure, program };
 }
@@ -144,9 +144,12 @@ export function checkedUrl(design: string): string {
   if (readBytes(path, FILE_BYTES_MAX).includes(0))
     throw new FileError(path, 'save it as UTF-8 text');
   if (!/\.[cm]?[jt]s$/.test(path))
-    throw new FileError(path, '--design needs a JavaScript file, with a name such as agent.mjs');
+    throw new FileError(path, '--design needs a JavaScript file, such as agent.mjs');
   if (path.endsWith('ts') && !(process.features as { typescript?: unknown }).typescript)
-    throw new FileError(path, 'this Node.js cannot run TypeScript: use 22.18 or newer, or .mjs');
+    throw new FileError(
+      path,
+      'TypeScript needs Node.js 22.18 or newer: upgrade, or use an .mjs file',
+    );
   return pathToFileURL(realpathSync(path)).href;
 }
 
@@ -191,7 +194,9 @@ function typingAdvice(path: string, line: number): string {
   const [mark] =
     /[\uFFFD，；：（）“”‘’。]/.exec(text.replace(/\/\/.*|'.*?'|".*?"|`.*?`/g, '')) ?? [];
   if (mark === undefined) return '';
-  return mark === '\uFFFD' ? ': save it as UTF-8 text' : `: type ${mark} as ASCII punctuation`;
+  return mark === '\uFFFD'
+    ? ': save it as UTF-8 text'
+    : `: replace ${mark} with its ASCII equivalent`;
 }
 
 /** Keeps `console.log` out of the results, and adds the node and the time. */

@@ -34,9 +34,11 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
     new Option('--set <name=value>', 'set an option for your protocol; repeatable').argParser(
       addOption,
     ),
-    new Option('--fanout <k>', 'passed to it as options.fanout').argParser(integerBetween(1, 64)),
-    new Option('--mode <mode>', 'passed to it as options.mode'),
-    new Option('--interval <time>', 'passed to it as options.intervalMs').argParser(
+    new Option('--fanout <k>', 'passed to your protocol as options.fanout').argParser(
+      integerBetween(1, 64),
+    ),
+    new Option('--mode <mode>', 'passed to your protocol as options.mode'),
+    new Option('--interval <time>', 'passed to your protocol as options.intervalMs').argParser(
       parseMilliseconds,
     ),
     new Option('--peers <k>', 'each node starts out knowing only k others').argParser(
@@ -63,7 +65,11 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
     const given = added.find((one) => command.getOptionValueSource(one.attributeName()) === 'cli');
     const path = ownPathOf(command);
     if (given !== undefined && path === undefined)
-      exitWithUsageError(command, given.long!, 'it needs a file: add --design ./agent.mjs');
+      exitWithUsageError(
+        command,
+        given.long!,
+        'only applies to your own protocol: add --design ./agent.mjs',
+      );
     if (path !== undefined && !isExample(path) && fileOf(path) !== path)
       writeError(OWN_TEXTS[command.opts<{ lang?: Language }>().lang ?? 'en'].shipped(path));
   });
@@ -116,7 +122,7 @@ export async function ownTopologyOf(command: Command): Promise<Topology | undefi
     exitWithUsageError(
       command,
       '--topology',
-      'use `hearsay sim converge`, `run` or `sweep` for a list',
+      'only `hearsay sim converge`, `run` and `sweep` accept a list',
     );
   if (topology.length !== 1) return undefined;
   return (await import('./own-settings.ts')).readTopology(topology[0]!);
@@ -130,7 +136,7 @@ function parsePath(text: string): string {
 function addOption(text: string, earlier: OwnOptions | undefined): OwnOptions {
   const [, name, value] = /^\s*([\p{L}\w$]+)\s*=\s*(\S.*?)\s*$/su.exec(text) ?? [];
   if (name === undefined)
-    throw new InvalidArgumentError('Expected a name and a value: deadMs=5000.');
+    throw new InvalidArgumentError('Expected a name and a value, such as deadMs=5000.');
   if (name === 'peers') throw new InvalidArgumentError('Use --peers.');
   return { ...earlier, [name]: parseSweepValue(value!) };
 }

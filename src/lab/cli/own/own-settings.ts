@@ -29,7 +29,7 @@ export function workloadOptions(): Option[] {
 export function readTopology(text: string): Topology {
   const name = TOPOLOGIES.find((one) => one === text);
   if (name === undefined && !existsSync(text))
-    refuse(`topology: there is no file ${text}. The built-in ones are ${TOPOLOGIES.join(', ')}`);
+    refuse(`topology: ${text} is neither a file nor one of ${TOPOLOGIES.join(', ')}`);
   return name ?? parseEdges(readTextFile(text, FILE_BYTES_MAX), text);
 }
 

@@ -7,23 +7,24 @@ const en = {
     `A round is ${ms} ms. If your protocol uses another period, pass --interval.`,
   onlyRounds: (file: string): string =>
     `${file} never reads intervalMs, so --interval only sets how rounds are counted`,
-  skipped: (check: string): string => `the check ${check} was skipped for this file and run`,
-  allPeers: 'At first, node.peers has all other nodes. --peers gives it fewer.',
-  noMembers: 'For more figures, return members(), or return state() and export measure(world).',
+  skipped: (check: string): string =>
+    `skipped the ${check} check, which does not apply to this file or run`,
+  allPeers: 'node.peers starts with all other nodes. Use --peers to start with fewer.',
+  noMembers: 'For more metrics, return members(), or return state() and export measure(world).',
   found: (seed: number, size: string): string =>
-    `Seed ${seed} fails. The smallest run has ${size}.`,
+    `Seed ${seed} fails. Smallest failing run: ${size}.`,
   replay: 'Run it again, or watch it:',
   right: (checks: readonly string[]): string => `No violation. Checked: ${checks.join('(), ')}().`,
-  same: 'This is the run that was recorded.',
+  same: 'The replay matches the recorded run.',
   other: 'The file or its options have changed since the recording. Run the search again.',
   ignored: (name: string): string => `${name}(world) is not called: the agent must return state()`,
-  shipped: (file: string): string => `there is no ${file} here, so the shipped example is used`,
-  unusedDone: 'done() is not used: it needs state(), must read its world, and cannot be async',
+  shipped: (file: string): string => `${file} was not found here, so the bundled example is used`,
+  unusedDone: 'done() is ignored: it needs state(), must use its argument, and cannot be async',
   listed: (name: string): string =>
     `--set passes ${name} as one string. To compare values, use \`sim sweep --vary\``,
-  combined: 'values() does not show the written values, so their spread is not measured.',
+  combined: 'values() does not return the values as written, so their spread is not measured.',
   warning: (seed: number, size: string): string =>
-    `Warning in seed ${seed}. The smallest run has ${size}.`,
+    `Seed ${seed} has a warning. Smallest run: ${size}.`,
   warnings: (count: number): string =>
     `${count} ${count === 1 ? 'warning' : 'warnings'}. --strict turns warnings into failures.`,
   checked: {
@@ -40,22 +41,22 @@ const en = {
     (omitted.length > 0 ? ` Not tried: ${omitted.join(', ')} (see --faults).` : ''),
   demo: {
     head: (file: string, nodes: number, runs: number): string =>
-      `${file} runs as ${nodes} processes, over UDP on 127.0.0.1. Beside each time are the ` +
-      `median and the range of ${runs} simulated runs. A step can take half a minute.`,
+      `${file} runs as ${nodes} processes, over UDP on 127.0.0.1. Each time is shown with the ` +
+      `median and range of ${runs} simulated runs. A step can take half a minute.`,
     columns: ['step', 'real, s', 'predicted, s'],
     steps: {
-      converged: 'start: all list each other',
-      spread: 'write: all have the value',
-      detected: 'kill: all know of the death',
-      rejoined: 'restart: all agree again',
+      converged: 'start: all nodes find each other',
+      spread: 'write: all nodes have the value',
+      detected: 'kill: all nodes detect it',
+      rejoined: 'restart: all nodes agree again',
       halves: 'partition: both sides notice it',
-      healed: 'healing: all agree again',
+      healed: 'heal: all nodes agree again',
     } satisfies Record<StepName, string>,
     never: 'never',
     unmeasured: 'needs members()',
     inside: 'All measured times are within one round of the simulated range.',
-    outside: '"!" marks a time outside the simulated range, widened by one round.',
-    unfinished: 'A step did not finish. `hearsay sim search --design FILE` can say why.',
+    outside: '"!" marks a time more than one round outside the simulated range.',
+    unfinished: 'A step did not finish. Run `hearsay sim search --design FILE` to find out why.',
   },
 };
 

@@ -58,5 +58,8 @@ export async function searchFile(
 async function confirm(design: OwnDesign, { scenario }: Finding): Promise<void> {
   const { problems } = await withFreshFile(() => examine(design, scenario));
   if (problems.length > 0) return;
-  throw new FileError(design.name, 'check() remembers other runs: reset its variables in round 0');
+  throw new FileError(
+    design.name,
+    'check() keeps state between runs: reset its variables in round 0',
+  );
 }

@@ -48,7 +48,7 @@ export async function supervise(
       }, CHECK_MS);
       worker.on('exit', (exitCode) => {
         if (activity.call === 0) resolve({ exitCode, result });
-        else fail('it never finishes loading: remove `await`');
+        else fail('the file never finishes loading: remove the top-level `await`');
       });
       worker.on('error', (error: NodeJS.ErrnoException) => {
         if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') fail(TOO_LARGE);
@@ -63,7 +63,7 @@ export async function supervise(
 }
 
 const ENDLESS =
-  `it has not returned for ${CALL_MS_MAX / 1000} s: look for an endless loop. ` +
+  `the code has not returned after ${CALL_MS_MAX / 1000} s: look for an infinite loop. ` +
   'node.now does not advance inside a function, so wait with node.after(ms, run)';
 const TOO_LARGE =
   `the run needs over ${HEAP_MB_MAX} MB of memory: ` +

@@ -65,12 +65,12 @@ export async function readResults(paths: readonly string[]): Promise<Saved | und
       if (isHead(value)) {
         head ??= value;
         measuredBy = releasesIn(value);
-        if (value.plan !== head.plan) fail('belongs to another sweep');
+        if (value.plan !== head.plan) fail('this line belongs to another sweep');
       } else if (head === undefined || !isRow(value, head)) {
-        fail('is not a result of --out');
+        fail('this line was not written by --out');
       } else {
         if (traceOf(rows.get(value.run) ?? value) !== traceOf(value)) {
-          fail(`run ${value.run} already has a different result: use one version of hearsay`);
+          fail(`run ${value.run} already has a different result: use the same hearsay version`);
         }
         rows.set(value.run, value);
         for (const release of measuredBy) releases.add(release);

@@ -25,7 +25,10 @@ export interface PlanFlags extends OutputFlags {
 }
 
 export function addPlanFlags(command: Command, measure: Option, runs: string): Command {
-  const shard = new Option('--shard <part>', 'run one shard, such as 3/8, for `sim merge`');
+  const shard = new Option(
+    '--shard <part>',
+    'run one shard, such as 3/8; combine with `sim merge`',
+  );
   command
     .optionsGroup('Runs:')
     .addOption(runsOption(runs))
@@ -94,6 +97,6 @@ async function earlierResults(command: Command, { plan }: SavedHead): Promise<Sa
   return exitWithUsageError(
     command,
     '--resume',
-    `${out} has results of another sweep: use the same settings`,
+    `${out} contains results from another sweep: use the same settings`,
   );
 }

@@ -105,7 +105,9 @@ test.each([
 });
 
 test('values and unknown errors stay as they are', () => {
-  expect(chineseError('--csv: there is no folder $& {0}')).toBe('--csv: 文件夹 $& {0} 不存在');
+  expect(chineseError('--csv: the folder $& {0} does not exist')).toBe(
+    '--csv: 文件夹 $& {0} 不存在',
+  );
   expect(chineseError('a: expected luck, not 1')).toBe('a: expected luck, not 1');
 });
 

@@ -21,7 +21,7 @@ export const englishComparison = {
   head: (nodes: number, runs: number) =>
     `${runs === 1 ? 'One run' : `Medians of ${runs} runs`} with ${nodes} simulated nodes. ` +
     'Times are in seconds.',
-  ranges: 'Lowest and highest run. Where ranges overlap, a difference may be noise.',
+  ranges: 'Minimum and maximum over all runs. Where ranges overlap, a difference may be noise.',
   columns: {
     design: 'design',
     crash: 'crash',
@@ -32,52 +32,53 @@ export const englishComparison = {
     merged: 'merged',
   },
   meanings: {
-    crash: 'until all declare a crashed process dead',
-    power: 'until all declare a machine without power dead',
-    join: 'until all know a new member',
+    crash: 'until all nodes declare a crashed process dead',
+    power: 'until all nodes declare a powered-off machine dead',
+    join: 'until all nodes know about a new member',
     deaths:
-      'times a healthy node declared another healthy node dead, while a tenth of the nodes had ' +
-      'their messages held back but their timers running, unlike a paused process',
+      'how often one healthy node declared another dead while a tenth of the nodes had their ' +
+      'messages held back (unlike in a pause, their timers kept running)',
     split: 'until both sides of a partition declare each other dead',
-    merged: 'from the heal until all are one cluster again',
+    merged: 'from the end of the partition until the cluster is whole again',
   },
   observed: (seconds: number) => ` (observed for ${seconds} s)`,
   size: (nodes: number) => `n=${nodes}`,
-  traffic: 'membership bytes per second that a node sends in a calm cluster of n nodes',
+  traffic: 'membership bytes per second sent by each node in an idle cluster of n nodes',
   unmeasured: 'not measured: nodes stopped, or the runs are missing or failed',
   rate: (design: string, deaths: number) => `${design}: ${deaths} false deaths per minute.`,
   formed: (times: readonly string[]) => `Seconds until a new cluster forms: ${times.join(', ')}.`,
   models:
-    "The other systems are hearsay's models of them, with default settings: " +
-    'docs/lab/systems.md checks them against real clusters.',
+    "The other systems are simulated with hearsay's models, using default settings. " +
+    'docs/lab/systems.md checks the models against real clusters.',
   realSerf: 'Real Serf agents merge sooner, and pausing them causes no false deaths.',
-  stopped: (design: string, nodes: number) => `${design}: ${nodes} nodes stop in the partition.`,
+  stopped: (design: string, nodes: number) =>
+    `${design}: ${nodes} nodes stop during the partition.`,
   unfinished: (design: string, column: string, count: number, runs: number) =>
     `${design}, ${column}: ${count} of ${runs} runs didn't finish.`,
   aborted: (runs: number) =>
-    `Runs that ended early with an error, and count as unfinished: ${runs}.`,
+    `Runs that ended early with an error (counted as unfinished): ${runs}.`,
   summary: {
     undetected: (design: string) =>
-      `With ${design}, some nodes still list the machine without power when the run ends.`,
+      `With ${design}, some nodes still list the powered-off machine when the run ends.`,
     bytes: (bytes: string, nodes: number) =>
-      `In a calm cluster of ${nodes} nodes, each sends ${bytes} bytes per second.`,
+      `In an idle cluster of ${nodes} nodes, each sends ${bytes} bytes per second.`,
   },
-  overview: 'The protocols compared',
+  overview: 'Protocol comparison',
   charts: {
-    lines: 'Grey lines span the lowest to the highest run; where they overlap, a gap may be noise.',
+    lines: 'Grey lines show the range of the runs. Where they overlap, a difference may be noise.',
     kinds: { median: 'median', unfinished: "didn't finish" },
     seconds: 'seconds',
     axis: (label: string, seconds: number) => `${label} (observed for ${seconds} s)`,
     power: {
-      title: 'How soon do all detect a power failure?',
-      caption: 'The machine stops responding. Grey lines span the lowest to the highest run.',
+      title: 'How soon do all nodes detect a power failure?',
+      caption: 'The machine stops responding. Grey lines show the range of the runs.',
     },
     crash: {
-      title: 'How soon do all detect a crashed process?',
+      title: 'How soon do all nodes detect a crashed process?',
       caption: 'The machine still refuses connections, which some protocols notice.',
     },
     join: {
-      title: 'How soon do all know a new member?',
+      title: 'How soon do all nodes see a new member?',
       caption: 'One node joins a running cluster.',
     },
     start: {
@@ -87,7 +88,7 @@ export const englishComparison = {
     traffic: {
       title: 'How much does a node send?',
       caption:
-        "A calm cluster. All protocols use hearsay's envelopes and connection handshakes. " +
+        "The cluster is idle. All protocols use hearsay's envelopes and connection handshakes. " +
         'IP, UDP and TCP headers are not counted.',
       nodes: 'nodes',
       bytes: 'bytes per second',
@@ -95,13 +96,13 @@ export const englishComparison = {
     deaths: {
       title: 'Do held-back messages cause false deaths?',
       caption:
-        'For false deaths, a tenth of the nodes have their messages held back for 32 s at a time ' +
-        'while their timers keep running, unlike a paused process.',
+        'To provoke false deaths, a tenth of the nodes have their messages held back for 32 s at ' +
+        'a time. Unlike in a pause, their timers keep running.',
       rate: 'per minute',
     },
     partition: {
       title: 'What happens in a partition?',
-      caption: 'A third of the nodes is separated for 90 s. Bars show medians.',
+      caption: 'A third of the nodes are cut off for 90 s. Bars show medians.',
       seconds: 'seconds since the partition began',
       heals: 'network heals',
       merged: (seconds: string) => `merged in ${seconds} s`,

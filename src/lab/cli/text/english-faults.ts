@@ -14,15 +14,16 @@ export const englishFaults: FaultTexts = {
     `restart ${node}, log ${saved}${address === undefined ? '' : `, at ${address}`}`,
   command: ({ argument, command, node }) =>
     `${node}: ${[command, argument].filter(Boolean).join(' ')}`,
-  'tcp-port': ({ is, node }) => `TCP port of ${node} ${is === 'sound' ? 'works' : is}`,
+  'tcp-port': ({ is, node }) =>
+    `${node}'s TCP port ${is === 'sound' ? 'works' : `${is.replaceAll('-', ' ')} connections`}`,
   descriptors: ({ are, node }) =>
     `${node} has ${are === 'short' ? 'no' : 'enough'} file descriptors`,
-  book: ({ is, node }) => `address book of ${node} ${is === 'full' ? 'is full' : 'has room'}`,
+  book: ({ is, node }) => `${node}'s address table ${is === 'full' ? 'is full' : 'has room'}`,
   'listener-restart': ({ forMs, node }) =>
-    `TCP listener of ${node} restarts, closed for ${forMs} ms`,
+    `${node}'s TCP listener restarts and is down for ${forMs} ms`,
   'forget-flows': ({ node }) => `a firewall forgets the TCP flows${of(node)}`,
-  'wall-jump': ({ byMs, node }) => `wall clock of ${node} jumps by ${byMs} ms`,
-  drift: ({ node, rate }) => `clock of ${node} runs ${rate} times as fast as real time`,
+  'wall-jump': ({ byMs, node }) => `${node}'s wall clock jumps by ${byMs} ms`,
+  drift: ({ node, rate }) => `${node}'s clock runs ${rate} times as fast as real time`,
   move: ({ address, node }) => `${node} moves to ${address}`,
   partition: (fault) =>
     `${cutText(fault)} ${fault.groups.map((group) => group.join(' ')).join(' | ')} | the rest`,
@@ -42,7 +43,7 @@ export const englishFaults: FaultTexts = {
     const queue = queueBytesMax === undefined ? '' : `, queue ${queueBytesMax} B`;
     return `bandwidth${of(node)} ${bitsPerSecond / 1_000} kbit/s${queue}`;
   },
-  slow: ({ byMs, node }) => `traffic${of(node)} slower by ${byMs} ms`,
+  slow: ({ byMs, node }) => `traffic${of(node)} delayed by ${byMs} ms`,
   latency: ({ latency }) => `latency ${latencyText(latency)}`,
 };
 
@@ -52,7 +53,7 @@ function cutText({ mode, name, type }: SeparatingFault): string {
 }
 
 function of(node: string | undefined): string {
-  return node === undefined ? '' : ` of ${node}`;
+  return node === undefined ? '' : ` on ${node}`;
 }
 
 function latencyText(latency: LatencyModel | ZoneLatency): string {

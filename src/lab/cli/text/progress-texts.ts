@@ -13,23 +13,23 @@ const en = {
     `shrinking the scenario for seed ${seed}: run ${run} of at most ${runsMax}`,
   starting: 'starting the agents',
   estimate: (ms: number, cores: number) =>
-    `this takes about ${estimateText(ms)} on ${counted(cores, 'core')}`,
+    `this will take about ${estimateText(ms)} on ${counted(cores, 'core')}`,
   remedies: {
-    smaller: '; smaller or fewer runs are faster',
-    fewer: '; a smaller --runs is faster',
-    shorter: '; fewer nodes or a smaller untilMs are faster',
+    smaller: '; use smaller or fewer runs to speed it up',
+    fewer: '; lower --runs to speed it up',
+    shorter: '; use fewer nodes or a lower untilMs to speed it up',
     resume: '; after Ctrl-C, continue with --resume',
-    save: '; add --out FILE to be able to resume',
+    save: '; add --out FILE to make it resumable',
   },
   interrupted: (done: number, total: number, isSaved: boolean) =>
     `interrupted after ${done} of ${total} runs; ` +
-    (isSaved ? 'continue with --resume' : 'add --out FILE to be able to resume'),
+    (isSaved ? 'continue with --resume' : 'add --out FILE to make it resumable'),
   mixed: (releases: string) =>
     `these runs come from releases that may measure differently (${releases}): ` +
-    'repeat them with one release',
+    'rerun them with a single release',
   misnamed: (file: string, flag: string) =>
-    `--out writes JSON lines to ${file}. For the format that its name suggests, use ${flag}`,
-  leftOut: (commands: string) => `left out, because not all protocols have it: ${commands}`,
+    `--out writes JSON lines to ${file}. To match the file extension, use ${flag}`,
+  leftOut: (commands: string) => `skipped commands that not all protocols support: ${commands}`,
 };
 
 const zh: ProgressTexts = {

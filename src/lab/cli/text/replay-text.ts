@@ -64,7 +64,7 @@ function faultLines(scenario: Scenario, lang: Language): string[] {
 }
 
 const en = {
-  question: 'Does the recorded run repeat?',
+  question: 'Does the replay match the recording?',
   same: (hash: string): string => `trace ${hash}, as recorded`,
   other: (hash: string, recorded: string): string => `trace ${hash}, but ${recorded} was recorded`,
   builds: (recorded: string, running: string): string =>

@@ -23,13 +23,13 @@ function crashRun(allKnownMs: number | null): MeasuredRun {
 test('a run ends with the answer that most people ask for', () => {
   const { en, zh } = SIM_TEXTS;
   const runs = [crashRun(4000), crashRun(2000), crashRun(6000)];
-  const answer = 'All live nodes knew of a failed node after 4 s, or 6 s in the slowest run.';
+  const answer = 'All live nodes had detected the failure after 4 s, or 6 s in the slowest run.';
   expect(runSummary(runs, en)).toBe(answer);
   expect(runSummary(runs, zh)).toBe('所有在线节点得知故障，用时 4 秒，最慢的一次运行用时 6 秒。');
   expect(runSummary([crashRun(999)], en)).toBe(
-    'All live nodes knew of a failed node after 999 ms.',
+    'All live nodes had detected the failure after 999 ms.',
   );
-  const never = 'All live nodes knew of a failed node: this did not happen in 1 of 1 run.';
+  const never = 'This did not happen in 1 of 1 run: "All live nodes had detected the failure".';
   expect(runSummary([crashRun(null)], en)).toBe(never);
   expect(curvesText(runs, en)).toMatch(/\ncrash +▁+▂+▃+▄+▅+▆+▇+█ +4 s\n$/);
   expect(curvesText([crashRun(null)], en)).toBe('');
@@ -42,8 +42,8 @@ test('a fault before the nodes know each other has a warning', () => {
     const run = { ...crashRun(0), measures: { startKnown100Ms } };
     return earlyFaultText(crashAt(atMs), [run], SIM_TEXTS.en);
   };
-  expect(textOf(10, 400)).toMatch(/happens at 10 ms, .* knew each other only after 400 ms\./);
-  expect(textOf(10, null)).toMatch(/the nodes never knew each other/);
+  expect(textOf(10, 400)).toMatch(/starts at 10 ms, .* took 400 ms to form\./);
+  expect(textOf(10, null)).toMatch(/the cluster never formed/);
   expect(textOf('10s', 400)).toBe('');
 });
 
