@@ -182,7 +182,7 @@ function check({ detectWithinMs, nodes, rttMs }: AdviceOptions, { nodesMin }: Kn
   if (!Number.isInteger(nodes) || nodes < nodesMin)
     throw new UsageError(
       'BAD_OPTION',
-      `nodes: expected a whole number from ${nodesMin}, not ${nodes}`,
+      `nodes: expected a whole number of at least ${nodesMin}, not ${nodes}`,
     );
   if (detectWithinMs < 4 * rttMs)
     throw new UsageError(

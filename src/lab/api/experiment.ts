@@ -78,7 +78,8 @@ export async function experiment(name: keyof All, options: object = {}): Promise
   const { runs: planned, varied, warnings } = planExperiment(declared, request, false);
   for (const warning of warnings) warnOnce(warning);
   const runs = await runAll(experimentWork(declared, planned, { own, cpuMs }), workers);
-  for (const option of own?.unreadOptions ?? []) warnOnce(`${own!.name} never reads ${option}`);
+  for (const option of own?.unreadOptions ?? [])
+    warnOnce(`${own!.name} never reads the option ${option}`);
   if (runs.some(isDoneAtStart))
     warnOnce(`${own!.name}: done() is true in round 0, before any message has arrived`);
   const results = { given, varied, runs };
@@ -90,7 +91,7 @@ function withGoal(given: { readonly goal?: readonly Goal[] }, own: OwnDesign): o
   if (goal.includes('done')) return { ...given, goal };
   if (own.exportsDone && !given.goal)
     warnOnce(
-      `${own.name}: done() is not used: it needs state(), and must read its world synchronously`,
+      `${own.name}: done() is ignored: it requires state() and must read the world synchronously`,
     );
   return given;
 }

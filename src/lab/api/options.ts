@@ -73,7 +73,7 @@ export function designOf(
   const file = { name, ...exported, guard, onMemory, placeOf, format: () => '' };
   const own = new OwnDesign(file, options, topology);
   if (!own.hasRepeatableState)
-    warnOnce(`${name}: state() differs between two runs with one seed: ${KEEP_STATE_INSIDE}`);
+    warnOnce(`${name}: state() differs between runs with the same seed: ${KEEP_STATE_INSIDE}`);
   return own;
 }
 

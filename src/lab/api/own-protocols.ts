@@ -182,5 +182,5 @@ function described({ recording, scenario, violation }: Finding): SearchFinding {
 
 function warnOfUnread({ name, unreadOptions }: OwnDesign): void {
   for (const option of unreadOptions)
-    if (option !== 'intervalMs') warnOnce(`${name} never reads ${option}`);
+    if (option !== 'intervalMs') warnOnce(`${name} never reads the option ${option}`);
 }

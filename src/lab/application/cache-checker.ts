@@ -58,11 +58,15 @@ export class CacheChecker {
     if (row === undefined) return;
     const { value, version } = row;
     if (version !== (at.version ?? null)) {
-      this.#observed.report('other-version', at, `key "${key}" has a value of version ${version}`);
+      this.#observed.report(
+        'other-version',
+        at,
+        `key "${key}" has a value from version ${version}`,
+      );
     }
     if (complete === undefined || value >= complete.value) return;
     const when = `${complete.by} had invalidated it at ${Math.round(complete.atMs)} ms`;
     const text = `key "${key}" has value ${value}, although ${when} for value ${complete.value}`;
-    this.#observed.report('stale-value', at, `${text}, with nobody unconfirmed`);
+    this.#observed.report('stale-value', at, `${text}, and every member confirmed`);
   }
 }

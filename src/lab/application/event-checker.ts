@@ -49,7 +49,7 @@ export class EventChecker {
     if (notice.type === 'gap') this.#observed.mark('gap');
     for (const event of events.slice(from - 1, to)) {
       if (notice.type === 'event' && event.atMs < at.startMs) {
-        const text = `${textOf(event)} arrived as new after a start at ${at.startMs} ms`;
+        const text = `${textOf(event)} arrived as new after startup at ${at.startMs} ms`;
         this.#observed.report('old-event', at, text);
       }
       if (event.informed.has(at)) {
@@ -60,13 +60,13 @@ export class EventChecker {
     }
     const skipped = events.slice(0, from - 1).find(({ awaited }) => awaited.has(at));
     if (skipped === undefined) return;
-    this.#observed.report('event-order', at, `${textOf(skipped)} was skipped without a gap`);
+    this.#observed.report('event-order', at, `${textOf(skipped)} was skipped without a gap notice`);
   }
 
   /** Call it when the cluster has been calm for long. */
   checkEnd(): void {
     for (const [event, at] of this.#owed()) {
-      this.#observed.report('lost-event', at, `neither ${textOf(event)} nor a gap arrived`);
+      this.#observed.report('lost-event', at, `neither ${textOf(event)} nor a gap notice arrived`);
     }
   }
 
@@ -93,5 +93,5 @@ export class EventChecker {
 }
 
 function textOf({ by, seq, atMs }: Published): string {
-  return `event ${seq} of ${by.name} from ${Math.round(atMs)} ms`;
+  return `event ${seq} from ${by.name} (published at ${Math.round(atMs)} ms)`;
 }

@@ -96,7 +96,7 @@ export class Application {
       } else if (command === 'invalidate') {
         await this.#invalidate(self, key);
       } else {
-        throw new UsageError('BAD_OPTION', `an application has no command "${command}"`);
+        throw new UsageError('BAD_OPTION', `applications don't support the command "${command}"`);
       }
     } catch (error) {
       const code = error instanceof HearsayError ? error.code : undefined;

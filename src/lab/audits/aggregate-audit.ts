@@ -59,14 +59,15 @@ type Values = readonly MemberValue<unknown>[];
 
 function watchProblem({ stream, values }: Watch, key: string, held: Values): string | undefined {
   for (const change of EventStream.takeUnread(stream)) {
-    if (change.type === 'overflow') return 'its watch has dropped changes';
+    if (change.type === 'overflow') return 'its watch stream dropped changes';
     if (change.key !== key) continue;
     const { name } = change.member;
-    if (change.before !== values.get(name)?.value) return `its watch skipped a value of ${name}`;
+    if (change.before !== values.get(name)?.value)
+      return `its watch stream skipped a value from ${name}`;
     if (change.value === undefined) values.delete(name);
     else values.set(name, change);
   }
-  return difference('watch', [...values.values()], held);
+  return difference('watch()', [...values.values()], held);
 }
 
 function aggregateProblem({ everywhere }: Program, key: string, held: Values): string | undefined {
@@ -82,7 +83,7 @@ function aggregateProblem({ everywhere }: Program, key: string, held: Values): s
     mean === (count === 0 ? undefined : sum / count) &&
     min === Math.min(...numbers) &&
     max === Math.max(...numbers);
-  return isRight ? undefined : `${textOf(held)} gives ${JSON.stringify(aggregate)}`;
+  return isRight ? undefined : `${textOf(held)} was aggregated as ${JSON.stringify(aggregate)}`;
 }
 
 function checkAgreement(programs: readonly Program[], key: string, report: Report): void {
@@ -91,7 +92,7 @@ function checkAgreement(programs: readonly Program[], key: string, report: Repor
   );
   const sum = programs[0]?.everywhere.sum(key);
   for (const { everywhere, host } of programs) {
-    const problem = difference('get at rest', everywhere.get(key), written);
+    const problem = difference('get() in a settled cluster', everywhere.get(key), written);
     if (problem !== undefined) report(host.name, `${key}: ${problem}`);
     else if (everywhere.sum(key) !== sum) report(host.name, `${key}: sums differ between nodes`);
   }
@@ -99,7 +100,7 @@ function checkAgreement(programs: readonly Program[], key: string, report: Repor
 
 function difference(what: string, given: Values, expected: Values): string | undefined {
   const [is, should] = [textOf(given), textOf(expected)];
-  return is === should ? undefined : `${what} gives ${is}, not ${should}`;
+  return is === should ? undefined : `${what} returned ${is} instead of ${should}`;
 }
 
 function textOf(values: Values): string {

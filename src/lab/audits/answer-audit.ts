@@ -44,13 +44,13 @@ export class AnswerAudit implements Checker {
     if (event.type === 'query-received') {
       const { payload } = this.#asks.get(event.id) ?? event;
       if (!equalBytes(event.payload, payload))
-        this.#violations.add({ node: host.name }, `a query of ${event.from} is not what was sent`);
+        this.#violations.add({ node: host.name }, `a query from ${event.from} arrived corrupted`);
     }
     if (event.type === 'query-answered') {
       const { by, id, value } = event;
       this.#asks.get(id)?.owing.delete(by);
       if (!equalBytes(value, this.answerOf(id, by) ?? value))
-        this.#violations.add({ node: host.name }, `an answer of ${by} is not what was sent`);
+        this.#violations.add({ node: host.name }, `an answer from ${by} arrived corrupted`);
     }
     if (event.type === 'query-refused') this.#handleRefused(event);
   }
@@ -65,7 +65,8 @@ export class AnswerAudit implements Checker {
       const loads = this.#loads.filter((load) => load.atMs > atMs - CALM_MS);
       const loadBytes = loads.reduce((sum, { bytes }) => sum + bytes, 0);
       if (deadlineMs < replyMsMax(loadBytes)) continue;
-      for (const name of owing.keys()) report(caller.name, `${name} did not answer at rest`);
+      for (const name of owing.keys())
+        report(caller.name, `${name} did not answer, although the cluster was stable`);
     }
   }
 

@@ -83,7 +83,7 @@ class CacheAudit implements Checker, CacheRecord {
       const [oldest] = user.open.values();
       if (oldest === undefined || !user.isUp) continue;
       if (elapsedMs - Math.max(quietSinceMs, oldest.call.start.atMs) > CALL_MS_MAX)
-        report(user.host.name, `a call of ${oldest.call.kind} does not end`);
+        report(user.host.name, `a call to ${oldest.call.kind} is hanging`);
     }
   }
 
@@ -104,10 +104,13 @@ class CacheAudit implements Checker, CacheRecord {
     const { start, target, user } = call;
     const value = this.#values[Number(text)];
     if (value?.call.target.name !== target.name)
-      return this.#add(user, `a read of ${target.name} returned no value of that key`);
+      return this.#add(
+        user,
+        `a read of ${target.name} returned a value that was never stored under that key`,
+      );
     if (value.call.user !== user) coverageMark('cache-value-shared');
     if (value.call.user.version !== user.version)
-      this.#add(user, `a read of ${target.name} returned a value of another version`);
+      this.#add(user, `a read of ${target.name} returned a value from another version`);
     const set = this.#sets.get(value.call);
     const made = value.loaded ?? set?.end;
     if (made === undefined) return;
@@ -140,7 +143,7 @@ class CacheAudit implements Checker, CacheRecord {
         // The event about the end of a member follows this one.
         this.#simulation.after(0, () => {
           if ((endedMs.get(nodeId) ?? -1) < start.atMs)
-            this.#add(user, `the result of an invalidation does not name ${name}`);
+            this.#add(user, `an invalidation's result omits ${name}`);
         });
       }
       const isComplete = [...this.#users.values()].every(
@@ -154,10 +157,11 @@ class CacheAudit implements Checker, CacheRecord {
 
   #handleOldRead(call: CacheCall, { call: write, informed }: Invalidation, ageMs: number): void {
     const { start, target, user } = call;
-    const cause = `${write.user.host.name} invalidated at ${Math.round(write.start.atMs)} ms`;
+    const cause = `${write.user.host.name} had invalidated at ${Math.round(write.start.atMs)} ms`;
     const read = `a read at ${Math.round(start.atMs)} ms`;
     const text = `${read} returned a value of ${target.name} that ${cause}`;
-    if (informed.has(user.instance)) return this.#add(user, `${text}, although it had confirmed`);
+    if (informed.has(user.instance))
+      return this.#add(user, `${text}, although this node had confirmed the invalidation`);
     coverageMark('cache-unconfirmed-old-read');
     const { hosts } = this.#simulation;
     const { changedMs, countsRightly, knownMs } = this.#sights.get(user.instance)!;
@@ -170,7 +174,7 @@ class CacheAudit implements Checker, CacheRecord {
       2 * known.length >= hosts.length &&
       ageMs > BOUND_MS / RATE_MIN + DELAY_MS_MAX
     )
-      return this.#add(user, `${text}, although half of the members had confirmed`);
+      return this.#add(user, `${text}, although half the members had confirmed the invalidation`);
     const hasContact = witnesses.some((one) => contactOf([one], user.host, one.protocol.info.name));
     if (hasContact && Math.min(ageMs, start.atMs - changedMs) > HEALED_MS)
       this.#doubts.push({ call, text: `${text}, long after the last fault` });
@@ -184,7 +188,7 @@ class CacheAudit implements Checker, CacheRecord {
     if (event.type === 'cache-cut-off') return;
     const { id } = event as CallEnded;
     const open = user.open.get(id);
-    if (!user.open.delete(id)) this.#add(user, 'a call has ended twice');
+    if (!user.open.delete(id)) this.#add(user, 'a call completed twice');
     open?.end(event as CallEnded);
   }
 

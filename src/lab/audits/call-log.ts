@@ -40,7 +40,7 @@ export class CallLog<C extends Call> {
   end(caller: HearsaySimulationHost, id: number, outcome: string, atMs: number): C | undefined {
     const call = this.get(callName(caller.nodeId, id));
     if (call === undefined || !this.open.delete(call)) {
-      this.addViolation(caller, `a call that was not open ended with ${outcome}`);
+      this.addViolation(caller, `a call that was not pending ended with ${outcome}`);
       return undefined;
     }
     call.end = { outcome, atMs };
@@ -58,7 +58,8 @@ export class CallLog<C extends Call> {
       if (!caller.isUp || caller.nodeId !== instance) this.open.delete(call);
       else if (caller.isRunning) {
         const passedMs = (elapsedMs - atMs) * this.#history.slowestRate(caller.name);
-        if (passedMs > durationMsMax) report(caller.name, 'a call has not ended at its deadline');
+        if (passedMs > durationMsMax)
+          report(caller.name, 'a call is still pending after its deadline');
       }
     }
   }

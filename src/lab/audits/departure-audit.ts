@@ -62,8 +62,11 @@ export class DepartureAudit implements Checker {
     // Old events that former members received may be stored nowhere, and are not reported then.
     const ever = events === 0 ? held : Math.max(0, ...(received?.values() ?? []));
     if (ever + events < last) {
-      const text = `${events} events are reported as undelivered`;
-      this.#violations.add(by, `it left after event ${last}, others have ${held}, and ${text}`);
+      const text = `it reported ${events} as undelivered`;
+      this.#violations.add(
+        by,
+        `it left after event ${last}; others only got up to ${held}, but ${text}`,
+      );
     }
     const reported = new Set([...undelivered.state, ...undelivered.map]);
     const ranks = others.map(({ protocol }) => ranksOf(protocol.heldData()));

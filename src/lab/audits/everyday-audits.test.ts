@@ -45,7 +45,7 @@ test('a departure must not lose data that it does not report', () => {
   expect(reports(audit, [])).toEqual([]);
   audit.handleEvent(a.host, { type: 'departed' });
   expect(reports(audit, [])).toEqual([
-    'a: it left after event 1, others have 0, and 0 events are reported as undelivered',
+    'a: it left after event 1; others only got up to 0, but it reported 0 as undelivered',
     'a: it left, but no other member has shared k',
   ]);
 });
@@ -58,7 +58,7 @@ test('an event that only a former member has received is lost', () => {
   for (const { host } of [a, former]) audit.handleEvent(host, published);
   audit.handleEvent(a.host, { type: 'departed' });
   expect(reports(audit, [])).toEqual([
-    'a: it left after event 1, others have 0, and 0 events are reported as undelivered',
+    'a: it left after event 1; others only got up to 0, but it reported 0 as undelivered',
   ]);
   audit.handleEvent(b.host, published);
   audit.handleEvent(a.host, { type: 'departed' });
@@ -77,7 +77,9 @@ test('an accepted replacement must not stop for the dead member', () => {
   const host = { ...next.host, protocol } as unknown as HearsaySimulationHost;
   audit.handleEvent(host, { type: 'joined', members: 3 });
   audit.handleEvent(host, { type: 'stopped', reason: 'name-taken' });
-  expect(reports(audit, [])).toEqual(['b: it replaced a dead member, which took the name back']);
+  expect(reports(audit, [])).toEqual([
+    'b: it replaced a dead member, but that member later took the name back',
+  ]);
 });
 
 test('the last write must win when all clocks are right', () => {
@@ -91,7 +93,7 @@ test('the last write must win when all clocks are right', () => {
     const audit = new WriteAudit([a.host, b.host]);
     reports(audit, []);
     audit.handleEvent(a.host, written, 20_000);
-    const expected = skewMs === 0 ? ['b: shared clock is refused, but a last wrote last'] : [];
+    const expected = skewMs === 0 ? ['b: shared key clock is refused, but a last wrote last'] : [];
     expect(reports(audit, [a.observed, b.observed], 90_000)).toEqual(expected);
   }
 });

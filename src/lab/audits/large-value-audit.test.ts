@@ -77,7 +77,7 @@ test('a value that another node has, and for which there is room, must arrive', 
   const entry = entryOf(content);
   const look = { a: [[entry, shownOf(content)]], b: [[entry, undefined]] } as const;
   expect(complaints(longAfter(look).slice(0, 1))).toEqual([]);
-  expect(complaints(longAfter(look))).toEqual(['b: a k has not arrived, but a has it']);
+  expect(complaints(longAfter(look))).toEqual(['b: a k has not arrived, although a has it']);
   expect(complaints(longAfter(look), 70_000)).toEqual([]);
   const nobody = { b: [[entry, undefined]] } as const;
   expect(complaints(longAfter(nobody))).toEqual([]);
@@ -86,9 +86,7 @@ test('a value that another node has, and for which there is room, must arrive', 
 test('bytes that do not match the hash are a violation at once', () => {
   const shown = { ...shownOf(content), content: { ...content, chunks: other.chunks } };
   const look = { b: [[entryOf(content), shown]] } as const;
-  expect(complaints([{ atMs: SECOND_MS, look }])).toEqual([
-    'b: a k has other bytes than were written',
-  ]);
+  expect(complaints([{ atMs: SECOND_MS, look }])).toEqual(['b: a k differs from what was written']);
 });
 
 test('a node does not lose a value or the previous one', () => {
@@ -97,7 +95,7 @@ test('a node does not lose a value or the previous one', () => {
   for (const before of [content, other]) {
     const had = { b: [[entry, shownOf(before)]] } as const;
     const looks = [had, lost].map((look, i) => ({ atMs: LOOK_MS * (i + 1), look }));
-    expect(complaints(looks)).toEqual(['b: a k has lost the value that it had']);
+    expect(complaints(looks)).toEqual(['b: a k has lost its value']);
   }
   const came = [shownOf(other), shownOf(content)].map((shown, i) => {
     return { atMs: LOOK_MS * (i + 1), look: { b: [[entry, shown]] } as const };
@@ -118,7 +116,7 @@ test('state that has given way excuses one loss, of that member only', () => {
 
 test('the author of a value has it', () => {
   const look = { a: [[entryOf(content), undefined]] } as const;
-  const told = 'a: a k is its own entry, but the value is missing';
+  const told = 'a: a k has no value, although this node owns it';
   expect(complaints([{ atMs: SECOND_MS, look }])).toEqual([]); // The log may have lost it.
   expect(complaints(longAfter(look))).toEqual([told]);
 });
@@ -127,6 +125,6 @@ test('a value without an entry is kept for a limited time', () => {
   const look = { a: [] };
   expect(complaints(longAfter(look).slice(0, 1), 70_000)).toEqual([]);
   expect(complaints(longAfter(look), 70_000)).toEqual([
-    'a: it keeps 70000 bytes of values, but refers to 0',
+    'a: it stores 70000 bytes of values but references only 0',
   ]);
 });

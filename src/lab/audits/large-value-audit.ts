@@ -90,15 +90,15 @@ export class LargeValueAudit implements Checker {
         (before?.forgettings === forgettings && !before.givenWay.has(entry.owner));
       const had = before?.instance === instance && isKept ? before.shown.get(entry) : undefined;
       if (value !== undefined && !isInline(value) && !this.#matchesHash(value.content)) {
-        report(name, `${nameOf(entry)} has other bytes than were written`);
+        report(name, `${nameOf(entry)} differs from what was written`);
       }
       if (isSame(entry.value, value)) continue;
       if (had !== undefined && !isSame(had, value)) {
-        report(name, `${nameOf(entry)} has lost the value that it had`);
+        report(name, `${nameOf(entry)} has lost its value`);
       }
       const isOwn = entry.type === 'state' && entry.owner === instance;
       if (isOwn && elapsedMs - sinceMs >= LOST_MS) {
-        report(name, `${nameOf(entry)} is its own entry, but the value is missing`);
+        report(name, `${nameOf(entry)} has no value, although this node owns it`);
       }
     }
     if (before?.instance !== instance || hasOtherEntries(before.shown, shown))
@@ -128,7 +128,7 @@ export class LargeValueAudit implements Checker {
         if (isSame(entry.value, value) || !hasRoom(node, entry)) continue;
         const holder = holders.get(`${node.cluster} ${valueOf(entry)}`);
         if (holder === undefined) continue;
-        report(node.name, `${nameOf(entry)} has not arrived, but ${holder} has it`);
+        report(node.name, `${nameOf(entry)} has not arrived, although ${holder} has it`);
       }
     }
   }
@@ -143,7 +143,8 @@ export class LargeValueAudit implements Checker {
     let named = 0;
     for (const length of lengths.values()) named += length;
     const held = largeValueUsage(node).count;
-    if (held > named) report(node.name, `it keeps ${held} bytes of values, but refers to ${named}`);
+    if (held > named)
+      report(node.name, `it stores ${held} bytes of values but references only ${named}`);
   }
 
   /** Nodes share the chunk objects, so each chunk is hashed only once. */

@@ -98,7 +98,10 @@ export class LockAudit implements Checker {
       } else if (caller.isRunning && run.elapsedMs - atMs > TIMEOUT_MS) {
         const isStuck = holdMs !== undefined && this.#wasUndisturbed(call, run);
         if (isStuck)
-          report(caller.name, `"${name}" is free and all are healthy, but no grant came`);
+          report(
+            caller.name,
+            `lock "${name}" was not granted, although it is free and all nodes are healthy`,
+          );
         this.#end(call);
       }
     }

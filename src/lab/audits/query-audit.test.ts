@@ -94,7 +94,7 @@ test('each guarantee is checked', () => {
         [a, ended],
         [a, answered],
       ],
-      'a: an answer was reported after the end of its query',
+      'a: an answer was reported after its query had ended',
     ],
     [
       [
@@ -104,7 +104,7 @@ test('each guarantee is checked', () => {
       ],
       'a: a query ended twice',
     ],
-    [[[a, received]], 'a: a query has not ended at its deadline', 7000],
+    [[[a, received]], 'a: a query is still pending after its deadline', 7000],
   ];
   for (const [events, text, untilMs] of cases) expect(complaints(events, untilMs)).toEqual([text]);
 });
@@ -115,7 +115,9 @@ test('a query is complete when each member has answered or is gone', () => {
     [b, received],
     [a, { ...answered, by: 'a' }],
   ] as const;
-  expect(complaints([...begun, [a, complete]])).toEqual(['a: a query of 2 was complete with 1']);
+  expect(complaints([...begun, [a, complete]])).toEqual([
+    'a: a query completed with only 1 of 2 members accounted for',
+  ]);
   expect(complaints([...begun, [a, answered], [a, complete]])).toEqual([]);
   expect(complaints([...begun, [a, ended]])).toEqual([]);
   const left = { type: 'member-left', member: { name: 'b' } } as HearsayEvent;

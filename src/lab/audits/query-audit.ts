@@ -61,14 +61,17 @@ export class QueryAudit implements Checker {
       const { asker, complete = 0, endsMs, gone, hasEnded, answered } = query;
       const settled = new Set([...answered, ...gone]).size;
       if (settled < complete) {
-        report(asker.node, `a query of ${complete} was complete with ${settled}`);
+        report(
+          asker.node,
+          `a query completed with only ${settled} of ${complete} members accounted for`,
+        );
       }
       query.complete = undefined;
       const node = run.nodes.find(({ name }) => name === asker.node);
       const isSame = node?.isUp === true && node.self === asker.instance;
       const healthyMs = run.elapsedMs - (node?.healthySinceMs ?? Infinity);
       if (!hasEnded && isSame && run.elapsedMs > endsMs + LATE_MS && healthyMs > LATE_MS) {
-        report(asker.node, 'a query has not ended at its deadline');
+        report(asker.node, 'a query is still pending after its deadline');
       }
       if (run.elapsedMs > endsMs + KEPT_MS) this.#queries.delete(id);
     }
@@ -104,7 +107,7 @@ export class QueryAudit implements Checker {
     const query = this.#queries.get(id);
     if (query === undefined) return;
     if (query.hasEnded)
-      this.#violations.add(source, 'an answer was reported after the end of its query');
+      this.#violations.add(source, 'an answer was reported after its query had ended');
     // The caller itself reports that a large payload has no way to a member.
     const isUnsent = query.isLarge && event.type === 'query-refused' && event.why === 'too-large';
     if (!query.received.has(by) && !isUnsent)

@@ -40,7 +40,10 @@ export class ReplacementAudit implements Checker {
       else this.#replacements.delete(name);
     } else if (event.type === 'stopped' && event.reason === 'name-taken') {
       if (this.#replacements.get(name) !== self) return;
-      this.#violations.add({ node }, 'it replaced a dead member, which took the name back');
+      this.#violations.add(
+        { node },
+        'it replaced a dead member, but that member later took the name back',
+      );
     }
   }
 

@@ -58,7 +58,7 @@ export class RingAudit implements Checker {
       const dissenter = dissenterOf(ring, run);
       if (dissenter === undefined) ring.agreedAtMs = run.elapsedMs;
       else if (run.elapsedMs - Math.max(run.quietSinceMs ?? Infinity, ring.agreedAtMs) >= CALM_MS) {
-        report(dissenter.name, `${ring.name}: an owner does not run, or differs between nodes`);
+        report(dissenter.name, `${ring.name}: a key's owner is down, or nodes disagree on it`);
       }
     }
   }
@@ -86,7 +86,7 @@ function updateView(
   const members = namesOf(expectedMembers(weighty, ring.where)).sort();
   const hashing = ringOwners(ring.name, ring.where, live, weightOf);
   if (namesOf(hashing.members).join() !== members.join()) {
-    return violate(`it has the members ${namesOf(hashing.members).join()}, not ${members.join()}`);
+    return violate(`its members are ${namesOf(hashing.members).join()}, not ${members.join()}`);
   }
   const before = ring.views.get(host);
   if (before?.members.join() === members.join()) return;
@@ -95,14 +95,14 @@ function updateView(
   ring.views.set(host, view);
   for (const [i, key] of KEYS.entries()) {
     const owner = hashing.first(key);
-    if ((owner && nameOf(owner)) !== turns[i]![0]) violate('an owner is not the first in turn');
+    if ((owner && nameOf(owner)) !== turns[i]![0]) violate("a key's owner is not ranked first");
     if (before === undefined || sharedTurn(view, before, i) === sharedTurn(before, view, i))
       continue;
     violate('a key moved between members that have not changed');
   }
   const known = ring.turnsByMembers.get(members.join()) ?? turns.join(' ');
   ring.turnsByMembers.set(members.join(), known);
-  if (known !== turns.join(' ')) violate('the same members gave other owners before');
+  if (known !== turns.join(' ')) violate('the same members previously produced different owners');
 }
 
 /** The members of a ring as the manual defines them. */

@@ -77,7 +77,7 @@ export class RunOnceAudit implements Checker {
       const outcomes = calls.map(({ end }) => end!.outcome);
       const isDone = outcomes.includes('ran') && outcomes.every((outcome) => CHOSEN.has(outcome));
       if (isDone || !this.#isUndisturbed(job, run)) continue;
-      const text = `job ${spec.key} ended with ${outcomes.join(', ')}, but a majority is healthy`;
+      const text = `job ${spec.key} ended with ${outcomes.join(', ')} despite a healthy majority`;
       report(calls[0]!.caller.name, text);
     }
   }
@@ -113,8 +113,10 @@ export class RunOnceAudit implements Checker {
   /** Says what is wrong with the result that a call has just got. */
   #problemOf(job: AuditedJob, result: string, atMs: number): string | undefined {
     const { calls, fromMs, isUniform, spec } = job;
-    if (result === 'voters-differ' && this.#lists.size === 1) return 'has no other list of voters';
-    if (result === 'elsewhere' && calls.length === 1) return 'has no other call that could run';
+    if (result === 'voters-differ' && this.#lists.size === 1)
+      return 'ended with "voters-differ", but all voter lists match';
+    if (result === 'elsewhere' && calls.length === 1)
+      return 'ended with "elsewhere", but had only one caller';
     if (result !== 'ran' || !isUniform) return undefined;
     const runs = calls.filter(({ end }) => end?.outcome === 'ran').length;
     if (runs > 1 && !this.#mayRunTwice(job, atMs)) return 'ran twice';

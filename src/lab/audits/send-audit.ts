@@ -66,7 +66,10 @@ export class SendAudit implements Checker {
       if (end!.outcome === 'unreachable' && run.nodes.some(isRival)) continue;
       const isHurried = timeoutMs < replyMsMax(2 * loadBytes);
       if (end!.outcome === 'timeout' ? isHurried : loadBytes > QUEUED_BYTES_MAX) continue;
-      report(caller.name, `a message to ${to} ended with ${end!.outcome}, but both are healthy`);
+      report(
+        caller.name,
+        `a message to ${to} ended with ${end!.outcome}, although both nodes are healthy`,
+      );
     }
   }
 
@@ -106,16 +109,16 @@ export class SendAudit implements Checker {
     { from, name, payload }: EventOf<'direct-received'>,
   ): void {
     const violate = (text: string): void =>
-      this.#log.addViolation(host, `a message of ${from} ${text}`);
+      this.#log.addViolation(host, `a message from ${from} ${text}`);
     const message = this.#log.get(name);
     if (message?.from !== from || message.to !== host.protocol.info.name) {
-      return violate('was never sent to it');
+      return violate('arrived, but was never sent to this node');
     }
     const pair = `${message.instance} ${host.nodeId}` as const;
     if (message.isHandled) violate('was handled twice');
-    else if (message.id < (this.#lastIds.get(pair) ?? 0)) violate('came after a later one');
-    if (!equalBytes(payload, payloadOf(name, message.bytes))) violate('is not what was sent');
-    if (!MAY_HAVE_RUN.has(message.end?.outcome)) violate('was handled after its refusal');
+    else if (message.id < (this.#lastIds.get(pair) ?? 0)) violate('arrived out of order');
+    if (!equalBytes(payload, payloadOf(name, message.bytes))) violate('arrived corrupted');
+    if (!MAY_HAVE_RUN.has(message.end?.outcome)) violate('was handled after being refused');
     message.isHandled = true;
     this.#lastIds.set(pair, message.id);
   }
@@ -130,7 +133,7 @@ export class SendAudit implements Checker {
     const { bytes, isHandled, name, to } = message;
     if (outcome !== 'answered') this.#failed.add(message);
     else if (!isHandled || !equalBytes(value, replyTo(name, bytes))) {
-      this.#log.addViolation(host, `the result of a message to ${to} is not that of its handler`);
+      this.#log.addViolation(host, `the reply from ${to} is not what its handler returned`);
     }
     if (isHandled && !MAY_HAVE_RUN.has(outcome)) {
       this.#log.addViolation(host, `a message to ${to} was handled, but ended with ${outcome}`);

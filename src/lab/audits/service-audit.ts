@@ -54,7 +54,10 @@ class ServiceAudit implements Checker {
         for (const program of programs) {
           const heard = healthText(heardBy(service, program));
           if (heard === offered) continue;
-          report(program.host.name, `${service.name}: it knows ${heard}, but ${offered} run`);
+          report(
+            program.host.name,
+            `${service.name}: it sees the instances ${heard} instead of ${offered}`,
+          );
         }
       }
     }
@@ -100,7 +103,8 @@ function applyOffer(service: AuditedService, program: Program, spec: OfferSpec):
 function listProblem(service: AuditedService, program: Program): string | undefined {
   const passing = heardBy(service, program).filter(({ passes }) => passes);
   const unchecked = passing.filter(({ nodeId, port }) => !service.passed.has(`${nodeId} ${port}`));
-  if (unchecked.length > 0) return `${textOf(unchecked)} are healthy without a passed check`;
+  if (unchecked.length > 0)
+    return `${textOf(unchecked)} are marked healthy but never passed a check`;
   const sound = passing.filter(({ quality }) => quality === 'sound');
   const expected = textOf(sound.length > 0 ? sound : passing);
   const listed = textOf(program.services.list(service.name));
@@ -114,14 +118,14 @@ function useProblem({ name, watches }: AuditedService, program: Program): string
   const weighty = list.filter(({ weight }) => weight > 0);
   const picked = services.pick(name);
   if (picked === undefined ? weighty.length > 0 : !weighty.includes(picked))
-    return `it picks ${textOf(picked ? [picked] : [])} of ${textOf(list)}`;
+    return `it picked ${textOf(picked ? [picked] : [])} from ${textOf(list)}`;
   const withoutLoads = (all: Listed[]): string => textOf(all.map((one) => ({ ...one, load: 0 })));
   const watch = watches.get(program) ?? { stream: services.watch(name) as Lists, last: 'nothing' };
   watches.set(program, watch);
   for (const item of EventStream.takeUnread(watch.stream))
     watch.last = Array.isArray(item) ? withoutLoads(item) : item.type;
   const listed = withoutLoads(list);
-  return watch.last === listed ? undefined : `its watch last gave ${watch.last}, not ${listed}`;
+  return watch.last === listed ? undefined : `watch() last yielded ${watch.last}, not ${listed}`;
 }
 
 /** The instances in the state that a node has of the live members. */

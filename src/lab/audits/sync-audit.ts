@@ -19,7 +19,7 @@ export function auditSyncs(simulation: HearsaySimulation): Checker {
     } else if (event.type === 'synced' && waiting.has(name)) {
       const due = [...written].filter(([, atMs]) => waiting.get(name)! - atMs >= SPREAD_MS);
       const { length } = due.filter(([key]) => protocol.data.mapGet(key) === undefined);
-      const text = `it is synced, but lacks ${length} of ${due.length} keys`;
+      const text = `it reported synced but is missing ${length} of ${due.length} keys`;
       if (length > 0) violations.add({ node: name }, text);
       waiting.delete(name);
     }
@@ -31,7 +31,7 @@ export function auditSyncs(simulation: HearsaySimulation): Checker {
       for (const { isUp, name } of waiting.size > 0 ? simulation.hosts : []) {
         const sinceMs = Math.max(waiting.get(name) ?? Infinity, quietSinceMs ?? Infinity);
         if (isUp && elapsedMs - sinceMs > BOUND_MS)
-          report(name, 'it has joined, but is not synced');
+          report(name, 'it joined but never finished syncing');
       }
     },
   };

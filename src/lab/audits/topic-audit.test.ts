@@ -59,7 +59,7 @@ test.each<[string, Told[], string]>([
       [b, published(3)],
       [b, published(2)],
     ],
-    'b: event 2 of a was left out without a report;b: event 2 of a came after event 3',
+    'b: event 2 from a was skipped without a gap notice;b: event 2 from a arrived after event 3',
   ],
   [
     'once',
@@ -67,16 +67,16 @@ test.each<[string, Told[], string]>([
       [b, published(1)],
       [b, published(1)],
     ],
-    'b: event 1 of a came after event 1',
+    'b: event 1 from a arrived after event 1',
   ],
-  ['unchanged', [[b, published(1, '', 9)]], 'b: event 1 of a is not what was published'],
+  ['unchanged', [[b, published(1, '', 9)]], 'b: event 1 from a arrived corrupted'],
   [
     'published',
     [
       [b, published(1)],
       [b, published(4)],
     ],
-    'b: event 4 of a was never published',
+    'b: event 4 from a was never published',
   ],
   ['numbered', [[a, published(5)]], 'a: it published event 5 after event 3'],
   [
@@ -85,7 +85,7 @@ test.each<[string, Told[], string]>([
       [b, published(1)],
       [b, missed(1, 2)],
     ],
-    'b: it misses events 1 to 2 of a after event 1',
+    'b: it reported missing events 1 to 2 from a, but had already reached event 1',
   ],
 ])('each guarantee is checked: %s', (_, events, text) => {
   expect(
@@ -97,10 +97,10 @@ test.each<[string, Told[], string]>([
 
 test('without faults all nodes get all events, and an event that its origin has is no gap', () => {
   expect(complaints([...three, [b, published(1)]], 100_000)).toEqual([
-    'b: it has events up to 1 of a, others up to 3',
+    'b: its last event from a is 1, but others have 3',
   ]);
   expect(complaints([...three, [b, missed(1, 2)], [b, published(3)]], 100_000)).toEqual([
-    'b: it misses events 1 to 2 of a, but the origin is alive',
+    'b: it missed events 1 to 2 from a, although the publisher is alive',
   ]);
 });
 

@@ -72,7 +72,8 @@ export class TopicAudit implements Checker {
       const isHere = [source, publisher.by].every(({ node, instance }) =>
         healthy.some(({ name }) => name === node && this.#instanceOf(name) === instance),
       );
-      if (isHere && quietMs >= BOUND_MS) report(source.node, `${text}, but the origin is alive`);
+      if (isHere && quietMs >= BOUND_MS)
+        report(source.node, `${text}, although the publisher is alive`);
     }
     if (quietMs >= BOUND_MS) this.#checkAgreement(healthy, quietMs, report);
   }
@@ -81,14 +82,14 @@ export class TopicAudit implements Checker {
     const { origin, seq } = event;
     if (origin.nodeId === source.instance) this.#recordPublished(source, event, atMs);
     const publisher = this.#publishers.get(origin.nodeId);
-    const name = `event ${seq} of ${origin.name}`;
+    const name = `event ${seq} from ${origin.name}`;
     const original = publisher?.events[seq - 1];
     if (publisher === undefined || original === undefined) {
       return this.#violations.add(source, `${name} was never published`);
     }
-    if (!isSame(original, event)) this.#violations.add(source, `${name} is not what was published`);
+    if (!isSame(original, event)) this.#violations.add(source, `${name} arrived corrupted`);
     const last = this.#advance(source, origin.nodeId, seq);
-    if (seq <= last) return this.#violations.add(source, `${name} came after event ${last}`);
+    if (seq <= last) return this.#violations.add(source, `${name} arrived after event ${last}`);
     this.#checkLeftOut(source, publisher, last, seq);
   }
 
@@ -106,7 +107,8 @@ export class TopicAudit implements Checker {
   #startReplay(source: TopicEventSource, origin: NodeId, to: number): void {
     const replays = this.#replays.get(source.instance) ?? new Map();
     const last = this.#advance(source, origin, to);
-    if (to <= last) this.#violations.add(source, `a replay to ${to} came after event ${last}`);
+    if (to <= last)
+      this.#violations.add(source, `a replay up to event ${to} started after event ${last}`);
     replays.set(origin, { last: replays.get(origin)?.last ?? last, to });
     this.#replays.set(source.instance, replays);
   }
@@ -140,16 +142,20 @@ export class TopicAudit implements Checker {
   }
 
   #handleMissed(source: TopicEventSource, { from, isUnsure, origin, replayed, to }: Missed): void {
-    const name = `events ${from} to ${to} of ${origin.name}`;
+    const name = `events ${from} to ${to} from ${origin.name}`;
     const publisher = this.#publishers.get(origin.nodeId);
     // Its publisher has signed this event, and members that refuse it may still hold its number.
     if (to === 1 && hasExceededRole(origin.nodeId)) return;
     if (publisher === undefined || to > publisher.events.length)
       return this.#violations.add(source, `${name} were never published`);
-    if (!replayed) this.#gaps.push({ source, publisher, text: `it misses ${name}` });
+    if (!replayed) this.#gaps.push({ source, publisher, text: `it missed ${name}` });
     if (isUnsure) return; // They follow as a replay.
     const last = this.#advance(source, origin.nodeId, to);
-    if (from <= last) this.#violations.add(source, `it misses ${name} after event ${last}`);
+    if (from <= last)
+      this.#violations.add(
+        source,
+        `it reported missing ${name}, but had already reached event ${last}`,
+      );
     this.#checkLeftOut(source, publisher, last, from);
     publisher.gapTo = Math.max(publisher.gapTo, to);
   }
@@ -170,7 +176,7 @@ export class TopicAudit implements Checker {
       if (key !== '' && (publisher.latest.get(`${topic} ${key}`) ?? 0) > seq) continue;
       this.#violations.add(
         source,
-        `event ${seq} of ${publisher.by.node} was left out without a report`,
+        `event ${seq} from ${publisher.by.node} was skipped without a gap notice`,
       );
       return;
     }
@@ -189,9 +195,9 @@ export class TopicAudit implements Checker {
         const last = this.#lastOf(node, nodeId);
         const wanted = most.get(node.cluster) ?? 0;
         if (this.#replays.get(this.#instanceOf(node.name))?.has(nodeId) === true)
-          report(node.name, `its replay of ${by.node} is incomplete`);
+          report(node.name, `its replay of events from ${by.node} is incomplete`);
         if (last === wanted) continue;
-        report(node.name, `it has events up to ${last} of ${by.node}, others up to ${wanted}`);
+        report(node.name, `its last event from ${by.node} is ${last}, but others have ${wanted}`);
       }
     }
   }

@@ -49,7 +49,7 @@ export class WriteAudit implements Checker {
       for (const node of members) {
         const held = contentOf(node.heldData(), key);
         if (held === content || node.cluster !== author.cluster) continue;
-        report(node.name, `shared ${key} is ${held}, but ${writer.name} last wrote ${content}`);
+        report(node.name, `shared key ${key} is ${held}, but ${writer.name} last wrote ${content}`);
       }
     }
   }

@@ -67,7 +67,7 @@ export function completeBurst(setting: BurstSetting): BurstSetting & { readonly 
   const { count = Math.min(countMax, Math.ceil(nodes * COUNTS[change].share)) } = setting;
   if (count > countMax)
     refuse(`count: expected 1 to ${countMax} for ${change} with ${nodes} nodes`);
-  if (tombstones && design !== 'hearsay') refuse('--tombstones needs the design hearsay');
+  if (tombstones && design !== 'hearsay') refuse('--tombstones requires the hearsay design');
   const { rate = RATES[change], crashAfter, ...others } = setting;
   return {
     ...others,

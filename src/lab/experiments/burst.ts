@@ -13,9 +13,9 @@ import { systemKey } from '../systems/system-names.ts';
 const DESIGN = choice('protocol', ['hearsay', 'serf'], [BURST_DEFAULTS.design]);
 const RATE_MIN = 0.01;
 const RATE: Parameter<number> = {
-  help: `members per second (restart: ${RATES.restart}, churn: ${RATES.churn})`,
+  help: `members changed per second (restart: ${RATES.restart}, churn: ${RATES.churn})`,
   placeholder: 'n',
-  advice: `Expected a number, ${RATE_MIN} to ${NODES_MAX}.`,
+  advice: `Expected a number from ${RATE_MIN} to ${NODES_MAX}.`,
   step: 1,
   read(text) {
     const rate = parseNumber(text) ?? Number.NaN;
@@ -34,15 +34,15 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
       read: (text) => DESIGN.read(systemKey(text) ?? text),
     },
     nodes: sizes(SEEDS + 1, NODES_MAX, [BURST_DEFAULTS.nodes]),
-    change: choice('what happens', CHANGE_NAMES, ['start', 'tags', 'restart', 'outage', 'merge']),
+    change: choice('kind of change', CHANGE_NAMES, ['start', 'tags', 'restart', 'outage', 'merge']),
     count: whole('number of members that change (default: see below)', [1, NODES_MAX]),
     rate: RATE,
-    tagBytes: whole(`size of each member's tags, ${TAG_BYTES.join(' to ')}`, TAG_BYTES, [
+    tagBytes: whole(`bytes of tags per member, ${TAG_BYTES.join(' to ')}`, TAG_BYTES, [
       BURST_DEFAULTS.tagBytes,
     ]),
     tombstones: whole('departed members that hearsay remembers', [0, PRESETS.lan.tombstonesMax]),
     loss: LOSS,
-    crash: whole('members that also crash, 0 or 1', [0, 1], [BURST_DEFAULTS.crash]),
+    crash: whole('members that crash as well: 0 or 1', [0, 1], [BURST_DEFAULTS.crash]),
     crashAfter: time('earliest time of the crash (default: halfway, at least 1s)'),
     limit: time('simulated time to wait after the change and the crash', [BURST_DEFAULTS.limit]),
   },

@@ -77,7 +77,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
     classic: toggle('the classic experiment: agents push heartbeat tables'),
     design: DESIGN,
     mode: TUNING.mode,
-    goal: choice('what to wait for; done is the default if the file exports it', GOALS),
+    goal: choice('what to wait for (default: done, if your file exports it)', GOALS),
     topology: choice('sets node.peers in your own protocol; a file of edges, or', TOPOLOGIES),
     loss: LOSS,
     latency: LATENCY,
@@ -87,7 +87,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
     ...TIMES,
     until: UNTIL,
     maxRounds: MAX_ROUNDS,
-    engine: choice('how to simulate', ['auto', 'packets', 'model'], ['auto']),
+    engine: choice('simulation engine', ['auto', 'packets', 'model'], ['auto']),
   },
   runs: 5,
   measures: {
@@ -110,7 +110,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
   warnings: (lists) => [
     ...ignoredSettings(lists),
     ...(lists.topology && !lists.design!.every(isOwn)
-      ? ['topology: it only applies to your own protocol']
+      ? ['topology: only applies to custom protocols']
       : []),
     ...(lists.peers?.includes(1) && lists.nodes!.some((nodes) => nodes >= ISLANDS_NODES_MIN)
       ? ['peers: with only 1, most large networks split into islands that never converge: use 2']
@@ -144,7 +144,7 @@ function defaults(
   const { classic, design = DESIGN.defaults!, engine, loss: _, mode = [], ...others } = given;
   for (const name of ['goal', 'topology'] as const)
     if (given[name] && !design.some(isOwn))
-      refuse(`${name}: it needs a file: add --design ./agent.mjs`);
+      refuse(`${name}: requires a custom protocol: add --design ./agent.mjs`);
   if (classic?.[0]) return { ...SMALL_TABLE, peers: [2], ...given };
   if (design.some(isOwn)) return { nodes: SMALL_TABLE.nodes, ...given };
   const isPlain = design.join() === 'heartbeat' && mode.length < 2 && !engine?.includes('packets');
@@ -171,12 +171,15 @@ function complete(setting: ConvergeSetting): ConvergeSetting {
   const auto = hasModel && !hasLatency && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';
   const engine = setting.engine === 'auto' ? auto : setting.engine;
   if (classic && !hasModel && !isOwn(design))
-    refuse('classic: it always runs the heartbeat design: leave out --design');
-  if (engine === 'model' && !hasModel) refuse('engine: only the heartbeat design has a model');
+    refuse('classic: always uses the heartbeat design, so omit --design');
+  if (engine === 'model' && !hasModel)
+    refuse('engine: the model engine only supports the heartbeat design');
   if (hasLatency && (engine === 'model' || (hasModel && nodes > NODES_MAX)))
-    refuse(`latency: the model has none: use --engine packets, with up to ${NODES_MAX} nodes`);
+    refuse(
+      `latency: not supported by the model engine: use --engine packets (up to ${NODES_MAX} nodes)`,
+    );
   if (engine === 'packets' && nodes > NODES_MAX && !(isOwn(design) && setting.goal === 'done'))
-    refuse(`nodes: more than ${NODES_MAX} need --design heartbeat --engine model`);
+    refuse(`nodes: for more than ${NODES_MAX}, use --design heartbeat --engine model`);
   return checkSetting({
     ...setting,
     ...(!isOwn(design) && {

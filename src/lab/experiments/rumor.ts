@@ -38,7 +38,7 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
     latency: {
       help: 'random latency in rounds, such as 0.1..0.5',
       placeholder: 'min..max',
-      advice: `Expected rounds such as 0.1..0.5, from 0 to ${LATENCY_MAX}.`,
+      advice: `Expected a range of rounds between 0 and ${LATENCY_MAX}, such as 0.1..0.5.`,
       read: (text) => readLatency(text)?.join('..'),
     },
   },

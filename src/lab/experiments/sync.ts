@@ -32,7 +32,7 @@ export const sync: Experiment<SyncSetting, MeasuredSync[]> = {
     owners: whole('nodes that own the entries', [2, 100_000], [100]),
     mode: choice('direction', ['push', 'pull', 'push-pull'], ['push-pull']),
     strategy: choice('how to find differences', [...SYNC_STRATEGIES, 'all'], ['all']),
-    freeTrips: toggle('rateless: send one symbol in each round trip'),
+    freeTrips: toggle('send one symbol per round trip (rateless only)'),
   },
   runs: 1,
   measures: { bytes: 0, factBytes: 0, messages: 1, roundTrips: 1, symbols: 1, cpuMs: 1 },
@@ -49,7 +49,7 @@ export const sync: Experiment<SyncSetting, MeasuredSync[]> = {
   complete(setting) {
     const { differences, facts, strategy } = setting;
     if (differences > 2 * facts)
-      refuse(`differences: expected at most ${2 * facts}, twice the number of --facts`);
+      refuse(`differences: expected at most ${2 * facts}, which is twice --facts`);
     if (waysOf(setting).length > 0) return setting;
     return refuse(`mode: ${strategy} does not support push, only pull and push-pull`);
   },

@@ -47,7 +47,7 @@ function redrawLinks(world: LockWorld, downShare: number): void {
     if (unreached.length > 0) network.cutOneWay([machine], unreached);
   }
   const byMs = choices.pick([0, 0, 0, 30, 600, 3000]);
-  if (byMs > 0) world.log?.(`some packets are up to ${byMs} ms late`);
+  if (byMs > 0) world.log?.(`some packets are delayed by up to ${byMs} ms`);
   world.simulation.apply({ type: 'reordering', fraction: byMs > 0 ? 0.3 : 0, byMs: byMs || 1 });
 }
 

@@ -45,7 +45,7 @@ export class LockHistory {
     if (before === undefined) return holding;
     if (this.#isHeld(before)) this.#reportHolders(before, holding);
     if (token <= before.token) {
-      const text = `${party.name} got "${name}" with token ${token}, after ${before.token}`;
+      const text = `${party.name} acquired "${name}" with token ${token} after ${before.token}`;
       this.#report('token-fell', party, text);
     }
     return holding;
@@ -67,7 +67,12 @@ export class LockHistory {
   addRun(party: Party, key: string): void {
     const first = this.#runs.get(key);
     if (first === undefined) this.#runs.set(key, party);
-    else this.#report('job-twice', party, `${party.name} ran "${key}" after ${first.name}`);
+    else
+      this.#report(
+        'job-twice',
+        party,
+        `${party.name} ran "${key}", which ${first.name} had already run`,
+      );
   }
 
   #isHeld(holding: Holding): boolean {
@@ -78,7 +83,7 @@ export class LockHistory {
     this.#report(
       'two-holders',
       party,
-      `${party.name} got "${name}", which ${old.party.name} holds`,
+      `${party.name} acquired "${name}" while ${old.party.name} still held it`,
     );
   }
 }

@@ -32,7 +32,7 @@ export class LockNetwork {
     const [senders, receivers] = [from, to].map((side) => side.map(({ host }) => host.name));
     this.#cuts.set(name, { from, to, sinceMs: this.#simulation.elapsedMs });
     this.#simulation.apply({ type: 'one-way-cut', name, from: senders!, to: receivers! });
-    this.#log?.(`${name}: nothing passes from ${namesOf(from)} to ${namesOf(to)}`);
+    this.#log?.(`${name}: traffic from ${namesOf(from)} to ${namesOf(to)} is dropped`);
     if (forMs < Infinity) this.#simulation.after(forMs, () => this.#heal(name));
   }
 

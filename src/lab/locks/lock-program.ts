@@ -114,7 +114,7 @@ export class LockProgram {
       call.onGrant(() => this.#end(event.id));
     } else if (event.type === 'lock-lost') {
       const { names = [], leaseMs = LEASE_MS, ignoresLoss } = this.#calls.get(event.id) ?? {};
-      log?.(`${process.name} is told that its lease of "${names.join()}" ends`);
+      log?.(`${process.name} is told that its lease on "${names.join()}" is ending`);
       if (ignoresLoss) return;
       if (process.isCatchingUp) this.#end(event.id);
       else process.after(Math.min(stopMs, abortMarginOf(leaseMs)), () => this.#end(event.id));

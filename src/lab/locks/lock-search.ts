@@ -110,12 +110,14 @@ function recover(world: LockWorld): Violation | undefined {
 }
 
 function problemOf(world: LockWorld, served: ReadonlySet<LockProcess>): string | undefined {
-  if (world.holder === undefined) return 'the singleton does not run';
+  if (world.holder === undefined) return 'the singleton is not running';
   const unserved = world.live.find((process) => !served.has(process));
-  if (unserved !== undefined) return `${unserved.name} gets no lock`;
+  if (unserved !== undefined) return `${unserved.name} cannot acquire a lock`;
   const dueMs = WALL_START_MS + (Math.floor(world.elapsedMs / 1000) - 1) * 1000;
   // Jobs wait until the time of a clock that was ahead has come.
-  return world.history.hasRun(tickKey(dueMs)) || world.areClocksBehind ? undefined : 'no job runs';
+  return world.history.hasRun(tickKey(dueMs)) || world.areClocksBehind
+    ? undefined
+    : 'jobs are not running';
 }
 
 function brokenInvariant({ simulation, elapsedMs }: LockWorld): Violation | undefined {

@@ -157,7 +157,7 @@ export class LockWorld implements ProgramContext {
     this.#correctClock(machine);
     this.live = [...this.live, process];
     this.#programs.set(process, program);
-    this.log?.(`${process.name} starts at ${machine.host.address}, and obeys: ${release}`);
+    this.log?.(`${process.name} starts at ${machine.host.address} with the "${release}" release`);
     const list = this.source.add(process);
     process.call((locks, env) => locks.start(env, { list, hasReferee: release === 'referee' }));
     program.start();
@@ -173,7 +173,7 @@ export class LockWorld implements ProgramContext {
   /** As SIGKILL does. */
   kill(process: LockProcess, ending: Ending): void {
     if (!process.isUp) return;
-    this.log?.(`${process.name} is killed, and its address ${ending.replace('-', ' ')}`);
+    this.log?.(`${process.name} is killed (mode: ${ending})`);
     const type = ending === 'loses-power' && !this.#isOneMachine ? 'power-off' : 'crash';
     this.simulation.apply({ type, node: process.machine.host.name });
     this.#handleEnd(process, ending);
@@ -211,7 +211,7 @@ export class LockWorld implements ProgramContext {
     this.simulation.apply({ type: 'pause', node });
     this.after(forMs, () => {
       if (!process.isUp) return;
-      this.log?.(`${process.name} continues`);
+      this.log?.(`${process.name} resumes`);
       process.resume(() => this.simulation.apply({ type: 'resume', node }));
       this.history.checkResumed(process);
     });
@@ -220,7 +220,7 @@ export class LockWorld implements ProgramContext {
   /** Sets a wall clock wrong for a time. The processes of one machine share theirs. */
   stepClock({ machine, name }: LockProcess, byMs: number, forMs: number): void {
     const set = (stepMs: number): void => {
-      this.log?.(`the clock of ${name} is set off by ${stepMs} ms`);
+      this.log?.(`${name}'s clock is now off by ${stepMs} ms`);
       for (const each of this.#isOneMachine ? this.machines : [machine]) {
         each.stepMs = stepMs;
         this.#correctClock(each);
@@ -317,7 +317,9 @@ export class LockWorld implements ProgramContext {
       return this.#handleEnd(process, process.leavesAs!);
     }
     if (event.type === 'lock-leader-elected') {
-      log?.(`${process.name} ${event.isFounding ? 'founds' : 'is elected in'} term ${event.term}`);
+      log?.(
+        `${process.name} ${event.isFounding ? 'bootstraps' : 'is elected in'} term ${event.term}`,
+      );
       counts[event.isFounding ? 'foundings' : 'elections']++;
       this.hadClocksBehind ||= event.isFounding && this.areClocksBehind;
     } else if (event.type === 'lock-referee-asked') {
@@ -326,11 +328,11 @@ export class LockWorld implements ProgramContext {
       this.hadClocksBehind ||= event.text !== undefined && !isKnown && this.areClocksBehind;
       this.referee.ask(process, event);
     } else if (event.type === 'lock-referee-taken') {
-      log?.(`${process.name} takes the referee's record in term ${event.term}`);
+      log?.(`${process.name} claims the referee's record in term ${event.term}`);
       counts.elections++;
       this.onMoment?.(process, 'elected');
     } else if (event.type === 'lock-voters-changed') {
-      log?.(`${process.name} writes the voters ${this.#votersOf(process)}`);
+      log?.(`${process.name} sets the voters to ${this.#votersOf(process)}`);
     } else if (event.type === 'lock-granted') counts.grants++;
     else if (event.type === 'lock-lost') this.lostLeases++;
     else if (event.type === 'lock-job-decided' && event.result === 'ran') counts.jobs++;
@@ -355,7 +357,9 @@ export class LockWorld implements ProgramContext {
 
   #handleBroken(checker: BrokenPromise, { name }: Party, text: string): void {
     const isExcused = checker !== 'two-holders' && this.hadClocksBehind;
-    this.log?.(`${isExcused ? 'after a founding with wrong clocks' : 'VIOLATION'}: ${text}`);
+    this.log?.(
+      `${isExcused ? 'tolerated after a bootstrap with skewed clocks' : 'VIOLATION'}: ${text}`,
+    );
     if (isExcused) this.isExcused = true;
     else this.violation ??= { checker, atMs: this.elapsedMs, node: name, text };
   }

@@ -161,7 +161,7 @@ class Storm {
     const { source } = world;
     if (source instanceof DnsSource) {
       const setFailing = (isFailing: boolean) => (): void => {
-        world.log?.(isFailing ? 'lookups fail' : 'lookups work');
+        world.log?.(isFailing ? 'DNS lookups fail' : 'DNS lookups recover');
         source.isFailing = isFailing;
       };
       return [
@@ -180,7 +180,7 @@ class Storm {
       this.#isolate(machines);
     };
     const setDelay = (delayMsMax: number) => (): void => {
-      world.log?.(`queries of the table take up to ${2 * delayMsMax} ms`);
+      world.log?.(`table queries take up to ${2 * delayMsMax} ms`);
       source.requestMsMax = source.replyMsMax = delayMsMax;
     };
     return [
@@ -203,14 +203,14 @@ class Storm {
       world.after(forMs, () => referee.outages.delete(machines));
     };
     const setDelays = (requestMsMax: number, replyMsMax: number) => (): void => {
-      world.log?.(`the referee takes up to ${requestMsMax} ms, and its answer ${replyMsMax} ms`);
+      world.log?.(`referee requests take up to ${requestMsMax} ms, replies ${replyMsMax} ms`);
       Object.assign(referee, { requestMsMax, replyMsMax });
     };
     const slow = (): (() => void) => setDelays(choices.pick(DELAYS_MS), choices.pick(DELAYS_MS));
     const reject = (): void => {
       const [name, side] = [`firewall ${world.elapsedMs}`, machinesOf(this.#some(0.5))];
       const groups = [side.map(({ host }) => host.name)];
-      world.log?.(`a firewall rejects connections of ${namesOf(side)}`);
+      world.log?.(`a firewall rejects connections to and from ${namesOf(side)}`);
       this.#during(
         this.#cutMs(),
         () =>
@@ -220,7 +220,7 @@ class Storm {
     };
     const hide = (table: TableSource) => (): void => {
       table.hidden = machinesOf(this.#some(0.5));
-      world.log?.(`the lists of others omit ${namesOf(table.hidden)}`);
+      world.log?.(`the other processes' lists omit ${namesOf(table.hidden)}`);
     };
     const always = [
       () => outage([...world.machines]),

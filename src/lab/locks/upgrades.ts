@@ -13,7 +13,7 @@ export function runUpgrades(world: LockWorld): void {
   for (const [i, release] of later.entries()) {
     world.after(Math.floor((i + 0.5) * stepMs) + choices.below(stepMs / 2), () => {
       const gapMs = choices.pick([20, 1000, stepMs / 2 / (world.live.length + 1)]);
-      world.log?.(`a deploy of the release "${release}" begins`);
+      world.log?.(`the "${release}" release starts rolling out`);
       world.release = release;
       for (const [place, process] of world.live.entries()) {
         world.after(place * gapMs, () => world.live.length < PROCESSES_MAX && world.start());

@@ -42,7 +42,7 @@ export class SimulatorBenchmark {
     if (crash >= nodes || seconds <= QUIET_SECONDS) {
       throw new UsageError(
         'BAD_OPTION',
-        `some nodes must survive the crash, and the run must last over ${QUIET_SECONDS} s`,
+        `a node must survive the crash, and the run must last longer than ${QUIET_SECONDS} s`,
       );
     }
     const { tuning = {} } = options;

@@ -12,7 +12,8 @@ const THREAD_BYTES = 100e6;
 export function memoryLimit(): number {
   const given = process.env[OVERRIDE];
   if (!given) return Math.min(totalmem(), cgroupMemory(), process.constrainedMemory() || Infinity);
-  if (!/^[1-9]\d{0,8}$/.test(given)) refuse(`${OVERRIDE}: expected megabytes, such as 4000`);
+  if (!/^[1-9]\d{0,8}$/.test(given))
+    refuse(`${OVERRIDE}: expected a number of megabytes, such as 4000`);
   return Number(given) * 1e6;
 }
 
@@ -26,12 +27,12 @@ export function fittingRuns({ bytes, heapBytes = bytes }: RunCost, isLocal: bool
   const total = memoryLimit();
   const needs = `this run needs ${gigabytes(bytes)} of memory`;
   if (bytes > total)
-    refuse(`${needs}, the limit is ${gigabytes(total)}: use a smaller size, or set ${OVERRIDE}`);
+    refuse(`${needs}, but the limit is ${gigabytes(total)}: reduce its size or set ${OVERRIDE}`);
   const options = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
   const limit = getHeapStatistics().heap_size_limit;
   if (heapBytes > limit && (isLocal || /max.old.space.size/.test(options))) {
     const option = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(bytes / 1e9) * 1024}`;
-    refuse(`${needs}, Node.js allows ${gigabytes(limit)}: set ${option}`);
+    refuse(`${needs}, but Node.js only allows ${gigabytes(limit)}: set ${option}`);
   }
   // Containers and macOS count the file cache as used, so assume that half can always be had.
   const free = Math.min(total - THREAD_BYTES, Math.max(process.availableMemory(), total / 2));

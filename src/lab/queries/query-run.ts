@@ -60,7 +60,7 @@ export function queryRun(options: AskOptions): AskResult {
   hosts[0]!.call((protocol, env) => protocol.queries.ask(env, query));
   simulation.runUntil(WARM_UP_MS + deadlineMs + LATE_MS);
   const { bytes, packets } = simulation.counters;
-  if (ended === undefined) throw new Error('a query did not end at its deadline');
+  if (ended === undefined) throw new Error('a query is still pending after its deadline');
   const { asked, answered } = ended.counts;
   return {
     ...options,

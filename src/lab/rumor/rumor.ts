@@ -70,7 +70,7 @@ export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSa
   }
   for (const [name, value] of Object.entries({ fanout, nodes, runs })) {
     if (!Number.isInteger(value) || value < 1) {
-      throw new UsageError('BAD_OPTION', `${name}: expected a whole number from 1, not ${value}`);
+      throw new UsageError('BAD_OPTION', `${name}: expected a positive whole number, not ${value}`);
     }
   }
   if (!(loss >= 0 && loss < 1)) {
@@ -132,7 +132,10 @@ export function rumorResult(
 function checkLatency([min, max]: LatencyRange): void {
   if (min >= 0 && min <= max && max <= LATENCY_MAX) return;
   const limits = `0 ≤ min ≤ max ≤ ${LATENCY_MAX}`;
-  throw new UsageError('BAD_OPTION', `latency: expected ${limits} rounds, not ${min} to ${max}`);
+  throw new UsageError(
+    'BAD_OPTION',
+    `latency: expected ${limits} (in rounds), not ${min} to ${max}`,
+  );
 }
 
 /** Runs `hearsay sim rumor`. Equal options give equal results. */

@@ -28,7 +28,7 @@ export function whole(
     const value = parseNumber(text.replace(/k$/i, 'e3')) ?? Number.NaN;
     return Number.isInteger(value) && value >= min && value <= max ? value : undefined;
   };
-  const advice = `Expected a whole number, ${min} to ${max}.`;
+  const advice = `Expected a whole number from ${min} to ${max}.`;
   return { help, placeholder: 'n', advice, defaults, step: 1, read };
 }
 
@@ -55,7 +55,7 @@ export function choice<T extends string>(
 
 export function toggle(help: string): Parameter<boolean> {
   const read = (text: string): boolean | undefined => [true, false].find((on) => `${on}` === text);
-  return { help, advice: 'Choose from true, false.', read };
+  return { help, advice: 'Use true or false.', read };
 }
 
 export function sizes(min: number, max: number, defaults?: readonly number[]): Parameter<number> {
@@ -113,7 +113,9 @@ function readItem<T>(parameter: Parameter<T>, text: string): T[] {
   if (!(step > 0) || !(by === undefined ? Number.isInteger(steps) : steps >= 1))
     refuse('Add a step that fits the range, as in 10..50:10, 0..5%:1% or 1s..2s:250ms.');
   if (steps >= RANGE_VALUES_MAX)
-    refuse(`A range can have ${RANGE_VALUES_MAX} values: use a list, or a step as in 10..50:10.`);
+    refuse(
+      `A range is limited to ${RANGE_VALUES_MAX} values: use a list or a step, as in 10..50:10.`,
+    );
   return Array.from({ length: Math.floor(steps) + 1 }, (_, i) =>
     readValue(parameter, `${withoutNoise(from + i * step)}`),
   );

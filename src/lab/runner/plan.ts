@@ -52,7 +52,7 @@ export function checkSize(
 ): void {
   const settings = lists.reduce((product, { length }) => product * length, 1);
   if (settings > settingsMax)
-    refuse(`the lists make ${settings} combinations, and the limit is ${settingsMax}`);
+    refuse(`these lists produce ${settings} combinations, but the limit is ${settingsMax}`);
   if (settings * seeds > RUNS_MAX)
     refuse(`${settings} settings with ${seeds} seeds exceed the limit of ${RUNS_MAX} runs`);
 }

@@ -38,7 +38,7 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   gauge: [/^[\w/-]{1,128}=[\w.+-]{0,128}$/, 'name=number, such as users=12'],
   cache: [
     /^\d{1,5},(\d\d?|100)%@\d{1,9}!?(v\d{1,9})?$/,
-    'calls,writes%@spanMs, such as 100,5%@10000, or with a version 100,5%@10000v2',
+    'calls,writes%@spanMs, such as 100,5%@10000 or, with a version, 100,5%@10000v2',
   ],
   lock: [/^[\w/-]{1,128}@\d{1,9}$/, 'name@holdMs, such as import@5000'],
   job: [/^[\w/-]{1,128}@\d{1,9}$/, 'key@dueMs, such as report@20000'],
@@ -59,7 +59,7 @@ function exceededLimit(command: string, argument: string): string | undefined {
   if (command === 'send') {
     const { bytes, count, timeoutMs } = messagesOf(argument);
     if (bytes >= DIRECT_BYTES_MAX) return `at most ${DIRECT_BYTES_MAX - 1} bytes`;
-    if (count * bytes > SENT_BYTES_MAX) return `at most ${SENT_BYTES_MAX} bytes in all`;
+    if (count * bytes > SENT_BYTES_MAX) return `at most ${SENT_BYTES_MAX} bytes in total`;
     if (timeoutMs > DIRECT_MS_MAX) return `a timeout of at most ${DIRECT_MS_MAX} ms`;
   } else if (command === 'ask') {
     const { payloadBytes, answerBytes, deadlineMs } = askOf(argument);
@@ -74,7 +74,7 @@ function exceededLimit(command: string, argument: string): string | undefined {
       return `a key of at most ${JOB_KEY_BYTES_MAX} bytes`;
     }
     if (voters.length > VOTERS_MAX || textBytes(voters.join('')).length > VOTERS_BYTES_MAX) {
-      return `at most ${VOTERS_MAX} voters, with names of ${VOTERS_BYTES_MAX} bytes together`;
+      return `at most ${VOTERS_MAX} voters, whose names total at most ${VOTERS_BYTES_MAX} bytes`;
     }
   }
   return callBytes(command, argument) > CALL_BYTES_MAX

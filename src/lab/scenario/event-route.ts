@@ -47,7 +47,7 @@ export function recordEventRoute(scenario: Scenario, number: number): EventRoute
   const { events } = recorder;
   const event = events[number - 1];
   if (event === undefined) {
-    const text = `the nodes published ${events.length} events, so there is no number ${number}`;
+    const text = `the nodes published ${events.length} events, so there is no event ${number}`;
     throw new UsageError('BAD_OPTION', `event: ${text}`);
   }
   const { copies, hops, publisher, publishedMs, receivedMs, senders } = event;

@@ -93,7 +93,8 @@ export function recordTimeline(
     }
   });
   const shown = member ?? mostDoubted(changes, scenario.untilMs) ?? names[0]!;
-  if (!names.includes(shown)) throw new UsageError('BAD_OPTION', `member: there is no ${shown}`);
+  if (!names.includes(shown))
+    throw new UsageError('BAD_OPTION', `member: there is no node named ${shown}`);
   const { untilMs } = scenario;
   const viewers = names.filter((name) => name !== shown);
   const spans = viewers.flatMap((viewer) => {

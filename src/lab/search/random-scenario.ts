@@ -124,7 +124,10 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
 function targetOf(design: string): SearchTarget {
   if (Object.hasOwn(SEARCH_TARGETS, design)) return SEARCH_TARGETS[design]!;
   const known = SUBJECT_NAMES.join(', ');
-  throw new UsageError('BAD_OPTION', `no design "${design}" to search; there are ${known}`);
+  throw new UsageError(
+    'BAD_OPTION',
+    `design "${design}" can't be searched: choose one of ${known}`,
+  );
 }
 
 function hasBrokenMinority({
@@ -137,7 +140,7 @@ function hasBrokenMinority({
   if (faults !== 'half-broken')
     return isPossible && new Xoshiro128(seed, 'kind').float() < BROKEN_MINORITY;
   if (isPossible) return true;
-  const text = `half-broken needs the design hearsay and at least ${MINORITY_NODES_MIN} nodes`;
+  const text = `half-broken requires the hearsay design and at least ${MINORITY_NODES_MIN} nodes`;
   throw new UsageError('BAD_OPTION', `faults: ${text}`);
 }
 
@@ -172,7 +175,7 @@ function minorityScenario(options: RandomScenarioOptions, target: SearchTarget):
 function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
   const { seed, design, build } = options;
   if (!target.hasFeatures)
-    throw new UsageError('BAD_OPTION', 'faults: cache needs the design hearsay');
+    throw new UsageError('BAD_OPTION', 'faults: cache requires the hearsay design');
   const random = new Xoshiro128(seed, 'cache');
   const fleet = new Xoshiro128(seed, 'fleet');
   const isFleet = fleet.float() < CACHE_FLEETS;
@@ -207,7 +210,7 @@ function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Sc
 function burstScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
   const { seed, design, build, nodes } = options;
   if (design !== 'hearsay' || (nodes ?? Infinity) < BURST_NODES_MIN) {
-    const text = `bursts needs the design hearsay and at least ${BURST_NODES_MIN} nodes`;
+    const text = `bursts requires the hearsay design and at least ${BURST_NODES_MIN} nodes`;
     throw new UsageError('BAD_OPTION', `faults: ${text}`);
   }
   const { checks, ...scenario } = bursts(seed, nodes);

@@ -29,10 +29,10 @@ function faultsOf({ faults, nodes }: Scenario): Set<string> {
   const names = new Set(faults.map((fault) => nameOf(fault)));
   if (typeof nodes === 'number') return names;
   for (const { member, atMs = 0, name } of nodes) {
-    if (member !== undefined) names.add('two nodes of one name');
+    if (member !== undefined) names.add('two nodes with the same name');
     else if (/^(late|guest)/.test(name) && atMs > 0) names.add('latecomer');
   }
-  if (nodes.length === 2) names.add('two nodes alone');
+  if (nodes.length === 2) names.add('two-node cluster');
   return names;
 }
 
@@ -41,10 +41,10 @@ function nameOf(fault: ScenarioFault): string {
   if (type === 'command') return `command ${fault.command}`;
   if (type === 'partition') return `partition ${fault.mode ?? 'drop'}`;
   if (type === 'tcp-port') return `tcp-port ${fault.is}`;
-  if (type === 'loss') return fault.node === undefined ? 'loss' : 'loss of one node';
+  if (type === 'loss') return fault.node === undefined ? 'loss' : 'loss on one node';
   if (type !== 'restart') return type;
   const saved = fault.saved ?? 'kept';
-  return fault.address === undefined ? `restart ${saved}` : `restart ${saved}, elsewhere`;
+  return fault.address === undefined ? `restart ${saved}` : `restart ${saved}, new address`;
 }
 
 function count(into: Map<string, number>, name: string): void {

@@ -87,7 +87,7 @@ class Shrinker {
   *start(scenario: Scenario): Steps {
     const first = yield* this.#run(scenario);
     if (first === undefined) {
-      throw new UsageError('BAD_OPTION', `this scenario does not break "${this.#checker}"`);
+      throw new UsageError('BAD_OPTION', `this scenario does not violate "${this.#checker}"`);
     }
     this.best = first;
   }

@@ -115,9 +115,9 @@ export class SyncTrial {
   constructor(load: SyncLoad) {
     const { facts, differences, owners = OWNERS_DEFAULT, seed } = load;
     if (differences > 2 * facts) {
-      throw new UsageError('BAD_OPTION', 'differences: at most twice as many as facts');
+      throw new UsageError('BAD_OPTION', 'differences: expected at most twice the number of facts');
     }
-    if (owners < 2) throw new UsageError('BAD_OPTION', 'owners: at least 2');
+    if (owners < 2) throw new UsageError('BAD_OPTION', 'owners: expected at least 2');
     this.#load = load;
     const onlyHere = Math.floor(differences / 2);
     const onlyThere = differences - onlyHere;

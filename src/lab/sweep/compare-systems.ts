@@ -93,7 +93,7 @@ function checkedSize(size: SweepValue): number {
   if (typeof size === 'number' && Number.isInteger(size) && size >= NODES_MIN) return size;
   throw new UsageError(
     'BAD_OPTION',
-    `nodes: expected whole numbers from ${NODES_MIN}, not ${size}`,
+    `nodes: expected a whole number of at least ${NODES_MIN}, not ${size}`,
   );
 }
 

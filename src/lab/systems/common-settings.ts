@@ -24,15 +24,17 @@ export interface CommonSetting {
 }
 
 export const DESIGN: Parameter<DesignName> = {
-  ...choice('a file such as ./agent.mjs, or a protocol', DESIGN_NAMES, ['heartbeat']),
+  ...choice('a file such as ./agent.mjs, or a built-in protocol', DESIGN_NAMES, ['heartbeat']),
   read: (text) => DESIGN_NAMES.find((name) => name === systemKey(text)),
 };
 
 export const TIMES = {
-  interval: time('length of a gossip round (heartbeat: 500ms)'),
-  heartbeatInterval: time('time between heartbeats (heartbeat: 1s)'),
-  suspectAfter: time('suspicion timeout (heartbeat: 10 rounds or 5 heartbeats, at least 5s)'),
-  deadAfter: time('failure timeout (heartbeat: twice the suspicion timeout)'),
+  interval: time('length of a gossip round (heartbeat design: 500ms)'),
+  heartbeatInterval: time('time between heartbeats (heartbeat design: 1s)'),
+  suspectAfter: time(
+    'suspicion timeout (heartbeat design: 10 rounds or 5 heartbeats, at least 5s)',
+  ),
+  deadAfter: time('failure timeout (heartbeat design: 2 × --suspect-after)'),
 };
 
 export const TUNING = {
@@ -50,8 +52,8 @@ export interface LimitSetting {
 }
 
 export const LATENCY = time('one-way latency of every packet (default: 1 to 20 ms)');
-export const UNTIL = time('limit of simulated time');
-export const MAX_ROUNDS = whole('limit of gossip rounds, instead of --until', [1, 1_000_000]);
+export const UNTIL = time('maximum simulated time');
+export const MAX_ROUNDS = whole('maximum gossip rounds, instead of --until', [1, 1_000_000]);
 /** Longer runs take hours, even with a few nodes. */
 const UNTIL_MS_MAX = 7 * 86_400_000;
 
@@ -163,7 +165,9 @@ export function ignoredSettings({ design = [], fanout, mode }: Lists<CommonSetti
   const [fixed, plain] = [lacking('fanout'), lacking('mode')];
   return [
     fanout && fixed.length > 0 && `fanout: ignored, because it is fixed in ${fixed.join(', ')}`,
-    mode && plain.length === design.length && `mode: ignored, because only heartbeat has modes`,
+    mode &&
+      plain.length === design.length &&
+      `mode: ignored, because only the heartbeat design has modes`,
   ].filter((text) => typeof text === 'string');
 }
 
@@ -180,7 +184,7 @@ export function heartbeatTimes(
   if (heartbeatInterval < 10) refuse('heartbeatInterval: expected at least 10ms, such as 1s');
   if (suspectAfter < 20) refuse('suspectAfter: expected at least 20ms, such as 5s');
   if (deadAfter <= suspectAfter)
-    refuse(`deadAfter: expected more than --suspect-after, ${suspectAfter}ms`);
+    refuse(`deadAfter: must be longer than --suspect-after (${suspectAfter}ms)`);
   return {
     gossipIntervalMs: interval,
     heartbeatIntervalMs: heartbeatInterval,

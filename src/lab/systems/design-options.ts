@@ -44,7 +44,7 @@ const COMMON = {
     en: 'Time to wait for a reply before probing indirectly.',
     zh: '等待回复的时间，超时后请其他成员代为探测。',
   },
-  helpers: { en: 'Members asked for an indirect ping.', zh: '代为探测的成员数。' },
+  helpers: { en: 'Members asked to probe indirectly.', zh: '代为探测的成员数。' },
   suspicionMin: {
     en: 'Minimum suspicion timeout, in probe intervals × log10(nodes).',
     zh: '最短怀疑时间：探测间隔 × log10(节点数) 的倍数。',
@@ -99,7 +99,7 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     pushPullIntervalMs: { native: 'memberlist.Config.PushPullInterval', ...COMMON.pushPull },
     deadNodeReclaimMs: {
       native: 'memberlist.Config.DeadNodeReclaimTime',
-      en: 'Time until a new address can reuse a dead name. 0: once removed.',
+      en: 'Time before a new address can reuse the name of a dead node (0 = after removal).',
       zh: '失效成员的名字多久后可以换地址。0：移除之后。',
     },
   }),
@@ -107,7 +107,7 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     gossipIntervalMs: COMMON.round,
     phiThreshold: {
       native: 'phi_convict_threshold',
-      en: 'Marks a node down above this φ. Cassandra accepts 5 to 16.',
+      en: 'The φ threshold for marking a node down. Cassandra accepts 5 to 16.',
       zh: 'φ 超过该值即判定失效。Cassandra 接受 5 到 16。',
     },
     ringDelayMs: {
@@ -129,7 +129,7 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     },
     slots: {
       native: 'CLUSTER ADDSLOTS',
-      en: 'Slots a master owns, such as 0-5460. Defaults to the slot of its name.',
+      en: 'Slots a master owns, such as 0-5460. Defaults to the slot its name hashes to.',
       zh: '主节点的槽，例如 0-5460。不填则为其名字所在的槽。',
     },
   }),
@@ -141,19 +141,19 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     },
     phiThreshold: {
       native: 'akka.cluster.failure-detector.threshold',
-      en: 'Marks a node unreachable above this φ.',
+      en: 'The φ threshold for marking a node unreachable.',
       zh: 'φ 超过该值即判定不可达。',
     },
     stableAfterMs: {
       native: 'akka.cluster.split-brain-resolver.stable-after',
-      en: 'Stable period before unreachable members are removed. 0: never.',
+      en: 'Stable period before unreachable members are removed (0 = never).',
       zh: '稳定多久后移除不可达成员。0：不移除。',
     },
   }),
   fabric: allOptionsOf(FABRIC_DEFAULTS, {
     fanout: {
       native: 'peer.gossip.propagatePeerNum',
-      en: 'Peers that get each new message.',
+      en: 'Peers that each new message is pushed to.',
       zh: '每条新消息推送给几个节点。',
     },
     aliveIntervalMs: { native: 'peer.gossip.aliveTimeInterval', ...COMMON.heartbeat },
@@ -176,7 +176,7 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
       zh: '应答时限，超时即视为失效。',
     },
     virtualNodes: { en: 'Ring positions per node.', zh: '每个节点在环上的位置数。' },
-    replicas: { native: 'N', en: 'Nodes that store a value.', zh: '存储同一个值的节点数。' },
+    replicas: { native: 'N', en: 'Nodes that store each value.', zh: '存储同一个值的节点数。' },
     reads: { native: 'R', en: 'Replies required for a read.', zh: '一次读取需要的应答数。' },
     writes: {
       native: 'W',
@@ -201,17 +201,20 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     fanout: COMMON.fanout,
     intervalMs: COMMON.round,
     stop: {
-      en: 'When a node stops spreading, as in `sim rumor`.',
+      en: 'When a node stops spreading the rumor, as in `sim rumor`.',
       zh: '节点停止传播的规则，同 `sim rumor`。',
     },
     k: { en: 'Parameter of the stop rule.', zh: '停止规则的参数。' },
-    room: { en: 'Fraction of messages with room for the news.', zh: '能捎带这条消息的报文比例。' },
+    room: {
+      en: 'Fraction of messages with room to piggyback the rumor.',
+      zh: '能捎带这条消息的报文比例。',
+    },
     asInTheory: {
       en: 'Runs rounds in lockstep and samples peers with replacement.',
       zh: '所有节点同时开始每一轮，并有放回地抽取对象。',
     },
     key: {
-      en: 'Spreads the news as an update to this key.',
+      en: 'Spreads the rumor as an update to this key.',
       zh: '让消息成为对这个键的一次更新。',
     },
     value: { en: 'Initial value of the key.', zh: '这个键的初始值。' },

@@ -176,7 +176,7 @@ function checkNodeZone({ name, tags = {} }: Partial<HearsayConfig>): void {
   checkTags(tags);
   const problem =
     zoneOf({ tags }) === ''
-      ? 'it has no zone: give each entry of `nodes` one, as in { name: a1..a6, zone: a }'
+      ? 'missing zone: set one for each entry in `nodes`, as in { name: a1..a6, zone: a }'
       : zoneProblem(tags);
   if (problem !== undefined) throw new UsageError('BAD_OPTION', `zones: node ${name}: ${problem}`);
 }
