@@ -98,8 +98,8 @@ function figuresOf(span: string, from: Costs, to: Costs, reports: readonly Repor
   const within = all.filter(({ atMs }) => atMs >= from.atMs && atMs <= to.atMs);
   for (const [kind, name] of Object.entries(DELAYS)) {
     const delays = sorted(within.filter((delay) => delay.kind === kind).map(({ ms }) => ms));
-    figures[`${span}: delay of ${name}, ms`] = quantile(delays, 0.5);
-    if (kind === 'event') figures[`${span}: p99 of ${name}, ms`] = quantile(delays, 0.99);
+    figures[`${span}: latency of ${name}, ms`] = quantile(delays, 0.5);
+    if (kind === 'event') figures[`${span}: p99 latency of ${name}, ms`] = quantile(delays, 0.99);
   }
   return figures;
 }

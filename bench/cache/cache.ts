@@ -64,7 +64,7 @@ async function* compare(groups: readonly Group[], rounds: number): AsyncIterable
   });
   const hits = (await each('hits'))('rate');
   yield row(
-    'hits a second',
+    'hits per second',
     '4 processes with 16 callers each, rows of 200 B',
     hits,
     '50 × Keyv, 1 × bentocache',
@@ -82,13 +82,13 @@ async function* compare(groups: readonly Group[], rounds: number): AsyncIterable
     const mix = await each(work);
     const [rates, loads, stale] = [mix('rate'), mix('loads'), mix('stale')];
     const on = `40,000 calls on 1,000 skewed keys, ${conditions}`;
-    yield row('calls a second', on, rates, 'the most', rates[0] === Math.max(...rates));
+    yield row('calls per second', on, rates, 'the most', rates[0] === Math.max(...rates));
     yield row('loads', conditions, loads, 'the fewest', loads[0] === Math.min(...loads));
     yield row('stale reads', conditions, stale, '0', stale[0] === 0);
   }
   const single = groups.map((group) => [group.slice(0, 1), 'delete'] as const);
   const delays = (await inTurn(single, rounds))('delayMs');
-  yield row('ms for a delete', '2,000 in a row', delays);
+  yield row('delete latency, ms', '2,000 in a row', delays);
 }
 
 /** Runs the works in turn, after a warm-up. Returns a function that gives their medians. */

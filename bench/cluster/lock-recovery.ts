@@ -14,12 +14,12 @@ const GOALS = {
   'first start ever': [1, 11],
   'start after a clean stop': [1, 1],
   'rolling deploy': [0.5, 0.5],
-  'a process is killed that neither leads nor holds': [0.5, 0.5],
-  'the holder is killed: its lock': [1, 11],
+  'a follower that holds no lock is killed': [0.5, 0.5],
+  'a lock holder is killed: the lock it held': [1, 11],
   'the leader is killed': [1, 4],
-  'the leader is killed, as one of two': [1, 4],
-  'the leader is killed: a name that it used too': [1, 11],
-  'the leader is killed, and used many names': [1, 11],
+  'the leader of two processes is killed': [1, 4],
+  'the leader is killed: a lock it also used': [1, 11],
+  'the leader is killed after using many locks': [1, 11],
   'all are killed, and restart after 1 s': [3, 12],
 } as const;
 type Event = keyof typeof GOALS;
@@ -108,15 +108,15 @@ class Trial {
     await this.#killFollowers();
     await this.#refill();
     const fromMs = await this.#kill('the leader is killed', this.#leader);
-    await this.#record('the leader is killed: a name that it used too', 'shared', fromMs);
-    await this.#kill('the leader is killed, as one of two', this.#leader);
+    await this.#record('the leader is killed: a lock it also used', 'shared', fromMs);
+    await this.#kill('the leader of two processes is killed', this.#leader);
     await this.#refill();
     await this.#roll();
     await this.#killAll();
     await Promise.all(replicas.all.map(async (slot) => replicas.remove(slot, 'SIGTERM')));
     replicas.program = { ...replicas.program, env: { ...replicas.program.env, MANY_NAMES: '1' } };
     await this.#start('start after a clean stop');
-    await this.#kill('the leader is killed, and used many names', this.#leader);
+    await this.#kill('the leader is killed after using many locks', this.#leader);
     await replicas.close();
     return this.#gaps;
   }
@@ -146,11 +146,11 @@ class Trial {
     this.#replicas.signal(holder!, 'SIGUSR2');
     await history.next(/^gets importer/, 0);
     this.#replicas.signal(leader, 'SIGUSR2');
-    await this.#kill('a process is killed that neither leads nor holds', other!);
+    await this.#kill('a follower that holds no lock is killed', other!);
     const fromMs = monotonicMs();
     await this.#replicas.remove(holder!, 'SIGKILL');
     const { atMs } = await history.next(/^gets importer/, fromMs);
-    this.#gaps['the holder is killed: its lock'] = atMs - fromMs;
+    this.#gaps['a lock holder is killed: the lock it held'] = atMs - fromMs;
   }
 
   /** The process does not return, and its container vanishes. Returns the time of the kill. */

@@ -94,7 +94,7 @@ async function* manyNames(
   }
   const [ours, theirs] = [middle(rates.hearsay), middle(rates.redlock)];
   yield {
-    what: 'locks of different names per second, 64 at once, from another member',
+    what: 'distinct locks per second, 64 concurrent, from another member',
     on: `cluster of ${peers.length}; median of ${rounds} rounds`,
     measured: `${count(ours)}, redlock ${count(theirs)}: ${(ours / theirs).toFixed(2)} ×`,
     target: 'at least 1 ×',
@@ -130,7 +130,7 @@ async function* contended(
       if (round >= 0) rates[system].push(ratesOf(results));
     }
   }
-  const titles = { grants: 'grants', handOvers: 'hand-overs to another process' };
+  const titles = { grants: 'grants', handOvers: 'handoffs to another process' };
   for (const key of ['grants', 'handOvers'] as const) {
     const ours = middle(rates.hearsay.map((each) => each[key]));
     const theirs = middle(rates.redlock.map((each) => each[key]));

@@ -40,7 +40,7 @@ export function* identities(options: BenchOptions): Iterable<Measurement> {
     yield {
       what: `all join through one seed; idle traffic, ${isSigned ? 'with' : 'without'} identities`,
       on: `N = ${NODES}, simulated without CPU time, median of ${runs.length} seeds`,
-      measured: `${seconds(joinMs)}; ${count(idleBytes)} B/s for each node`,
+      measured: `${seconds(joinMs)}; ${count(idleBytes)} B/s per node`,
       target: NO_TARGET,
     };
   }

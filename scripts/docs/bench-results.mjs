@@ -2,8 +2,14 @@
 import { read } from './files.mjs';
 import { table } from './table.mjs';
 
+let results;
+
 /** Results by group, in the order of the file. Throws if any are from another version. */
 export function benchResults() {
+  return (results ??= readResults());
+}
+
+function readResults() {
   const groups = JSON.parse(read('bench/results.json'));
   const { version } = JSON.parse(read('package.json'));
   const stale = Object.keys(groups).filter((name) => groups[name].version !== version);
@@ -39,6 +45,16 @@ export function split(measured) {
 /** Values by name, of a result such as `jobs: 120; skipped: 0`. */
 export function namedFigures({ measured }) {
   return Object.fromEntries(measured.split('; ').map((column) => column.split(': ')));
+}
+
+/** The figure of a line whose name matches, if there is one. */
+export function namedFigure(line, pattern) {
+  return Object.entries(namedFigures(line)).find(([name]) => pattern.test(name))?.[1];
+}
+
+/** Reads a figure such as `1,200`. Anything else, such as `not finished`, is NaN. */
+export function numberOf(figure) {
+  return Number(figure.replaceAll(',', ''));
 }
 
 /** A table whose first columns name the row. Throws if a row lacks a figure or has too many. */

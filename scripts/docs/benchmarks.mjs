@@ -4,7 +4,9 @@ import {
   figures,
   figureTable,
   linesOf,
+  namedFigure,
   namedFigures,
+  numberOf,
   split,
   wasBusy,
 } from './bench-results.mjs';
@@ -46,6 +48,8 @@ function method() {
 /** A row for each measure, and a column for each system or prediction. */
 function fleet(group) {
   const all = linesOf(group);
+  const missing = all.find(({ measured }) => measured.startsWith('not measured'));
+  if (missing) throw new Error(`bench/results.json: ${missing.what} was ${missing.measured}`);
   const lines = all.filter((line, i) => {
     const values = numbersOf(line);
     if (line.what.includes('false failure')) return values.some((value) => value > 0);
@@ -56,8 +60,11 @@ function fleet(group) {
   return `Measured with ${lines[0].on}.\n\n${columnTable('phase', lines)}`;
 }
 
+/** An unfinished phase counts as longer than any other, and `over 3` as 3. */
 function numbersOf(line) {
-  return Object.values(namedFigures(line)).map((cell) => Number(cell.replaceAll(',', '')));
+  return Object.values(namedFigures(line)).map((cell) =>
+    cell.startsWith('not finished') ? Infinity : numberOf(cell.replace('over ', '')),
+  );
 }
 
 function detection() {
@@ -96,10 +103,7 @@ function footprint() {
 }
 
 function ownAndRedis(line) {
-  const columns = Object.entries(namedFigures(line));
-  return ['hearsay', 'Redis'].map(
-    (system) => columns.find(([title]) => title.startsWith(system))?.[1] ?? '–',
-  );
+  return [/^hearsay/, /^Redis/].map((system) => namedFigure(line, system) ?? '–');
 }
 
 function cache() {

@@ -1,5 +1,5 @@
 // The headline figures of both READMEs: hearsay against Serf, then against Redis.
-import { figures, linesOf, namedFigures, wasBusy } from './bench-results.mjs';
+import { figures, linesOf, namedFigure, numberOf, wasBusy } from './bench-results.mjs';
 import { measuredWorks, ownResult } from './brokers.mjs';
 import { table } from './table.mjs';
 
@@ -94,8 +94,8 @@ function serfTable(language) {
 function fleetFigures(pattern) {
   const [line] = linesOf('fleet', pattern);
   const [own, serf] = [/^hearsay$/, /^Serf \d/].map((title) => {
-    const [, cell] = Object.entries(namedFigures(line)).find(([name]) => title.test(name));
-    const figure = Number(cell.replaceAll(',', ''));
+    const cell = namedFigure(line, title);
+    const figure = numberOf(cell);
     if (Number.isNaN(figure)) throw new Error(`fleet: no figure for ${line.what}: ${cell}`);
     return Number(figure.toPrecision(2));
   });
@@ -107,15 +107,15 @@ function fleetSetting() {
 }
 
 function redisFigures(language) {
-  const [small, large] = ['one publisher', '16 kB'].map(
-    (end) => ownResult(measuredWorks().find(({ title }) => title.endsWith(end))).ratio,
+  const [small, large] = ['200 B events, one publisher', '16 kB events'].map(
+    (work) => ownResult(measuredWorks().find(({ title }) => title === work)).ratio,
   );
   const [cpu, cpu12] = ['application', 'application-12'].map((group) =>
-    Number(namedFigures(linesOf(group, /^CPU time of the whole/)[0])['÷ Redis']),
+    numberOf(namedFigure(linesOf(group, /^CPU time of the whole/)[0], /^÷ Redis/)),
   );
   if (small <= 1 || large >= 1 || !(cpu > 1)) throw new Error(WINNERS_CHANGED);
   const [hits, redisHits] = figures('cache', /^hits/).map((rate) =>
-    inWords(Number(rate.replaceAll(',', '')), language),
+    inWords(numberOf(rate), language),
   );
   const ratios = { cpu: halves(cpu), cpu12: halves(cpu12), small: halves(small) };
   return { ...ratios, large: halves(1 / large), hits, redisHits };

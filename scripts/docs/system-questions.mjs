@@ -84,7 +84,7 @@ export function slotsPicture() {
         ['65,536 slots', ({ bytes, messages }) => bytes + messages * more],
         ['16,384 slots', ({ bytes }) => bytes],
       ].map(([name, y]) => ({ name, points: traffic.map((one) => ({ x: one.nodes, y: y(one) })) }));
-      return labelledLines(lines, { x: 'nodes', y: 'bytes per node and second' });
+      return labelledLines(lines, { x: 'nodes', y: 'bytes/s per node' });
     },
   );
 }
@@ -219,7 +219,7 @@ export function blocksPicture() {
       return lineView(
         values,
         'seconds',
-        'seconds after the block was made',
+        'seconds since the block was created',
         'peers that have it, %',
       );
     },
@@ -258,11 +258,11 @@ export function writesPicture() {
           ring.nodesFor(key).filter((name, i) => i < 3 && !failed.includes(name)).length >= 2;
         const percent = (count) => (100 * count) / keys.length;
         return [
-          { down, kind: 'other nodes stand in (Dynamo)', percent: percent(stored) },
-          { down, kind: 'only the right nodes', percent: percent(keys.filter(hasHomes).length) },
+          { down, kind: 'sloppy quorum (Dynamo)', percent: percent(stored) },
+          { down, kind: 'strict quorum', percent: percent(keys.filter(hasHomes).length) },
         ];
       });
-      return lineView(values, 'down', 'nodes without power, of 8', 'writes that succeed, %');
+      return lineView(values, 'down', 'nodes without power, of 8', 'successful writes, %');
     },
   );
 }
