@@ -16,12 +16,12 @@ export const englishFinding = {
     bytesPerNodePerSecond: 'the traffic per node in bytes/s',
     residue: 'the share of nodes that miss the rumor',
     firstSuspectedMs: 'the time to the first suspicion',
-    allDeadMs: 'the time until all know of a crash',
+    allDeadMs: 'the time until all nodes detect a crash',
     falseSuspicionsPerNodeHour: 'the rate of false suspicions per node-hour',
     falseDeathsPerNodeHour: 'the rate of false deaths per node-hour',
     agreedMs: 'the time until all lists agree',
-    slotKnownMs: 'the time until all know of a slot move',
-    replicaKnownMs: 'the time until all know of a failover',
+    slotKnownMs: 'the time until all nodes see a slot move',
+    replicaKnownMs: 'the time until all nodes see a failover',
     writingBytesPerSecond: 'the traffic of a writing node in bytes/s',
     error: 'the error in percent',
     push: 'the percentage of peers that get a block by push',
@@ -37,7 +37,7 @@ export const englishFinding = {
   noDifference: (subject: string, span: string) =>
     `These runs show no clear difference in ${subject} (${span}).`,
   direction: (subject: string, isRising: boolean, name: string, from: Point, to: Point) =>
-    `As ${name.includes(' ') ? `"${name}"` : name} goes from ${from.settings} to ${to.settings}, ` +
+    `As ${settingSubject(name)} goes from ${from.settings} to ${to.settings}, ` +
     `${subject} ${isRising ? 'rises' : 'falls'} from ${from.value} to ${to.value}.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
@@ -94,6 +94,12 @@ export const chineseFinding: typeof englishFinding = {
   either: (points) => points.map(({ settings, value }) => `${value}（${settings}）`).join('或 '),
   given: (effect, settings) => `${effect}（${settings}）`,
 };
+
+/** The name of a setting as a singular noun phrase. */
+function settingSubject(name: string): string {
+  if (name.includes(' ')) return `"${name}"`;
+  return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
+}
 
 function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
