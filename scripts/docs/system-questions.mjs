@@ -37,7 +37,7 @@ export function phiPicture() {
       const x = {
         field: 'seconds',
         type: 'quantitative',
-        title: 'seconds until all know of a crash',
+        title: 'seconds until all detect a crash',
       };
       const y = {
         field: 'deaths',

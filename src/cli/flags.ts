@@ -21,7 +21,7 @@ export function integerBetween(low: number, high: number): (text: string) => num
   return (text) => {
     const value = /^[0-9]+$/.test(text) ? Number(text) : Number.NaN;
     if (value >= low && value <= high) return value;
-    throw new InvalidArgumentError(`Expected a whole number, ${low} to ${high}.`);
+    throw new InvalidArgumentError(`Expected a whole number from ${low} to ${high}.`);
   };
 }
 

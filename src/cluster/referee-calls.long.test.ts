@@ -90,7 +90,7 @@ test.each(['damaged', 'restored'])('a record that is %s gives no second holder',
   expect(await world.until(nodes.c.lock('other', () => 'granted'))).toBe('granted');
   await world.run(30_000);
   expect(second).not.toHaveBeenCalled();
-  expect(warnings).toContainEqual(expect.stringContaining('restored from a backup'));
+  expect(warnings).toContainEqual(expect.stringContaining('restoring it from a backup'));
 });
 
 test('a restore that only a holder can reveal gives a warning', async () => {
@@ -103,7 +103,7 @@ test('a restore that only a holder can reveal gives a warning', async () => {
   await referee.replace({ ...request, version, text });
   await world.until(nodes.c.lock('other', () => {}));
   await world.run(2000);
-  expect(warnings).toEqual([expect.stringContaining('restored from a backup')]);
+  expect(warnings).toEqual([expect.stringContaining('restoring it from a backup')]);
 });
 
 test('a script that blocks under a lock and then leaves makes no later process wait', async () => {

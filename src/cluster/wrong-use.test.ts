@@ -144,7 +144,7 @@ test.each<[string, (cluster: Cluster) => unknown]>([
   ['map: keys cannot be numbers', ({ map }) => map.get(42 as never)],
   ['map.delete: only the first', ({ map }) => map.delete('a', 'b' as never)],
   ['state.delete: only the first', ({ state }) => state.delete('a', 'b' as never)],
-  ['map.watch: does not take a listener', ({ map }) => map.watch('a', (() => {}) as never)],
+  ['map.watch does not take a listener', ({ map }) => map.watch('a', (() => {}) as never)],
 ])('a habit from Redis gives one warning: %s', async (start, call) => {
   const { a, settle, warnings } = await pair();
   const use = async () => void (await call(a));

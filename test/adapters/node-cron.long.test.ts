@@ -71,7 +71,7 @@ test.concurrent.for(['inline', 'background'])(
     const last = apps[2]!;
     await last.line(/skipped coordinator-error/, last.lines.length);
     // node-cron discards the log of a background task.
-    if (kind === 'inline') await last.line(/no majority of the voters a, b, c/);
+    if (kind === 'inline') await last.line(/the voters a, b, c did not reach a majority/);
     expect(runs()).toEqual([...new Set(runs())]);
     expect(apps.flatMap(({ lines }) => lines)).toContain('skipped not-elected');
   },

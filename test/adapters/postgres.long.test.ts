@@ -125,7 +125,7 @@ describe.concurrent('the table', () => {
     await client.query('ROLLBACK');
     await seeds(request(1));
     rollsBack = true;
-    await t.expect(seeds(request(2))).rejects.toThrow(withCode('SEEDS_FAILED', 'last write'));
+    await t.expect(seeds(request(2))).rejects.toThrow(withCode('SEEDS_FAILED', 'stale data'));
   });
 
   test('keeps loopback of other machines apart, and shows a shared address', async (t) => {

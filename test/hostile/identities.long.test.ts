@@ -63,10 +63,10 @@ test.each<[string, Identity | undefined, Identity | undefined]>([
 test('a node refuses an own certificate for another name, key or time', () => {
   const { privateKey } = identityOf('b');
   expect(() => checkIdentity(identityOf('b'), 'a')).toThrow(
-    withCode('BAD_IDENTITY', 'another name'),
+    withCode('BAD_IDENTITY', 'a different name'),
   );
   expect(() => checkIdentity({ ...identityOf('a'), privateKey }, 'a')).toThrow(
-    withCode('BAD_IDENTITY', 'another key'),
+    withCode('BAD_IDENTITY', 'a different key'),
   );
   const cluster = new SignedCluster('a');
   expect(() => cluster.setIdentity('a', identityOf('a', { notAfterMs: 1 }))).toThrow(

@@ -60,7 +60,7 @@ test.concurrent('a restore under running processes is reported', { timeout }, as
   await faults.round(['rolling deploy']);
   const restoredMs = monotonicMs();
   await site.server.run('psql', '-d', id, '--single-transaction', '--file', dump);
-  const { atMs } = await history.next(/restored from a backup/, restoredMs);
+  const { atMs } = await history.next(/restoring it from a backup/, restoredMs);
   await history.until('locks', () => history.matching(/^holds report/, atMs).length >= 2);
   context.expect(violationsOf(history.matching(/^/, atMs))).toEqual(NO_VIOLATIONS);
   context.expect(history.matching(/^throws/)).toEqual([]);

@@ -25,7 +25,7 @@ test('the program of the README runs twice, and the second takes over after a ki
   const second = wine.node('app.mjs');
   await second.line(new RegExp(`tick from ${pid}\n`));
   expect(await hearsay('locks')).toContain('clock');
-  expect((await first.kill()).text).not.toMatch(/is new|wait/);
+  expect((await first.kill()).text).not.toMatch(/just created|wait/);
   await second.line(new RegExp(`tick from (?!${pid}\n)\\d+\n`));
   await second.kill();
 });

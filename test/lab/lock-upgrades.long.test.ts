@@ -46,7 +46,7 @@ test('turning the referee on again without deleting its record can repeat a job'
   const { violation } = runLockSeed({
     ...STALE_RECORD,
     createOldLocks: oldLocks(),
-    trace: (_atMs, text) => deploys.push(...(/(?<=deploy of the release ")\w+/.exec(text) ?? [])),
+    trace: (_atMs, text) => deploys.push(...(/\w+(?=" release starts rolling)/.exec(text) ?? [])),
   });
   expect([deploys, violation?.checker]).toEqual([['referee', 'old', 'referee'], 'job-twice']);
 });

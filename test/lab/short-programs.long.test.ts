@@ -100,14 +100,14 @@ test('replicas at which the older version wins do not count as right', async () 
 test('a short timeout is told as such', async () => {
   const design = await load('heartbeat', { fanout: 1, suspectMs: 1000 });
   const story = storyOf(search(design)!.recording, 'en');
-  expect(story.at(-2)!.text).toContain('false positives on a calm network');
+  expect(story.at(-2)!.text).toContain('false positives on a healthy network');
 });
 
 test('a table in the module is refused, although each run overwrites it', async () => {
   const table = 'const table = new Map();';
   await expect(
     load('exercises/2-count', {}, (code) => table + code.replace(table, '')),
-  ).rejects.toThrow('state in the module');
+  ).rejects.toThrow('module-level state');
 });
 
 test('the short agent converges as the built-in one does', async () => {

@@ -28,7 +28,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   else void cluster.lock(name, () => new Promise(() => console.log('holds', name)));
 }
 `;
-const NO_LOCKS = /runs release 0\.2, with which this release shares no locks: .* release 0\.3/;
+const NO_LOCKS = /runs release 0\.2, which cannot share locks with this release: .* release 0\.3/;
 /** Many times what a grant takes, and longer than one message of an old member stops the locks. */
 const GRANT_MS = 6000;
 const folder = temporaryFolder();

@@ -29,10 +29,10 @@ test('the first version gets two leaders, and the error names the seed', async (
   const { seed, faults, message } = error as ExploreError;
   expect(message).toContain(`seeds: [${seed}],`);
   expect(message).toContain("deeply equal [ 'a' ]");
-  expect(message).toMatch(/with [1-4] of its \d+ troubles/);
+  expect(message).toMatch(/with [1-4] of its \d+ faults/);
   expect(faults.length).toBeLessThanOrEqual(8); // Start and end of four faults.
   const replay = explore({ seeds: [seed], faults, test: choosing(hastyLeader) });
-  await expect(replay).rejects.toThrow(`seed ${seed} fails`);
+  await expect(replay).rejects.toThrow(`seed ${seed} failed`);
   await explore({ seeds: [seed], faults, test: choosing(leader) });
 });
 

@@ -156,7 +156,10 @@ function takenError(path: string): UsageError {
   const text = `another agent is using ${path}: stop it or choose another path with --socket`;
   // The socket of another user cannot be asked whether its agent has ended.
   const owner = ownerText(path);
-  return new UsageError('SOCKET_TAKEN', owner ? `${text}. It may have exited: ${owner}` : text);
+  return new UsageError(
+    'SOCKET_TAKEN',
+    owner ? `${text}. That process may have exited: ${owner}` : text,
+  );
 }
 
 const CHECK_MS = 2000;

@@ -49,7 +49,7 @@ test.each([
   ['zone: a\ntuning: { zones: false }', [], /^file:2:7: zone: tuning.zones is false/],
   ['tuning: { zones: false }', ['--zone', 'a'], /^zone a; --zone overrides tuning.zones/],
   ['tuning: { zones: true }', [], /^file:2:18: tuning.zones: this node has no zone/],
-  ['tuning: { zoneRelays: 3 }', [], /^file:2:23: zoneRelays: zones are off/],
+  ['tuning: { zoneRelays: 3 }', [], /^file:2:23: zoneRelays: requires zones/],
   ['tuning: { zoneRelays: 2 }', ['--zone', 'a'], /^zone a$/],
   ['tags: { role: db }', ['--zone', 'a'.repeat(600)], /^--zone: .* exceed 502 bytes/],
   ['', ['--zone', 'a '], /^--zone: the zone has a leading or trailing space/],

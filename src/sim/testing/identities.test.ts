@@ -46,7 +46,7 @@ test('calls beyond the role fail, and all others work', async () => {
 
 test.each([
   [true, 'has no identity'],
-  [false, 'uses none'],
+  [false, 'does not use identities'],
 ])('both sides explain a mismatch (the seed has an identity: %s)', async (a, why) => {
   const { errors, world } = await start({ a, b: !a });
   expect(errors).toMatchObject([

@@ -23,7 +23,7 @@ untilMs: 14s
 `);
   const { code, error, out } = program.run(['sim', 'run', file, '--live', '--runs', '3']);
   expect([code, error]).toEqual([0, '']);
-  const [, comparison = ''] = out.split('with real agents: medians');
+  const [, comparison = ''] = out.split('with real agents (medians)');
   for (const change of ['start', 'join', 'event']) {
     expect(comparison).toMatch(new RegExp(`${change} known to 100 %, ms +\\d+ +[\\d–]+ +\\d+ `));
   }
@@ -45,7 +45,7 @@ test('real agents take the zones of a scenario', () => {
   const file = scenario(`${nodes}\nconfig: { zones: true }\nuntilMs: 3s`);
   const { code, error, out } = program.run(['sim', 'run', file, '--live', '--runs', '1']);
   expect([code, error]).toEqual([0, '']);
-  expect(out.split('with real agents: medians')[1]).toMatch(
+  expect(out.split('with real agents (medians)')[1]).toMatch(
     /start known to 100 %, ms +\d+ +[\d–]+ +\d+ /,
   );
 }, 60_000);

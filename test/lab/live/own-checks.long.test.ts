@@ -60,7 +60,7 @@ test('a failed check replays without the file of its edges', () => {
   );
   const { code, out } = run(`replay ${found[0].file} --design mean.mjs`);
   expect(code).toBe(1);
-  expect(out).toMatch(/nodes disagree.*State of n2.*the run that was recorded/s);
+  expect(out).toMatch(/nodes disagree.*State of n2.*matches the recorded run/s);
 });
 
 test("--vary rounds still means the file's own option", () => {
@@ -135,12 +135,17 @@ test('CommonJS files are guarded, and node.log prints like console.log', () => {
 
 test.for([
   ['run', 'values[0]', 'NaN', ':14: measure() in round 0: "spread" is NaN'],
-  ['run', '() => ({ value })', '(a = {}) => (a.a = a)', ':10: n0 in round 0: state() is not JSON'],
+  [
+    'run',
+    '() => ({ value })',
+    '(a = {}) => (a.a = a)',
+    ':10: n0 in round 0: state() is not valid JSON',
+  ],
   [
     'search',
     'if (world.',
     'while (world.round > 2); if (world.',
-    ':21: check() in round 3: it has not',
+    ':21: check() in round 3: the code has not',
   ],
   [
     'search',

@@ -17,7 +17,7 @@ test('topologies become rows and lines, and a saved plan merges without the file
   const { code, out } = run(`${line} --chart a.svg --out a.jsonl`);
   expect([code, out.match(/^(grid|full) +[49] /gm)?.length]).toEqual([0, 4]);
   expect(read('a.svg')).toMatch(/>grid<.*>full</s);
-  expect(out).not.toContain('every other node');
+  expect(out).not.toContain('discover each other');
   expect(run('merge a.jsonl').out).toBe(out);
 });
 

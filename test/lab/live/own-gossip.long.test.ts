@@ -30,7 +30,7 @@ test('the printed command replays a finding, and the recording alone loads no co
   const [replay, withoutFile] = /(sim replay \S+) .*/.exec(out)!;
   expect(run(replay)).toMatchObject({ code: 1, out: expect.stringContaining('but missing at') });
   expect(run(`${withoutFile} --design replicas.mjs`).code).toBe(0);
-  expect(run(withoutFile!).error).toContain('never loads code');
+  expect(run(withoutFile!).error).toContain('cannot load code');
 });
 
 test('both READMEs quote the classic table', () => {
@@ -90,7 +90,7 @@ describe('bad input', () => {
 
   test.for([
     ['null.x', 'TypeError'],
-    ['for (;;);', 'endless loop'],
+    ['for (;;);', 'infinite loop'],
     ['for (;;) node.send("n1", 1)', 'sends endlessly'],
     ['node.send("n1", new Map())', 'Object.fromEntries'],
     ['try { Date.now() } catch {}', 'use node.now'],
@@ -110,11 +110,11 @@ describe('bad input', () => {
 
   test.for([
     ['', 'export default function'],
-    ['pick(peers，3)', 'type ， as ASCII punctuation'],
+    ['pick(peers，3)', 'replace ， with its ASCII equivalent'],
     ['\n\nlet = = 1', 'bad.mjs:3: SyntaxError'],
     [
       'let n = 0; export default (node) => (node.send("n0", n++), { receive() {} })',
-      'state in the module',
+      'module-level state',
     ],
   ] as const)('the file %j', ([text, advice]) => {
     expect(errorOf(text)).toContain(advice);

@@ -76,7 +76,7 @@ test('a newcomer in a cleaned folder waits for a holder that has not noticed', a
   holder.child.kill('SIGSTOP');
   fs.rmSync(join(cwd, 'h'), { recursive: true });
   const newcomer = start();
-  await newcomer.line(/^status blocked .* lost its file/);
+  await newcomer.line(/^status blocked .* file is missing/);
   expect(has('holds')(newcomer)).toBe(false);
   holder.child.kill('SIGCONT');
   const [, releasedMs] = await holder.line(/^released (\d+)/);

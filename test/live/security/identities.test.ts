@@ -37,7 +37,7 @@ test('a role limits topics, map keys, eviction and rotation', async () => {
   }
   const prepare = { step: 'prepare', rotation: '', mustSave: true };
   expect(await agent.cluster.send('a', 'hearsay:rotate', prepare)).toEqual({
-    refused: 'the role of b does not allow it',
+    refused: 'the role of b does not allow key rotation',
   });
   expect(await rotateKeys(a)).toMatchObject({ members: 2 });
   const metrics = await (await fetch(`${agent.url}/metrics`)).text();
@@ -52,7 +52,7 @@ test('a node does not start with a wrong file, or outside its period of validity
     [certified('a', { notAfterMs: Date.now() - 1 }).identity, unusable('expired')],
     [certified('a', { notBeforeMs: Date.now() + DAY_MS }).identity, unusable(/valid from 2\d+-/)],
     [certified('b').identity, unusable('"b"')],
-    [{ ...good, key: drawPrivateKey() }, unusable('another key')],
+    [{ ...good, key: drawPrivateKey() }, unusable('a different key')],
     [{ ...good, key: good.trust }, unusable(/^identity\.key: .*Ed25519/)],
     [{ ...good, cert: good.trust }, unusable('identity.cert: ')],
     [
@@ -83,7 +83,7 @@ test('a seed refuses wrong identities, without harm to its members', async () =>
   for (const [name, options, text] of [
     ['c', certified('c', {}, drawPrivateKey()), /trusted authority/],
     ['d', certified('d', {}, retired), /past its `until`/],
-    ['b', certified('b'), /another key for this name/],
+    ['b', certified('b'), /a different key for this name/],
     ['e', {}, /no identity/],
   ] as const) {
     await expect(nodes.join(name, options)).rejects.toThrow(withCode('IDENTITY_REFUSED', text));

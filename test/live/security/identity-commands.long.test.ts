@@ -45,7 +45,9 @@ test('issue warns if rights or key may not be the intended ones', () => {
   expect(run('identity issue w').error).toMatch(/match no role in trust.yaml/);
   expect(run('identity issue w --role web').error).toMatch(/earlier certificate stays valid/);
   rmSync(join(cwd, 'w.cert'));
-  expect(run('identity issue w').error).toMatch(/no earlier w.cert, so its role is member/);
+  expect(run('identity issue w').error).toMatch(
+    /no previous w.cert, so the role defaults to member/,
+  );
   const other = run(`identity issue w --public-key ${listed(drawPrivateKey())}`);
   expect(other).toMatchObject({ code: 0, error: expect.stringMatching(/no longer matches w.key/) });
   writeFileSync(join(cwd, 'w.key'), 'no key');
@@ -57,7 +59,7 @@ test('a certificate that is not valid now is neither shown as valid nor issued',
   const { cert } = certified('a', period).identity;
   expect(run(`identity show ${cert}`).out).toMatch(/validity +NOT VALID before 2200-01-01T00:00/);
   appendFileSync(join(cwd, 'trust.yaml'), '    until: 2020-01-31\n');
-  expect(run('identity issue a').error).toMatch(/would refuse it: .*`until`/);
+  expect(run('identity issue a').error).toMatch(/would reject this certificate: .*`until`/);
 });
 
 test('a message about a wrong file names the option, the file and the remedy', () => {
@@ -82,9 +84,9 @@ test('a message about a wrong file names the option, the file and the remedy', (
     [signed('d.key', 'd.cert', 'star.yaml'), /--identity-trust: star.yaml:1:27: .*write "\*"/],
     [tls('c.der', 'd.key'), /--tls-cert: c.der is .*convert it to PEM/],
     [tls('d.key', 'c.pem'), /--tls-cert: d.key is a private key, not a TLS certificate.*swapped/],
-    ['identity show trust.yaml', /trust.yaml is neither .*: give NAME.cert or NAME.key/],
+    ['identity show trust.yaml', /trust.yaml is neither .*: pass NAME.cert or NAME.key/],
     ['identity issue e --authority x', /--authority: x cannot be read/],
-    ['keys rotate --key-file ', /--key-file: is empty: specify a file/],
+    ['keys rotate --key-file ', /--key-file: the path is empty: specify a file/],
     ['keys rotate --key-file x', /--key-file: x cannot be read/],
   ] as const) {
     expect.soft(run(line)).toMatchObject({ code: 2, error: expect.stringMatching(text) });

@@ -63,7 +63,7 @@ test('members that cannot save get only a key that the operator has', async () =
     await start('c'),
   ];
   await expect(rotateKeys(all[2]!)).rejects.toThrow(
-    withCode('HANDLER_FAILED', /before any change \(a, b: .*save/),
+    withCode('HANDLER_FAILED', /before changing anything \(a, b: .*save/),
   );
   expect(all.flatMap(keysOf)).toEqual([OLD, OLD, OLD]);
   expect(await rotateKeys(all[0]!, { secret: NEW })).toMatchObject({ unsaved: ['a', 'b'] });
@@ -104,7 +104,9 @@ test('a member that joins during a rotation gets the key', async () => {
 test('only one of several rotations at once runs', async () => {
   const [a, b, c] = [await start('a'), await start('b'), await start('c')];
   const results = await Promise.all([b, c, c].map(async (node) => rotateKeys(node).catch(String)));
-  const busy: unknown = expect.stringMatching(/before any change .*busy with a rotation.*or 30 s/);
+  const busy: unknown = expect.stringMatching(
+    /before changing anything .*busy with a rotation.*or for 30 s/,
+  );
   expect(results.filter((result) => typeof result === 'string')).toEqual([busy, busy]);
   expect(new Set([a, b, c].flatMap(keysOf)).size).toBe(1);
 });
@@ -132,7 +134,9 @@ test('the command stops for a paused or failed agent, and can be run again', asy
   const stopped = rotate('--timeout', '1');
   b.child.kill('SIGCONT');
   expect(stopped.code).toBe(1);
-  expect(stopped.error).toMatch(/^hearsay: the rotation stopped before any change \(b: .*\n$/);
+  expect(stopped.error).toMatch(
+    /^hearsay: the rotation stopped before changing anything \(b: .*\n$/,
+  );
   await eventually(() => expect(members()).not.toMatch(/dead|suspect/));
   expect(rotate().out).toMatch(
     /^1\/4 checked 2 members\n2.*\n3.*\n4.*\n\w{8} is now the cluster key/,

@@ -73,7 +73,7 @@ test.for(['certificate', 'authority'])(
     await eventually(() => expect(a.members.get('b')).toMatchObject({ trouble: 'tls' }));
     expect(owners()).toEqual(['a']);
     expect(await signsOf(agent)).toEqual(disabledBy('tls'));
-    expect(errors).toEqual([expect.stringMatching(`cannot work .*the ${what} .*expired on`)]);
+    expect(errors).toEqual([expect.stringMatching(`cannot operate .*the ${what} .*expired on`)]);
     expect(nodes.log).toMatch(/a: member b .* is unsound: its TLS certificate/);
 
     const renewed = root.issue();

@@ -39,9 +39,13 @@ test.each([
     const seeds = [a.self.address.replace('tcp://', '')];
     const trust = nodes.file(`authorities:\n- key: ${listed(other)}`);
     for (const [name, options, text] of [
-      ['b', certified('b'), /another key for this name/],
+      ['b', certified('b'), /a different key for this name/],
       ['c', {}, /no identity/],
-      ['d', { identity: { ...certified('d', {}, other).identity, trust } }, /refused by this node/],
+      [
+        'd',
+        { identity: { ...certified('d', {}, other).identity, trust } },
+        /rejected by this node/,
+      ],
     ] as const) {
       const joining = nodes.join(name, { ...options, transport, seeds });
       await expect(joining).rejects.toThrow(withCode('IDENTITY_REFUSED', text));
@@ -73,8 +77,8 @@ test('a reload names what it removes, and does not blame a member for passing it
   for (const key of ['x', 'y']) await c.map.set(key, 1, { replicas: 2 });
   writeFileSync(trust, text.replace('name: c', 'name: typo'));
   reloadCertificates(a);
-  expect(nodes.log).toContain('a: no longer trusted: c; removed with 2 map entries: if that');
-  const passedOn = `a: rejected input from ${b.self.address}: it passed on data of another member`;
+  expect(nodes.log).toContain('a: no longer trusted: c; removed along with 2 map entries: if that');
+  const passedOn = `a: rejected input from ${b.self.address}: it forwarded another member's data`;
   await eventually(() => expect(nodes.log).toContain(passedOn));
   expect(nodes.log).not.toContain(`${b.self.address}: the key`);
 });

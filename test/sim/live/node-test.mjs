@@ -41,5 +41,5 @@ test('a failing seed', async () => {
       await world.run(1_000);
     },
   });
-  await assert.rejects(fails, /^ExploreError: seed 2 fails after 1 that passed: .* of seed two/);
+  await assert.rejects(fails, /^ExploreError: seed 2 failed after 1 passed: .* of seed two/);
 });

@@ -111,7 +111,7 @@ test('users, passwords and their rights are checked', async (context) => {
   const nodes = (await startNodes(context, 1, config)).map(({ address }) => address);
   expect(await errorOf({ nodes })).toContain('needs a password');
   const wrong = await errorOf({ nodes, password: 'secret-2' });
-  expect(wrong).toMatch(/refuses this `username` or `password`$/);
+  expect(wrong).toMatch(/rejected this `username` or `password`$/);
   const withoutRight = { username: 'eve', password: 'secret-2' };
   expect(await errorOf({ nodes, ...withoutRight })).toContain('+cluster|nodes');
   const { members } = await observe({ nodes, username: 'default', password: 'secret-1' });

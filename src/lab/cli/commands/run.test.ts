@@ -89,7 +89,7 @@ test('errors in a scenario have line and column', async () => {
     '2:1: unknown field `timelin`: did you mean `timeline`?',
   );
   expect(await refusal('nodes: 5\ntimeline:\n  - { atMs: 5s, type: crash, node: n5 }\n')).toBe(
-    '3:36: timeline[0].node: there is no node "n5": there are 5, from n0 to n4',
+    '3:36: timeline[0].node: there is no node "n5": the nodes are n0 to n4 (5 in total)',
   );
   expect(await refusal('nodes: 5\nconfig:\n  gossipFanuot: 3\n')).toBe(
     '3:17: config.gossipFanuot: did you mean `gossipFanout`?',

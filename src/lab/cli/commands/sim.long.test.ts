@@ -187,7 +187,7 @@ test.each([
   ['nodes: 5\nnetwork:\n\tloss: 0', 'not with tabs'],
   ['```yaml\nnodes: 5\n```', 'Markdown'],
   ['{ nodes: 3, config: { helpers: "17" } }', 'expected 0 to 16, not 17'],
-  ['title: a: b', 'in quotes'],
+  ['title: a: b', 'quote values'],
   ['{ nodes: 3, design: redis, config: { cluster-node-timeout: 5 } }', 'mean `nodeTimeoutMs`'],
 ])('the error for %j says what to do', async (content, advice) => {
   expect((await hearsay('sim', 'run', scratch()('a.yaml', content))).error).toContain(advice);
@@ -197,7 +197,7 @@ test.each(['converge', 'detect'])('%s refuses a run beyond the heap at once', as
   vi.stubEnv('HEARSAY_LAB_MEMORY_MB', '10000000');
   onTestFinished(() => void vi.unstubAllEnvs());
   const { error } = await hearsay('sim', name, '--design', 'redis', '--nodes', '10000');
-  expect(error).toMatch(/needs \d+\.\d GB .* Node.js allows/);
+  expect(error).toMatch(/needs \d+\.\d GB .* Node.js only allows/);
 });
 
 test.each(['sync --facts 200', 'rumor --references --runs 2', 'quorum --runs 1'])(

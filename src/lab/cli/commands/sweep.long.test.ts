@@ -171,7 +171,7 @@ test('violated checks are named, and fail a complete sweep', async () => {
 
 test.each([
   ['nodes=2', /nodes=2: .*n2/],
-  ['probeIntervalMs=500', /probeTimeoutMs: 500 .*probeIntervalMs, 500/],
+  ['probeIntervalMs=500', /probeTimeoutMs: 500 .*probeIntervalMs \(500\)/],
   ['nodes+loss=4', /nodes\+loss=4: .*1\+2/],
   ['nodes', /name and values/],
   ['probeIntervalMs=1', /probeIntervalMs=1: /],

@@ -25,32 +25,33 @@ const ENTRIES: Readonly<Record<string, string>> = {
   // A user's file:
   'rename the file to end in .mjs': '请把扩展名改为 .mjs',
   'save it as UTF-8 text': '请保存为 UTF-8 编码',
-  'type {0} as ASCII punctuation': '请把 {0} 改成英文半角符号',
+  'replace {0} with its ASCII equivalent': '请把 {0} 改成英文半角符号',
   'write `export default`, not `module.exports`': '请用 `export default`，而不是 `module.exports`',
   '{0} would invalidate the run: use {1}': '{0} 会让模拟失真：请改用 {1}',
   'declare all variables inside the exported function': '请把所有变量都声明在导出的函数里',
   '"{0}" is {1}: return finite numbers': '“{0}”是 {1}：请返回有限的数值',
-  'check() remembers other runs: reset its variables in round 0':
+  'check() keeps state between runs: reset its variables in round 0':
     'check() 受到了其他运行的影响：请在第 0 轮重置它的变量',
-  'it remembers an earlier run: reset its variables in round 0':
+  'it keeps state from an earlier run: reset its variables in round 0':
     '它受到了之前运行的影响：请在第 0 轮重置它的变量',
-  'its result is of type {0}: return true or false': '返回值的类型是 {0}：请返回 true 或 false',
+  'it returned a value of type {0}: return true or false':
+    '返回值的类型是 {0}：请返回 true 或 false',
   'it returned a promise: do not use async': '它返回了 Promise：请不要使用 async',
-  'to say when it has converged, return state() and add {0}':
+  'to define when it has converged, return state() and add {0}':
     '要说明何时算收敛，请返回 state() 并添加 {0}',
   'done(world) needs an agent that returns state()': 'done(world) 需要 agent 返回 state()',
-  'the model has none: use --engine packets, with up to {0} nodes':
+  'not supported by the model engine: use --engine packets (up to {0} nodes)':
     '模型不考虑延迟：请用 --engine packets，最多 {0} 个节点',
   'Pass one file or example at a time.': '一次只能指定一个文件或示例。',
   'Expected a file such as ./agent.mjs.': '请给出文件，例如 ./agent.mjs。',
-  'it changed while the command was running': '文件在两次运行之间被修改了',
+  'the file changed while the command was running': '文件在两次运行之间被修改了',
   'return the same keys every round': '每轮必须返回相同的键',
   'it modifies its input, which is read-only: copy it first, as in {0}':
     '它修改了只读的输入：请先复制，例如 {0}',
   'unknown fault "{0}"; did you mean {1}?': '没有故障“{0}”，是想用 {1} 吗？',
   'unknown fault "{0}"; choose from {1}': '没有故障“{0}”，可选值：{1}',
   'the topology is disconnected: no path from {0} to {1}': '拓扑不连通：{0} 到 {1} 没有路径',
-  'its columns are ambiguous: name them all, with source and target for the nodes':
+  'ambiguous columns: name them all, and call the node columns source and target':
     '无法确定哪两列是节点：请给每一列加上表头，并把节点列命名为 source 和 target',
   'write one pair of nodes per line, such as {0}': '请每行写一对节点，例如 {0}',
   "'{0}' is invalid. <1>": "不能是 '{0}'。<1>",
@@ -59,8 +60,11 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'Choose from {0}.': '可选值：{0}。',
   'Expected one of {0}.': '可选值：{0}。',
   'Use {0}.': '请用 {0}。',
-  'Expected a whole number, {0} to {1}.': '请给出 {0} 到 {1} 的整数。',
-  'Expected a number, {0} to {1}.': '请给出 {0} 到 {1} 的数。',
+  'Expected a number from {0} to {1}.': '请给出 {0} 到 {1} 的数。',
+  'expected a whole number of at least {0}, not {1}': '应为不小于 {0} 的整数，而不是 {1}',
+  'there is no node named {0}': '没有节点 {0}',
+  "design {0} can't be searched: choose one of {1}": '无法搜索协议 {0}，可选值：{1}',
+  'Expected a whole number from {0} to {1}.': '请给出 {0} 到 {1} 的整数。',
   'expected 1 to {0} for {1} with {2} nodes': '{2} 个节点的 {1} 应为 1 到 {0}',
   '{0} only applies to {1} and {2}': '{0} 只适用于 {1} 和 {2}',
   '{0} has no effect with {1}': '使用 {1} 时，{0} 不起作用',
@@ -68,82 +72,89 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'Expected at least 0 and less than 1, such as {0} or {1}.':
     '请给出不小于 0 且小于 1 的比例，例如 {0} 或 {1}。',
   'Expected a duration such as {0} or {1}.': '请给出时间，例如 {0} 或 {1}。',
-  'Expected rounds such as {0}, from 0 to {1}.': '请给出 0 到 {1} 的轮数，例如 {0}。',
+  'Expected a range of rounds between 0 and {0}, such as {1}.':
+    '请给出 0 到 {0} 的轮数，例如 {1}。',
   'Expected a name and values, such as {0}.': '请给出名称和取值，例如 {0}。',
   'Expected a shard such as 3/8.': '请指明是第几份，例如 3/8。',
   'expected at least {0}, such as {1}': '至少为 {0}，例如 {1}',
   'expected a duration from {0} to {1}': '应在 {0} 到 {1} 之间',
-  'expected more than {0}, {1}': '应大于 {0}（{1}）',
+  'must be longer than {0} ({1})': '应大于 {0}（{1}）',
   'expected 0 to {0}: one of the {1} nodes must survive': '应为 0 到 {0}：{1} 个节点中须有一个存活',
-  'expected at most {0}, twice the number of --facts': '最多为 {0}，即 --facts 的两倍',
+  'expected at most {0}, which is twice --facts': '最多为 {0}，即 --facts 的两倍',
   'expected values such as {0}': '取值应形如 {0}',
   '{0} ms is less than four round trips of {1} ms: allow more time, such as 5s':
     '{0} 毫秒不足四次往返（每次 {1} 毫秒）：请放宽，例如 5s',
   '{0} needs a value, such as {1}': '{0} 需要一个值，例如 {1}',
-  '{0} needs the design hearsay': '{0} 需要 hearsay 协议',
-  '{0} needs the design hearsay and at least {1} nodes': '{0} 需要 hearsay 协议和至少 {1} 个节点',
+  '{0} requires the hearsay design': '{0} 需要 hearsay 协议',
+  '{0} requires the hearsay design and at least {1} nodes':
+    '{0} 需要 hearsay 协议和至少 {1} 个节点',
   '{0} does not support {1}, only {2} and {3}': '{0} 不支持 {1}，只支持 {2} 和 {3}',
   '{0} does not support {1}, only {2}': '{0} 不支持 {1}，只支持 {2}',
-  'it always runs the heartbeat design: leave out --design':
+  'always uses the heartbeat design, so omit --design':
     '它固定使用 heartbeat 协议：请去掉 --design',
-  'the file lists its nodes by name: change it there': '文件按名称列出了节点：请在文件中修改',
-  'the nodes published {0} events, so there is no number {1}':
+  'the file lists its nodes by name, so edit the file instead':
+    '文件按名称列出了节点：请在文件中修改',
+  'the nodes published {0} events, so there is no event {1}':
     '节点共发布了 {0} 个事件，没有第 {1} 个',
   '{0} has no member lists': '{0} 的节点没有成员列表',
   '{0} settings with {1} seeds exceed the limit of {2} runs':
     '{0} 组设置乘 {1} 个随机种子，超过了 {2} 次运行',
-  'this run needs {0} of memory, the limit is {1}: use a smaller size, or set {2}':
+  'this run needs {0} of memory, but the limit is {1}: reduce its size or set {2}':
     '这次运行需要 {0} 内存，但上限为 {1}：请缩小规模，或设置 {2}',
-  'expected megabytes, such as {0}': '请给出以 MB 为单位的整数，例如 {0}',
-  'this run needs {0} of memory, Node.js allows {1}: set {2}':
+  'expected a number of megabytes, such as {0}': '请给出以 MB 为单位的整数，例如 {0}',
+  'this run needs {0} of memory, but Node.js only allows {1}: set {2}':
     '这次运行需要 {0} 内存，但 Node.js 只允许 {1}：请设置 {2}',
 
   // Lists and settings of experiments:
   'Commas separate values: write {0}.': '逗号用于分隔取值：请写 {0}。',
   'Write a range as {0}, or with a step as {1}.': '范围请写成 {0}，带步长时写成 {1}。',
   '<0> (See {1})': '<0>（参见 {1}）',
-  'this needs a scenario such as {0}. Without one, try {1}':
+  'pass a scenario file such as {0}. Without one, try {1}':
     '需要场景文件，例如 {0}。不用文件时可以试试 {1}',
-  '{0} is a list of two sizes. For one, write {1}': '{0} 表示两种规模。如果只要一种，请写 {1}',
+  '{0} is read as two sizes. For a single size, write {1}':
+    '{0} 表示两种规模。如果只要一种，请写 {1}',
   'The range is backwards: write {0}.': '范围写反了：请写成 {0}。',
   'Add a step that fits the range, as in {0} or {1}.': '请加上合适的步长，例如 {0} 或 {1}。',
-  'A range can have {0} values: use a list, or a step as in {1}.':
+  'A range is limited to {0} values: use a list or a step, as in {1}.':
     '范围最多包含 {0} 个值：请改用列表，或加上步长，例如 {1}。',
-  'the lists make {0} combinations, and the limit is {1}': '这些列表共有 {0} 种组合，上限为 {1}',
+  'these lists produce {0} combinations, but the limit is {1}':
+    '这些列表共有 {0} 种组合，上限为 {1}',
   '{0} has no such setting: use --set, as in {1}': '{0} 没有此设置：请用 --set，例如 {1}',
   '{0} has no such setting: {1} lists the options for {2}':
     '{0} 没有此设置：{1} 列出了可用于 {2} 的选项',
-  'only the heartbeat design has a model': '只有 heartbeat 协议有模型',
-  'more than {0} need {1}': '超过 {0} 个节点需要 {1}',
+  'the model engine only supports the heartbeat design': '只有 heartbeat 协议有模型',
+  'for more than {0}, use {1}': '超过 {0} 个节点需要 {1}',
   'ignored, because it is fixed in {0}': '已忽略：{0} 的扇出是固定的',
-  'ignored, because only heartbeat has modes': '已忽略：只有 heartbeat 区分模式',
+  'ignored, because only the heartbeat design has modes': '已忽略：只有 heartbeat 区分模式',
   'ignored, because this stop rule has no parameter': '已忽略：此停止规则没有参数',
   'with only 1, most large networks split into islands that never converge: use 2':
     '只有 1 个时，大型网络多半会分成互不相识的孤岛，永远无法收敛：请用 2',
 
   // Files:
   '{0} already uses stdout': '{0} 已占用标准输出',
-  'use a file, or --json for stdout': '请指定文件；要写到标准输出请用 --json',
+  'pass a file name, or use --json to write to stdout': '请指定文件；要写到标准输出请用 --json',
   '{0} cannot be read: ENOENT{1}': '文件 {0} 不存在',
   '{0} cannot be read: {1}: {2}': '无法读取 {0}（{1}）',
   "ENOENT: no such file or directory, open '{0}'": '文件 {0} 不存在',
-  'there is no folder {0}': '文件夹 {0} 不存在',
+  'the folder {0} does not exist': '文件夹 {0} 不存在',
   '{0} would be overwritten: choose another name': '{0} 会被覆盖：请换一个名称',
   'the file name must end in {0} or {1}': '文件名应以 {0} 或 {1} 结尾',
   'the file name must end in {0}': '文件名应以 {0} 结尾',
-  'PNG needs another package: {0}, or write an .svg file': 'PNG 需要另装一个包：{0}；也可改用 .svg',
-  'no installed font has Chinese characters: install one, write .svg, or add --lang en':
+  'PNG needs an extra package: run {0}, or use an .svg file':
+    'PNG 需要另装一个包：{0}；也可改用 .svg',
+  'no Chinese font is installed: install one, use an .svg file, or add --lang en':
     '没有找到中文字体：请安装一种，或改用 .svg，或加上 --lang en',
   '{0} exists: continue it with --resume, or delete it': '{0} 已存在：请用 --resume 继续，或删除它',
   'needs --out': '需要同时给出 --out',
-  '{0} has results of another sweep: use the same settings':
+  '{0} contains results from another sweep: use the same settings':
     '{0} 中是另一次参数扫描的结果：请使用相同的设置',
-  'belongs to another sweep': '属于另一次参数扫描',
-  'is not a result of {0}': '不是 {0} 的结果',
-  'no results yet': '还没有结果',
+  'this line belongs to another sweep': '属于另一次参数扫描',
+  'this line was not written by {0}': '不是 {0} 的结果',
+  'they contain no results yet': '还没有结果',
+  'unknown experiment {0}': '没有实验 {0}',
 
   // Syntax of scenarios:
-  'this is not YAML or JSON: check indentation, commas, colons and brackets here':
+  'this is not valid YAML or JSON: check indentation, commas, colons and brackets here':
     '这不是 YAML 或 JSON：请检查此处的缩进、逗号、冒号和括号',
   'this character is not valid UTF-8 (it may be Latin-1): save the file as UTF-8':
     '此字符不是 UTF-8 编码：请将文件另存为 UTF-8',
@@ -153,7 +164,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'indent this line like the others in its list or object': '此行的缩进应与同级各行一致',
   'indent with spaces, not with tabs': '请用空格缩进，不要用制表符',
   'put this value in quotes': '请给这个值加上引号',
-  'check the indentation of the next line, or put a value with ": " in quotes':
+  'check the indentation of the next line, or quote values that contain ": "':
     '请检查下一行的缩进，或给含有 ": " 的值加上引号',
   'this key appears twice: keys must be unique': '此名称出现了两次：键不能重复',
   'expected options, each as `name: value`': '每个选项应写成 `名称: 值`，使用半角冒号',
@@ -165,19 +176,18 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'write `{0}`': '请写成 `{0}`',
   'unknown field {0}: <1>': '没有字段 {0}：<1>',
   'unknown {0}: <1>': '无法识别 {0}：<1>',
-  'no design {0}; <1>': '没有协议 {0}；<1>',
-  'no command {0}: <1>': '没有命令 {0}：<1>',
+  'there is no design {0}: <1>': '没有协议 {0}：<1>',
+  'there is no command {0}: <1>': '没有命令 {0}：<1>',
   'there is no node {0}: <1>': '没有节点 {0}：<1>',
-  'there is no {0}: use {1}': '没有 {0}：请用 {1}',
+  '{0} is not a file: use {1}': '没有 {0}：请用 {1}',
   'there is no {0}': '没有 {0}',
   'this design has no such option: see {0}': '此协议没有这个选项：参见 {0}',
   'did you mean {0}?': '是想用 {0} 吗？',
   'choose one of {0}': '可选值：{0}',
-  'there are {0}, from {1} to {2}': '共有 {0} 个，从 {1} 到 {2}',
-  'there are {0}': '可选值：{0}',
+  'the nodes are {0} to {1} ({2} in total)': '共有 {2} 个，从 {0} 到 {1}',
   '{0} already exists': '{0} 已存在',
-  '{0} is more than the {1} nodes': '{0} 超过了节点数 {1}',
-  'the run ends earlier, at {0} ms: see {1}': '运行在此之前（{0} 毫秒）就已结束：参见 {1}',
+  '{0} exceeds the cluster size of {1} nodes': '{0} 超过了节点数 {1}',
+  'this is after the run ends at {0} ms: raise {1}': '运行在此之前（{0} 毫秒）就已结束：请增大 {1}',
   'set both {0} and {1}, or neither of them': '{0} 和 {1} 须同时给出，或都不给出',
   'expected <0>, not nothing': '缺少此项，应为<0>',
   'expected <0>, not {1}': '应为<0>，而不是 {1}',
@@ -187,7 +197,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'milliseconds from {0}, or a time such as 5s': '不小于 {0} 的毫秒数，或 5s 这样的时间',
   '<0> from {1} to {2}': ' {1} 到 {2} 的<0>',
   '<0> from {1}': '不小于 {1} 的<0>',
-  '{0} must be below {1}, {2}': '{0} 应小于 {1}（{2}）',
+  '{0} must be less than {1} ({2})': '{0} 应小于 {1}（{2}）',
   'at most {0} nodes': '最多 {0} 个节点',
   'at most {0}': '不超过 {0} 的值',
   'one of {0}': ' {0} 之一',
