@@ -73,7 +73,7 @@ export class KeyvStore {
     this.#namespace = namespace;
   }
 
-  /** Resolves to the value of a key from this or another process, or to undefined. */
+  /** Resolves to a key's value, whichever process holds it, or to undefined if there is none. */
   async get<Value>(key: string): Promise<Value | undefined> {
     // Only a caller that takes this store for a Keyv gives options.
     if (arguments.length > 1) this.#warn('bare', 'give cache-manager `new Keyv({ store })`');
@@ -155,7 +155,7 @@ export class KeyvStore {
     const text = `no member uses ${optionOf(this.#namespace)}, so their entries are not visible`;
     this.#warn(
       'namespace',
-      `${text}: create its Keyv with ${used.slice(0, 5).map(optionOf).join(' or ')}`,
+      `${text}: create this script's Keyv with ${used.slice(0, 5).map(optionOf).join(' or ')}`,
     );
   }
 

@@ -376,7 +376,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Sends a message to one member, which may be this node, and resolves to its handler's result.
-   * Each message is handled at most once, and handlers start in the order the messages were sent.
+   * Each message is handled at most once. Handlers start in the order this node sent the messages.
    *
    * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, MEMBER_LEAVING, SEND_TIMEOUT, NO_HANDLER,
    * HANDLER_FAILED, MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION, NOT_PERMITTED or

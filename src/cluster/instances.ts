@@ -85,7 +85,7 @@ export class Instances implements FeatureNode {
     };
     const { onListenerError } = options;
     const logError = (text: string, count: number, isFirst: boolean): void => {
-      logger.error(count === 1 ? text : `${text} (${count} times)`);
+      logger.error(count === 1 ? text : `${count} times: ${text}`);
       if (isFirst && logger === SILENT && onListenerError === undefined)
         this.#warnings.showOnce(text);
     };

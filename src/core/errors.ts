@@ -24,7 +24,8 @@ export const ERROR_CODES = {
   PORT_IN_USE: 'Another process is listening on this address.',
   ADDRESS_UNAVAILABLE:
     'This machine does not have the bind address, or the advertised name does not resolve.',
-  NOT_LOOPBACK: 'Listening on a non-loopback address requires a secret, unless you set `insecure`.',
+  NOT_LOOPBACK:
+    'Listening on a non-loopback address requires a secret (for HTTP, tokens and TLS) or `insecure`.',
   FOLDER_UNUSABLE: 'The folder used for local discovery is unusable. Set HEARSAY_HOME.',
   NO_SECRET: 'A cluster that spans machines needs a secret. Set HEARSAY_SECRET.',
   NO_DISCOVERY: 'Replica discovery is not configured. Set HEARSAY_REFEREE or HEARSAY_JOIN.',
@@ -68,7 +69,8 @@ export const ERROR_CODES = {
   NO_HANDLER: 'The receiver has no handler for messages with this name.',
   HANDLER_FAILED: 'A message handler threw an error.',
   SEND_TIMEOUT: 'No reply to a message arrived in time. Its handler may have run.',
-  MESSAGES_MISSED: 'This socket.io server was disconnected for too long and has missed messages.',
+  MESSAGES_MISSED:
+    'This socket.io server was too slow or unreachable for too long, and missed messages.',
   WRITE_TIMEOUT:
     'A write was not confirmed in time by the disk or by enough members. It is not rolled back.',
   VOTERS_DIFFER: 'Two `runOnce` calls in this cluster have different voter lists.',

@@ -196,7 +196,8 @@ export class HearsayClient {
    * Starts encrypting with this key. Rejects with BAD_KEY if the key is unknown, or another member
    * doesn't have it.
    *
-   * @param force skips checking the other members. Default: true only over the control socket
+   * @param force skips checking the other members. Default: true over the control socket, false
+   *   over HTTP
    */
   async useKey(fingerprint: string, force?: boolean): Promise<KeyChanged> {
     return this.#changeKey('/v1/keys/use', fingerprint, force);
@@ -206,7 +207,8 @@ export class HearsayClient {
    * Removes a key. Rejects with BAD_KEY if the key is unknown, or the agent or another member
    * still encrypts with it.
    *
-   * @param force skips checking the other members. Default: true only over the control socket
+   * @param force skips checking the other members. Default: true over the control socket, false
+   *   over HTTP
    */
   async removeKey(fingerprint: string, force?: boolean): Promise<KeyChanged> {
     return this.#changeKey('/v1/keys/remove', fingerprint, force);

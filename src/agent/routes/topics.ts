@@ -58,7 +58,7 @@ export const topicRoutes = [
       if (traced !== undefined) return cluster.trace(traced);
       throw new HearsayError(
         'NO_SUCH_TRACE',
-        'no matching traced event has reached this node recently: set `trace` to publish one',
+        'no matching traced event has reached this node recently: publish one with `trace` on',
       );
     },
   }),

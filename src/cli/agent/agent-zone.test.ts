@@ -46,7 +46,11 @@ test.each([
   ['', ['--zone', 'a', '--tag', 'zone=b'], /^--zone: the zone is a, but --tag says b/],
   ['zone: a\ntags: { zone: b }', [], /^file:2:7: zone: the zone is a, but tags.zone says b/],
   ['zone: a', ['--tag', 'zone=b'], /^zone b; --tag overrides zone in the file/],
-  ['zone: a\ntuning: { zones: false }', [], /^file:2:7: zone: tuning.zones is false/],
+  [
+    'zone: a\ntuning: { zones: false }',
+    [],
+    /^file:2:7: zone: cannot be set while tuning.zones is false/,
+  ],
   ['tuning: { zones: false }', ['--zone', 'a'], /^zone a; --zone overrides tuning.zones/],
   ['tuning: { zones: true }', [], /^file:2:18: tuning.zones: this node has no zone/],
   ['tuning: { zoneRelays: 3 }', [], /^file:2:23: zoneRelays: requires zones/],

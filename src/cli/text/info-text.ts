@@ -125,7 +125,7 @@ const USED_STATES = ['blocked', 'ready'];
 const NONE = 'none';
 const QUALITY_TEXTS = {
   sound: 'sound',
-  unsound: 'UNSOUND: owns no hash ring keys unless no member is sound',
+  unsound: 'UNSOUND: owns keys in a hash ring only if it has no sound member',
 };
 const LATE_TEXT = 'by more than 20 ms: this process was paused or short of CPU';
 

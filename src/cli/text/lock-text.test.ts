@@ -36,7 +36,7 @@ test('each blocker is named once, up to a limit', () => {
 
 test('a referee is named in each state', () => {
   for (const state of ['ready', 'blocked'] as const) {
-    expect(linesOf({ ...NOTHING, state, referee: true })[1]).toMatch(/^referee +decides/);
+    expect(linesOf({ ...NOTHING, state, referee: true })[1]).toMatch(/^referee +chooses/);
     expect(linesOf({ ...NOTHING, state })).toHaveLength(1);
   }
 });

@@ -126,8 +126,8 @@ export interface Closed {
   /** The error, if the reason is `failed`. */
   readonly error?: unknown;
   /**
-   * Events and writes from this node that no other member received in time. When the last member
-   * leaves, anything saved in its data directory is excluded.
+   * Events and writes from this node that no other member received in time. If this node is the
+   * last to leave, anything saved in its data directory counts as delivered.
    */
   readonly undelivered?: Undelivered;
 }

@@ -45,7 +45,7 @@ export interface ReceivedMessage<T = Content | undefined> {
   readonly payload: T;
   /** Name of the member that sent the message. */
   readonly from: string;
-  /** Time remaining until the deadline when the message arrived, in ms. */
+  /** How long the message had left before its deadline, in ms, measured on arrival. */
   readonly leftMs: number;
 }
 
@@ -126,7 +126,7 @@ export class SendApi {
       throw new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
     }
     if (outcome === 'no-handler' && equalBytes(value, FORBIDDEN)) {
-      const text = `send "${name}" to ${to}: the receiver does not allow this node's role`;
+      const text = `send "${name}" to ${to}: the receiver forbids it for this node's role`;
       throw new HearsayError('NOT_PERMITTED', `${text}: check that the trust files match`);
     }
     const unknown = 'the handler may have run';

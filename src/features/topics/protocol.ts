@@ -402,7 +402,7 @@ export class TopicFeature implements Feature {
       throw new UsageError(
         'EVENT_TOO_LARGE',
         `the event is ${bytes} bytes, but member ${name} accepts at most ${bytesMax}: ` +
-          'turn on `tuning.channels` on that member',
+          'turn on `tuning.channels` on both that member and this node',
       );
     }
   }

@@ -106,7 +106,7 @@ test.for([
   [{ design: 'a.mjs' }, 'import * as design'],
   [{ topology: 'star' }, 'topology'],
   [{ topology: [[0, 2]], nodes: 3 }, 'no path from n0 to n1'],
-  [{ topology: [[0, 2]] }, 'link 3 nodes, but the run has 2'],
+  [{ topology: [[0, 2]] }, 'connect 3 nodes, but the run has 2'],
   [{ topology: 'line', options: { peers: 1 } }, 'only one of them'],
   [{ rate: 1e6 }, 'the limit is 10000'],
   [{ timeline: [{ atMs: 0, type: 'tcp-port', node: 'n0', is: 'drops' }] }, 'no effect'],

@@ -83,7 +83,7 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
   }
   if (platform !== undefined) {
     if (name !== undefined)
-      return { ...network, seeds: [name], why: `it runs on ${platform.name}` };
+      return { ...network, seeds: [name], why: `the platform is ${platform.name}` };
     throw new UsageError(
       'NO_DISCOVERY',
       `on ${platform.name} this process cannot find its replicas: set HEARSAY_SECRET, and ` +

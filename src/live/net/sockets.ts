@@ -233,8 +233,8 @@ function bindError(error: unknown, { ip, port }: Bind, platform: NodeJS.Platform
     case 'ENOTFOUND':
       return new HearsayError(
         'ADDRESS_UNAVAILABLE',
-        `this machine does not have the address ${ip}: bind to one of its own, or bind to ` +
-          '0.0.0.0 and advertise this one',
+        `this machine does not have the address ${ip}: bind to a local one, or bind to ` +
+          `0.0.0.0 and advertise ${ip}`,
         { cause: error },
       );
     case 'EACCES':

@@ -99,7 +99,7 @@ const OPTIONS = {
   valueBytesMax: { lan: 16 * 2 ** 20, range: [1, 64 * 2 ** 20] },
   /** Maximum total size of the large values on this node, in bytes. */
   valuesBytesMax: { lan: 256 * 2 ** 20, range: [0, 2 ** 32] },
-  /** Maximum memory for retained events, in bytes. Capped at 1/12 of the container's memory. */
+  /** Maximum bytes of retained events. The default is capped at 1/12 of the container's memory. */
   eventBytesMax: { lan: 160 * 2 ** 20, range: [0, 2 ** 32] },
 
   /** Raises the probe interval and timeout while this node is missing replies (Lifeguard). */
@@ -128,7 +128,7 @@ const OPTIONS = {
   channels: { lan: true },
   /** Minimum cluster size at which infrequent events use a fan-out tree instead of flooding. */
   fanOutMembersMin: { lan: 128, range: [2, 1_000_000] },
-  /** How many members must agree to declare one dead, or all of them in a smaller cluster. */
+  /** How many members must agree to declare one dead, capped at the number of unsuspected ones. */
   accusers: { lan: 1, range: [1, 16] },
 } satisfies Record<string, OptionValues>;
 

@@ -65,7 +65,7 @@ test.each([
   [{ writes: ['jobs/*'] }, 'did you mean `write`?'],
   [{ write: '*/jobs' }, '* is only allowed at the end'],
   ['root', 'choose one of admin, member, reader'],
-  [null, 'expected an object'],
+  [null, 'expected an options object'],
 ])('the role %j is refused, and the name stays free', (identity, text) => {
   const world = new World();
   expect(() => world.start('a', () => {}, { identity } as StartOptions)).toThrow(

@@ -56,9 +56,9 @@ export interface MemberGroup {
   readonly count: number;
   /** Up to three names, most recent first. */
   readonly names: readonly string[];
-  /** Time since the group's first member was affected, in ms; null if any time is unknown. */
+  /** Time since the group's first member was affected, in ms; null unless known for all. */
   readonly firstAgoMs: number | null;
-  /** Time since the group's last member was affected, in ms; null if any time is unknown. */
+  /** Time since the group's last member was affected, in ms; null unless known for all. */
   readonly lastAgoMs: number | null;
   /** Up to three tags that are overrepresented in the group, most significant first. */
   readonly common: readonly CommonTag[];

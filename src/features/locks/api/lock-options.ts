@@ -47,7 +47,7 @@ export function sortedNames(given: Names): readonly string[] {
   for (const name of names) checkName('lock: name', name, LOCK_NAME_BYTES_MAX);
   const sorted = names.length === 1 ? [names[0]!] : [...new Set(names)].sort();
   if (sorted.length > 0 && sorted.length <= NAMES_MAX) return sorted;
-  throw badArgument('lock: names', `expected 1 to ${NAMES_MAX}`);
+  throw badArgument('lock: names', `expected 1 to ${NAMES_MAX} names`);
 }
 
 export function checkOptions(options: LockOptions): void {

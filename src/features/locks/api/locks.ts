@@ -222,7 +222,7 @@ export class LocksApi {
     return new Promise<T>((resolve, reject) => {
       cancel = node.platform.after(ms, () => {
         const text = `the lock ${call.label} was released after reaching \`holdMsMax\` (${ms} ms)`;
-        const error = new LockLostError(`${text}: find out why its work took so long`, undefined);
+        const error = new LockLostError(`${text}: find out why the work took so long`, undefined);
         node.calls.leases.overrun++;
         reject(error);
         call.abort(error);

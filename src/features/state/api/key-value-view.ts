@@ -89,7 +89,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     for (const { value } of this.#entries(prefix)) yield fromHeld(value) as T;
   }
 
-  /** Iterates over the keys that start with `prefix` and their values. */
+  /** Iterates over the entries whose keys start with `prefix`. */
   *entries<T = Content>(prefix = ''): Generator<[string, T]> {
     for (const { key, value } of this.#entries(prefix)) yield [key, fromHeld(value) as T];
   }

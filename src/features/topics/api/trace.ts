@@ -22,8 +22,8 @@ export interface TraceNode {
 /** The paths an event took to reach each member, returned by `cluster.trace`. */
 export interface Trace extends Traced {
   /**
-   * Roots of the delivery tree: the publisher or, if it didn't answer, the members it sent the
-   * event to.
+   * Roots of the delivery tree: the publisher or, if it didn't answer, the members that got the
+   * event directly from it.
    */
   readonly roots: readonly TraceNode[];
   /** Members that didn't answer, or no longer remember the event. */

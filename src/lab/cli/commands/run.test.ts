@@ -94,7 +94,9 @@ test('errors in a scenario have line and column', async () => {
   expect(await refusal('nodes: 5\nconfig:\n  gossipFanuot: 3\n')).toBe(
     '3:17: config.gossipFanuot: did you mean `gossipFanout`?',
   );
-  expect(await refusal('nodes: 5\nconfig:\n  gossipFanout: 6\n')).toMatch(/^3:17: .* the 5 nodes$/);
+  expect(await refusal('nodes: 5\nconfig:\n  gossipFanout: 6\n')).toMatch(
+    /^3:17: .* cluster size of 5 nodes$/,
+  );
   expect(await refusal('nodes: [{ name: a }]\n', '--nodes', '3')).toMatch(
     /^error: --nodes: the file /,
   );

@@ -96,7 +96,7 @@ async function searchEach(
 ): Promise<void> {
   checkOutputFlags(command, files);
   if (files.faults === APPLICATION && files.design !== 'hearsay') {
-    exitWithUsageError(command, '--design', '--faults application only works with hearsay');
+    exitWithUsageError(command, '--design', 'must be hearsay with --faults application');
   }
   const faults = faultsOf(command, String(files.faults));
   const hasSizes = (command.opts<{ nodes?: number[] }>().nodes?.length ?? 0) > 1;

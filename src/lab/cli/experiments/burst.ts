@@ -147,7 +147,7 @@ Examples:
     return { vconcat };
   },
   en: {
-    question: 'How soon do member lists agree after many simultaneous changes?',
+    question: 'How soon do member lists agree when many members change?',
     about: 'The time to agree is measured from the end of the change.',
     labels: {
       count: 'members changing',

@@ -225,9 +225,9 @@ export const english = {
     unanswered: (what: string, missing: number, all: number) =>
       `This did not happen in ${missing} of ${counted(all, 'run')}: "${what}".`,
     early: (first: string, formed?: string) =>
-      `The timeline starts at ${first}, but the cluster ` +
+      `A fault or command occurs at ${first}, but the cluster ` +
       (formed === undefined ? 'never formed. ' : `took ${formed} to form. `) +
-      'This skews the results. Delay the timeline, or look for false positives.',
+      'This skews the results. Schedule it later, or look for false positives.',
     explanation:
       '"known to 90 %" is the time until 90 % of the live nodes knew about a change, for the ' +
       'slowest such change in each run.',

@@ -97,7 +97,7 @@ export const chineseFinding: typeof englishFinding = {
 
 /** The name of a setting as a singular noun phrase. */
 function settingSubject(name: string): string {
-  if (name.includes(' ')) return `"${name}"`;
+  if (!/^[a-z]+$/.test(name)) return `"${name}"`;
   return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
 }
 

@@ -59,7 +59,7 @@ const VIOLATION_TEXTS: Readonly<Record<string, string>> = {
   'event-order': 'an event arrived twice, or was skipped with no gap reported',
   'lost-event': 'an event published after a join never arrived, and no gap was reported',
   synced: 'a process counted as synced before it had the map from an older process',
-  'stale-value': 'a process returned a cached value after it was invalidated',
+  'stale-value': 'a process returned a cached value after its invalidation had completed',
   'other-version': 'a process returned a value cached by another version',
   'no-hang': 'a process is still waiting after all faults have ended',
   [EXCEPTION]: 'the protocol threw an exception',

@@ -42,7 +42,7 @@ test('a fault before the nodes know each other has a warning', () => {
     const run = { ...crashRun(0), measures: { startKnown100Ms } };
     return earlyFaultText(crashAt(atMs), [run], SIM_TEXTS.en);
   };
-  expect(textOf(10, 400)).toMatch(/starts at 10 ms, .* took 400 ms to form\./);
+  expect(textOf(10, 400)).toMatch(/occurs at 10 ms, .* took 400 ms to form\./);
   expect(textOf(10, null)).toMatch(/the cluster never formed/);
   expect(textOf('10s', 400)).toBe('');
 });

@@ -10,7 +10,7 @@ test.each([
   [{ seeds: [] }, withCode('BAD_OPTION', /^seeds: /)],
   [{ advertise: '10.0.0.4:0' }, withCode('BAD_OPTION', /^advertise: .*:0$/)],
   [{ bind: 'localhost' }, withCode('BAD_OPTION', /^bind: .*localhost/)],
-  [{ key: 'c2hvcnQ=' }, withCode('BAD_SECRET', /^key: .*5 bytes/)],
+  [{ key: 'c2hvcnQ=' }, withCode('BAD_SECRET', /^key: .* bytes, not 5:/)],
   [{ key: `"${'k'.repeat(32)}"` }, withCode('BAD_OPTION', /^key(?!.*kkk)/)],
   [{ cluster: 'x'.repeat(256) }, withCode('BAD_OPTION', /^cluster: /)],
   [{ tag: {} }, withCode('BAD_OPTION', /`tag`.*`tags`/)],
