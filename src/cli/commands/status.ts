@@ -27,7 +27,7 @@ export function registerStatus(program: Command): void {
     .description('summarize what is wrong with the cluster, on one screen')
     .option(
       '--recent <time>',
-      'how long a failure affects the verdict (default: 15m)',
+      'how long a failure affects the verdict, in seconds or with a unit (default: 15m)',
       parseSeconds,
     )
     .option('--watch', 'keep updating until Ctrl-C')

@@ -47,8 +47,8 @@ export async function selectionHint(
   );
   if (socket === undefined && !existsSync(path)) {
     hints.push(
-      'a program that calls `joinCluster()` needs no agent: run `hearsay members` in its ' +
-        'folder while it is running',
+      'a program that calls `joinCluster()` needs no agent: start it, and run `hearsay members` ' +
+        'or `hearsay status` in its folder',
     );
   }
   return hints.join('; ');

@@ -44,7 +44,7 @@ test('members without tags', () => {
                    alive  suspect     dead
     all members        3        –        2
 
-    · History covers only the last 2 s, so a crash loop may not show yet."
+    · Crashes of members that came back are only known for the last 2 s."
   `);
 });
 

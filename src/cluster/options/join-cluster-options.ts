@@ -168,8 +168,9 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
    */
   readonly name?: string | undefined;
   /**
-   * Declares that all processes run on one machine or in one container, even if the platform could
-   * start replicas. Can't be combined with `name`. Default: HEARSAY_ONE_MACHINE.
+   * Declares that all processes run on one machine or in one container. Without it, a node in a
+   * container or on a hosting platform may ask you to set up discovery, because it could have
+   * replicas elsewhere. Can't be combined with `name`. Default: HEARSAY_ONE_MACHINE.
    */
   readonly oneMachine?: boolean | undefined;
   /**

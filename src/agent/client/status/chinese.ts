@@ -25,7 +25,7 @@ export const chinese: StatusTexts = {
     `${down > 0 ? `，其中 ${countText(down)} 个没有健康的实例` : ''}。`,
   earlier: (count, recentMs) => `${members(count)}已故障超过 ${time(recentMs)}，尚未恢复。`,
   oldAgent: '升级本代理后，才能看到丢失的服务实例和完整的故障时间。',
-  shortHistory: (ms) => `历史记录只涵盖最近 ${time(ms)}，反复崩溃可能还看不出来。`,
+  shortHistory: (ms) => `崩溃后又恢复的成员，只有最近 ${time(ms)} 的记录。`,
 };
 
 function which(group: MemberGroup): string {

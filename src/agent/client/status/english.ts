@@ -39,7 +39,7 @@ export const english = {
     `${counted(count, 'member')} failed more than ${time(recentMs)} ago and didn't come back.`,
   oldAgent: 'Upgrade this agent to see lost service instances and all failure times.',
   shortHistory: (ms: number): string =>
-    `History covers only the last ${time(ms)}, so a crash loop may not show yet.`,
+    `Crashes of members that came back are only known for the last ${time(ms)}.`,
 };
 
 function which(group: MemberGroup): string {
