@@ -63,7 +63,12 @@ const SERF_ROWS = [
     en: 'both sides of a partition settle',
     zh: '分区两侧稳定下来',
   },
-  { line: /^merge: until/, unit: 's', en: 'the sides merge again', zh: '两侧重新合并' },
+  {
+    line: /^merge: until/,
+    unit: 's',
+    en: 'the sides merge again, to the last agent',
+    zh: '两侧完全合并',
+  },
   { line: /^merge: 99%/, unit: 's', en: '99% of that merge is done', zh: '合并完成 99%' },
   {
     line: /^start: until/,
@@ -78,6 +83,7 @@ const SERF_ROWS = [
     en: 'idle traffic per agent',
     zh: '每个 agent 的空闲流量',
   },
+  { line: /^idle: CPU/, unit: 'ms/s', en: 'idle CPU time, all agents', zh: '空闲时的 CPU 总时间' },
   { line: /^idle: memory/, unit: 'MB', en: 'memory per agent', zh: '每个 agent 的内存' },
 ];
 
