@@ -22,6 +22,12 @@ test('lines break at spaces and around ideographs, not before a closing mark', (
   expect(wrap('端口已关闭：ash、yew。', 12)).toEqual(['端口已关闭：', 'ash、yew。']);
   expect(wrap('指控者 yew、oak', 10)).toEqual(['指控者', 'yew、oak']);
   expect(wrap('unbreakable', 4)).toEqual(['unbreakable']);
+  expect(wrap('in 618 ms–1.4 s, or 2 seconds', 11)).toEqual([
+    'in',
+    '618 ms–1.4 s,',
+    'or 2',
+    'seconds',
+  ]);
   expect(wrap('', 4)).toEqual(['']);
 });
 

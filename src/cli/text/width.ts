@@ -75,7 +75,14 @@ export function wrap(text: string, columns: number): string[] {
   return lines;
 }
 
-const WORD = /\s+|(?:[^\s\u2E80-\uFFE6]+|[\u2E80-\uFFE6])[、。，：；）]*\s*/gu;
+const IDEOGRAPHS = String.raw`\u2E80-\uFFE6`;
+const TOKEN = String.raw`[^\s${IDEOGRAPHS}]+`;
+/** The space in `1.4 s`, where a line must not break. */
+const UNIT_SPACE = String.raw`(?<=\d) (?=%|(?:m?s|min|[kMG]?B)\b)`;
+const WORD = new RegExp(
+  String.raw`\s+|(?:${TOKEN}(?:${UNIT_SPACE}${TOKEN})*|[${IDEOGRAPHS}])[、。，：；）]*\s*`,
+  'gu',
+);
 
 /** Width of the widest text. Unlike `Math.max(...)`, it takes any number of them. */
 export function widestOf(texts: readonly string[]): number {
