@@ -98,7 +98,7 @@ test.for([
   ['feedback', 'is still spreading', 'misses + 1', '1'],
   ['flood', 'but missing', 'peer !== from', 'peer > node.name'],
   ['hierarchy', 'but missing', "sendRecords(from, 'reply')", ''],
-  ['swim', 'is running, but', 'incarnation + 1', 'incarnation'],
+  ['swim', 'runs, but', 'incarnation + 1', 'incarnation'],
 ] as const)('a bug planted in %s is reported as "%s"', async ([name, message, ...edit]) => {
   const { violations } = await search({ design: await example(name, edit), seeds: 60 });
   expect(violations[0]?.message).toContain(message);

@@ -49,15 +49,14 @@ const en = {
   lost: (from: string, to: string, seconds: number): string =>
     `${from} sent its last message to ${to} at ${seconds} s, and that one was lost.`,
   flaws: {
-    ghost: ({ key, node, value }: Flaw): string =>
-      `${key} is down, but ${node} lists it as ${value}`,
+    ghost: ({ key, node, value }: Flaw): string => `${node} lists the stopped ${key} as ${value}`,
     missing: ({ key, node, value }: Flaw): string =>
-      `${key} is running, but ${node} ${value ? `lists it as ${value}` : 'does not list it'}`,
+      `${key} runs, but ${node} ${value ? `lists it as ${value}` : 'does not list it'}`,
     different: ({ key, node, other, otherValue, value }: Flaw): string =>
       `${key} is ${short(otherValue!)} at ${other}, but ${short(value ?? 'missing')} at ${node}`,
     lost: ({ key, node }: Flaw): string => `no node has ${key}, which ${node} wrote`,
     stale: ({ key, node, value }: Flaw): string =>
-      `all nodes have the old value ${short(value!)} for ${key}, which ${node} had overwritten`,
+      `all nodes have the old ${short(value!)} for ${key}, which ${node} had overwritten`,
     unwritten: ({ key, value }: Flaw): string =>
       `all nodes have ${short(value!)} for ${key}, which nobody wrote`,
   },
