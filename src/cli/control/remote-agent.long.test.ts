@@ -33,7 +33,7 @@ test('--agent with a token and the authority of the certificate', async (context
   expect(program.run(['info', '--agent', plain]).error).toMatch(/TLS.* https:/);
   const args = ['tags', 'x=1', '--agent', http, '--ca', certFile];
   expect(program.run(args, { env: { HEARSAY_TOKEN: TOKEN } }).error).toMatch(
-    /role write, not read/,
+    /the write role, but the token has the read role/,
   );
   const { http: open } = (await program.agent('b', ['--http', '0'])) as unknown as { http: string };
   const wrong = program.run(['info', '--agent', open.replace('http:', 'https:')]);

@@ -133,7 +133,7 @@ tls-key-file ${keyFile}\ntls-ca-cert-file ${certFile}\n`;
   expect(await errorOf({ nodes, tls: true })).toContain('`tls.ca`');
   expect(await errorOf({ nodes, tls: { ca: cert } })).toContain('pass a certificate');
   const otherName = { ...tls, servername: 'other' };
-  expect(await errorOf({ nodes, tls: otherName })).toContain('is for IP Address:127.0.0.1');
+  expect(await errorOf({ nodes, tls: otherName })).toContain('was issued for IP Address:127.0.0.1');
   const { members } = await observe({ nodes, tls });
   expect(members).toMatchObject([{ address: nodes, status: 'alive' }]);
 });

@@ -91,7 +91,7 @@ test.for(['blocks', 'throws'] as const)(
     if (kind === 'blocks') expect(protocol.events!.gaps).toBeGreaterThan(0);
     const lines = await linesOf(
       c,
-      kind === 'throws' ? /listener of topic ".+" threw/ : /missed events/,
+      kind === 'throws' ? /listener for topic ".+" threw/ : /missed events/,
     );
     expect(lines).toBeGreaterThan(0);
     expect(lines).toBeLessThanOrEqual(LINES_MAX);
