@@ -25,7 +25,7 @@ export const ERROR_CODES = {
   ADDRESS_UNAVAILABLE:
     'This machine does not have the bind address, or the advertised name does not resolve.',
   NOT_LOOPBACK:
-    'Listening on a non-loopback address requires a secret (for HTTP, tokens and TLS) or `insecure`.',
+    'A non-loopback address requires a secret (for HTTP, tokens and TLS) or `insecure`.',
   FOLDER_UNUSABLE: 'The folder used for local discovery is unusable. Set HEARSAY_HOME.',
   NO_SECRET: 'A cluster that spans machines needs a secret. Set HEARSAY_SECRET.',
   NO_DISCOVERY: 'Replica discovery is not configured. Set HEARSAY_REFEREE or HEARSAY_JOIN.',

@@ -109,7 +109,7 @@ export function entryProblem(entry: unknown): string | undefined {
     !Array.isArray(tags) &&
     Object.values(tags).every((tag) => typeof tag === 'string');
   if (!areTexts || JSON.stringify(tags).length > TAGS_LENGTH_MAX) {
-    return `tags: expected an object with string values, at most ${TAGS_LENGTH_MAX} characters as JSON`;
+    return `tags: expected an object of string values, up to ${TAGS_LENGTH_MAX} characters as JSON`;
   }
   if (!isBetween(weight, 0, Number.MAX_SAFE_INTEGER))
     return 'weight: expected a non-negative number';
