@@ -114,6 +114,6 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
       ],
     ],
     faults: ['clock'],
-    story: /(n\d).s clock jumped back.*\1 restarted.*\1 is running, but/s,
+    story: /(n\d).s clock jumped back.*\1 restarted.*\1 runs, but/s,
   },
 ];
