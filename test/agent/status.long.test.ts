@@ -3,15 +3,14 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
-import { RELEASES } from '../released/build.ts';
+import { RELEASE_0_5 } from '../released/build.ts';
 import { FLEETS } from '../support/crowd/fleets.ts';
 import { startCrowd } from '../support/crowd/start-crowd.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
 
 const program = new Program();
-const release = RELEASES.find(({ commit }) => commit.startsWith('06c9135b'))!;
-const released = new Program(() => (release.isIn() ? release.program() : ''));
+const released = new Program(() => (RELEASE_0_5.isIn() ? RELEASE_0_5.program() : ''));
 
 /** Doesn't block, so that the crowd keeps answering. */
 async function run(command: string, env = {}) {
@@ -74,7 +73,7 @@ test('a guest takes failure times from the tombstones', async (context) => {
 });
 
 test('the client summarizes for an agent running 0.5', async (context) => {
-  skipWithout(context, `the commit ${release.commit}`, () => release.isIn());
+  skipWithout(context, `the commit ${RELEASE_0_5.commit}`, () => RELEASE_0_5.isIn());
   const crowd = await startCrowd(context, 1000);
   const { socket } = await released.agent('ops', crowd.agentFlags);
   await FLEETS['lost-zone'].play(crowd);

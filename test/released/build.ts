@@ -77,12 +77,14 @@ export const RELEASE_0_3 = new Release('bf652ddb', BUNDLING);
 export const RELEASE_0_4 = new Release('78e4acea', BUNDLING);
 /** 0.5.0. It added announcements, topologies, and `--out` for every experiment. */
 export const RELEASE_0_5 = new Release('06c9135b', BUNDLING);
+/** 0.6.0. It added protocol level 2, `status`, `member-batch`, `sim burst` and `done`. */
+export const RELEASE_0_6 = new Release('8c34807f', BUNDLING);
 /**
  * The only release that shares a cluster with this build.
  *
  * @alias
  */
-export const LAST_RELEASE = RELEASE_0_5;
+export const LAST_RELEASE = RELEASE_0_6;
 /** The programs, flags, files and stored data of all of them keep working. */
 export const RELEASES = [
   FIRST_RELEASE,
@@ -91,4 +93,5 @@ export const RELEASES = [
   RELEASE_0_3,
   RELEASE_0_4,
   RELEASE_0_5,
+  RELEASE_0_6,
 ];

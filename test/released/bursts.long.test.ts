@@ -9,7 +9,7 @@ import { requireRelease } from './required-release.ts';
 const NAMES = Array.from({ length: 201 }, (_, i) => `n${i}`);
 const NETWORK = { latency: { type: 'uniform', minMs: 0.2, maxMs: 2 }, loss: 0.01 } as const;
 const [FIRST_TAGS, SECOND_TAGS] = [{ meta: 'a'.repeat(200) }, { meta: 'b'.repeat(200) }];
-/** Several times what 0.5 needs, in simulated time. */
+/** Several times what the last release needs, in simulated time. */
 const LIMIT_MS = 120_000;
 const STEP_MS = 100;
 

@@ -26,13 +26,14 @@ hearsay:
 hearsay/client:
   classes: HearsayClient HearsayError UsageError
   values: BYTES_TYPE
-  types: Access AgentEvent AgentEventsOptions AgentInfo Aggregate CommandCounts DataDirInfo
-    DataScope Disconnected ErrorCode Expiry FetchLike FetchOptions FetchReader FetchResponse
-    FollowNotice HearsayClientOptions HistoryEntry HistoryEvent IdentityInfo JsonContent JsonLike
-    KeyChanged Lease ListedEntry ListedMember LockInfo LockOptions LockReport LockStatus
-    MemberDetails MissingProcess NamedHistoryEntry PublishRequest QueryNotice QueryRequest
-    RecordedStatus RecordedView RotationNotice ServiceInstance TagsChanged Trace TraceNode
-    TraceRequest Traced WatchNotice
+  types: Access AgentEvent AgentEventsOptions AgentInfo Aggregate ClusterStatus CommandCounts
+    CommonTag DataDirInfo DataScope Disconnected ErrorCode Expiry FetchLike FetchOptions FetchReader
+    FetchResponse FlappingMember FollowNotice HearsayClientOptions HistoryEntry HistoryEvent
+    IdentityInfo JsonContent JsonLike KeyChanged Lease ListedEntry ListedMember LockInfo LockOptions
+    LockReport LockStatus MemberDetails MemberGroup MissingProcess NamedHistoryEntry PublishRequest
+    QueryNotice QueryRequest RecordedStatus RecordedView RotationNotice ServiceCounts
+    ServiceInstance StatusCounts TagCounts TagsChanged Trace TraceNode TraceRequest Traced
+    WatchNotice
 hearsay/core:
   classes: HearsayError InvariantError RecordingEnv UsageError Xoshiro128
   values: ADDRESS_BYTES ANYONE BROKEN ENVELOPE_BYTES ERROR_CODES NOBODY NODE_ID_BYTES
@@ -144,17 +145,18 @@ hearsay/lab:
     ConvergeRoundsOptions DataHealingOptions DataHealingResult DesignName DetectOptions DetectResult
     EventBytes EventReceipt EventRoute EventsHealingOptions EventsHealingResult EventsOptions
     EventsResult Expectation Expectations ExperimentOptions ExperimentRow FalseAlarmCounts
-    FlappingOptions FlappingResult Formula GossipAgent GossipModule GossipNode GossipProgram
-    GossipStatus GossipWorld GossipWrite LabNode LabProgram LargeValueOptions LargeValueResult
-    LatencyRange MassRestartOptions MassRestartResult MeasuredRun MeasuredSettings Measurements
-    Measures MessageTotal Opinion OpinionSpan Prediction QuietOptions QuietResult
-    RandomScenarioOptions Reached Reference ReferenceValue Row RumorMeasure RumorMode RumorOptions
-    RumorResult RumorRun RumorSample SearchFinding SearchOptions SearchResult SeedResult
-    SettingSummary ShrinkOptions Shrunk ShutPorts SimulateOptions SimulateResult Situation
-    SpeedOptions SpeedPhase SpreadTimes StarveOptions StarveResult StatusChange StopRuleName
-    StormOptions StormResult SweepHead SweepOptions SweepParameter SweepPlan SweepResults SweepRow
-    SweepRun SweepValue SyncLoad SyncMode SyncResult SyncStrategy SyncWay SystemResult SystemValue
-    Timeline Trial TrialOptions Tuning Verdict
+    FlappingOptions FlappingResult Formula GossipAgent GossipDone GossipModule GossipNode
+    GossipProgram GossipStatus GossipWorld GossipWrite LabNode LabProgram LargeValueOptions
+    LargeValueResult LatencyRange MassRestartOptions MassRestartResult MeasuredRun MeasuredSettings
+    Measurements Measures MessageTotal ObservedConvergeResult ObservedDetectResult Opinion
+    OpinionSpan Prediction QuietOptions QuietResult RandomScenarioOptions Reached Reference
+    ReferenceValue Row RumorMeasure RumorMode RumorOptions RumorResult RumorRun RumorSample
+    SearchFinding SearchOptions SearchResult SeedResult SettingSummary ShrinkOptions Shrunk
+    ShutPorts SimulateOptions SimulateResult Situation SpeedOptions SpeedPhase SpreadTimes
+    StarveOptions StarveResult StatusChange StopRuleName StormOptions StormResult SweepHead
+    SweepOptions SweepParameter SweepPlan SweepResults SweepRow SweepRun SweepValue SyncLoad
+    SyncMode SyncResult SyncStrategy SyncWay SystemResult SystemValue Timeline Trial TrialOptions
+    Tuning Verdict
 hearsay/metrics:
   values: createMetrics
   types: Metrics MetricsOptions TracingContexts

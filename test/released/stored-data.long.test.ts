@@ -10,7 +10,7 @@ import { eventually, Nodes } from '../live/security/nodes.ts';
 import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
-import { RELEASE_0_3, RELEASE_0_4, RELEASE_0_5 } from './build.ts';
+import { RELEASE_0_3, RELEASE_0_4, RELEASE_0_5, RELEASE_0_6 } from './build.ts';
 import { RELEASES, SECOND_RELEASE, type Release } from './build.ts';
 import { Shell } from './shell.ts';
 
@@ -137,15 +137,18 @@ function valuesOf({ map }: library.Cluster): unknown[] {
   return ['key', 'ballast', 'later'].map((key) => map.get(key));
 }
 
-test('a value that 0.5 has marked as missing is read as 0.5 reads it', async (context) => {
-  skipWithoutCommit(context, RELEASE_0_5);
-  const { own } = await storeMissingValue('missing-released', true, RELEASE_0_5.library());
-  for (const { joinCluster } of [library, RELEASE_0_5.library()]) {
-    const node = await nodes.join('a', own, joinCluster);
-    expect(valuesOf(node)).toEqual(['small', BALLAST, 1]);
-    await node.leave();
-  }
-});
+test.for([RELEASE_0_5, RELEASE_0_6])(
+  'a value that $commit has marked as missing is read the same by both builds',
+  async (release, context) => {
+    skipWithoutCommit(context, release);
+    const { own } = await storeMissingValue(`missing-${release.commit}`, true, release.library());
+    for (const { joinCluster } of [library, release.library()]) {
+      const node = await nodes.join('a', own, joinCluster);
+      expect(valuesOf(node)).toEqual(['small', BALLAST, 1]);
+      await node.leave();
+    }
+  },
+);
 
 test.for([false, true])(
   'a directory that marks a value as missing survives a rollback to 0.4, old copy on disk: %s',
