@@ -3,10 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../support/sim-command.ts';
-import { RELEASE_0_5 } from './build.ts';
+import { RELEASE_0_5, RELEASE_0_6, type Release } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 requireRelease(RELEASE_0_5);
+requireRelease(RELEASE_0_6);
 
 const SETTINGS = /^(nodes|fanout|loss|seed|runs|crash|clusters|facts|design|mode|strategy|stop)$/;
 
@@ -25,6 +26,13 @@ async function outputOf(run: Run, line: string) {
   );
   const [head = '', ...rows] = readFileSync(file, 'utf8').split('\n');
   return { json, head, rows: rows.length };
+}
+
+async function expectSameShape(release: Release, line: string): Promise<void> {
+  const released = await outputOf(spawning(release.program()), line);
+  // Only a design file needs a process of its own.
+  const now = await outputOf(line.includes('.mjs') ? spawning('dist/cli/main.js') : hearsay, line);
+  expect({ ...now, head: now.head.slice(0, released.head.length) }).toMatchObject(released);
 }
 
 test.for([
@@ -52,9 +60,13 @@ test.for([
   'sync --facts 20 --strategy rateless --free-trips',
   'sync --facts 20 --mode push',
   'compare --vary nodes=4 --vary design=serf --runs 1',
-])('sim %s', async (line) => {
-  const released = await outputOf(spawning(RELEASE_0_5.program()), line);
-  // Only a design file needs a process of its own.
-  const now = await outputOf(line.includes('.mjs') ? spawning('dist/cli/main.js') : hearsay, line);
-  expect({ ...now, head: now.head.slice(0, released.head.length) }).toMatchObject(released);
-});
+])('0.5: sim %s', (line) => expectSameShape(RELEASE_0_5, line));
+
+// The experiments that 0.6 added, or extended with new columns.
+test.for([
+  'burst --nodes 6 --change churn --count 2 --rate 2 --tombstones 10 --crash 1 --crash-after 2s',
+  'converge --nodes 5,10 --runs 1',
+  'converge --nodes 5 --design examples/gossip/average.mjs --max-rounds 50 --runs 1',
+  'detect --nodes 4,5 --runs 1',
+  'compare --vary nodes=4 --vary design=serf --runs 1',
+])('0.6: sim %s', (line) => expectSameShape(RELEASE_0_6, line));

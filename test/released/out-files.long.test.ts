@@ -1,23 +1,34 @@
-/** This build merges and resumes the `--out` files of release 0.5. */
+/** This build merges and resumes the `--out` files of releases 0.5 and 0.6. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../support/sim-command.ts';
-import { RELEASE_0_5 } from './build.ts';
+import { RELEASE_0_5, RELEASE_0_6 } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 requireRelease(RELEASE_0_5);
+requireRelease(RELEASE_0_6);
 
-const released = (...words: string[]): string =>
-  String(execFileSync(process.execPath, [RELEASE_0_5.program(), 'sim', ...words]));
 const linesOf = (file: string): string[] => readFileSync(file, 'utf8').trim().split('\n');
 
-test.for([
+const LINES_0_5 = [
   'converge --nodes 5,8 --mode push --engine packets,model --runs 1',
   'detect --nodes 4 --design hearsay,serf --runs 1',
   'rumor --nodes 50 --mode push,pull --runs 2',
   'sweep --design examples/gossip/average.mjs --vary topology=ring,grid --vary nodes=4 --runs 1',
-])('sim %s', async (line) => {
+];
+const LINES_0_6 = [
+  'burst --nodes 6 --design hearsay,serf --change tags,outage --runs 1',
+  'detect --nodes 4 --design heartbeat,serf --runs 1',
+  'converge --design examples/gossip/average.mjs --goal done --nodes 4,9 --runs 1',
+];
+
+test.for([
+  ...LINES_0_5.map((line) => ({ release: RELEASE_0_5, label: '<=0.5', line })),
+  ...LINES_0_6.map((line) => ({ release: RELEASE_0_6, label: '0.6.0', line })),
+])('$label: sim $line', async ({ release, label, line }) => {
+  const released = (...words: string[]): string =>
+    String(execFileSync(process.execPath, [release.program(), 'sim', ...words]));
   const path = scratch();
   const words = [...line.split(' '), '--workers', '1'];
   released(...words, '--out', path('all.jsonl'));
@@ -35,4 +46,5 @@ test.for([
   const resume = ['dist/cli/main.js', 'sim', ...words, '--out', shards[0]!, '--resume'];
   execFileSync(process.execPath, resume, { stdio: 'pipe' });
   expect(linesOf(shards[0]!).slice(1)).toEqual([first, ...others.map(() => expect.any(String))]);
+  expect(JSON.parse(linesOf(shards[0]!)[0]!).releases).toContain(label);
 });

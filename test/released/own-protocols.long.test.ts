@@ -3,20 +3,27 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { scratch } from '../support/sim-command.ts';
-import { RELEASE_0_4, RELEASE_0_5 } from './build.ts';
+import { RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, type Release } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 const PROGRAM = 'dist/cli/main.js';
 const FILES: Readonly<Record<string, string>> = {
   'cities.csv': 'source,target,km\noslo,paris,1340\nparis,são paulo,9400\nparis,北京,8220\n',
+  'routes.csv': 'id,km,source,target\n1,1340,oslo,paris\n2,9400,paris,rome\n3,8220,paris,北京\n',
   'line.yaml': `nodes: 4
 topology: [[0, 1], [1, 2], [2, 3]]
 untilMs: 5000
 timeline: [{ atMs: 0, type: partition, groups: [[n0]] }]`,
+  'checks.yaml': `design: hearsay
+nodes: 5
+untilMs: 30000
+timeline: [{ atMs: 15000, type: crash, node: n3 }]
+checks: [{ type: no-false-failure }, { type: watched-crash, boundMs: 10000 }]`,
 };
 
 requireRelease(RELEASE_0_4);
 requireRelease(RELEASE_0_5);
+requireRelease(RELEASE_0_6);
 
 function sim(program: string, design: string, ...words: string[]) {
   const args = [program, 'sim', ...words, '--json', '--design', `examples/gossip/${design}.mjs`];
@@ -29,6 +36,7 @@ test.for([
   { release: RELEASE_0_4, design: 'exercises/2-count' },
   { release: RELEASE_0_4, design: 'exercises/5-version' },
   { release: RELEASE_0_5, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
+  { release: RELEASE_0_6, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
 ])(
   'a run of $design saved by $release.commit has the same trace',
   ({ release, design, flags = [] }) => {
@@ -46,6 +54,35 @@ test.for([
   ['average', 'run line.yaml --runs 1'],
   ['flood', 'search --seeds 2 --topology tree --nodes 5 --faults pause --settle 20s --strict'],
 ] as const)('%s: sim %s has the exit code, results and columns of 0.5', ([design, line]) => {
+  expectSameOutput(RELEASE_0_5, design, line);
+});
+
+test.for([
+  ['average', 'converge --topology line,full --nodes 4 --runs 1 --workers 1'],
+  ['average', 'converge --goal done --topology line --nodes 30 --max-rounds 2 --runs 1'],
+  ['flood', 'run --topology routes.csv --rounds 20 --runs 1'],
+] as const)('%s: sim %s has the exit code, results and columns of 0.6', ([design, line]) => {
+  expectSameOutput(RELEASE_0_6, design, line);
+});
+
+test('a scenario with the checks that 0.6 added still runs them', () => {
+  const args = [
+    'sim',
+    'run',
+    scratch()('checks.yaml', FILES['checks.yaml']),
+    '--runs',
+    '1',
+    '--json',
+  ];
+  const [released, now] = [RELEASE_0_6.program(), PROGRAM].map((program) => {
+    const { status, stdout } = spawnSync(process.execPath, [program, ...args]);
+    const [{ checked, violations }] = JSON.parse(String(stdout));
+    return { status, checked, violations };
+  });
+  expect(now).toEqual(released);
+});
+
+function expectSameOutput(release: Release, design: string, line: string): void {
   const outputOf = (program: string) => {
     const path = scratch();
     const words = line.split(' ').map((word) => (word in FILES ? path(word, FILES[word]) : word));
@@ -53,6 +90,6 @@ test.for([
     if ('seconds' in json) json.seconds = 0; // Real time.
     return { status, json, head: readFileSync(path('a.csv'), 'utf8').split('\n')[0]! };
   };
-  const [released, now] = [outputOf(RELEASE_0_5.program()), outputOf(PROGRAM)];
+  const [released, now] = [outputOf(release.program()), outputOf(PROGRAM)];
   expect({ ...now, head: now.head.slice(0, released.head.length) }).toMatchObject(released);
-});
+}

@@ -7,6 +7,7 @@ import { certifier } from '../live/security/certifier.ts';
 import { Nodes } from '../live/security/nodes.ts';
 import { Program } from '../support/program.ts';
 import { LAST_RELEASE, RELEASE_WITH_LOCKS, RELEASES, type Release } from './build.ts';
+import { keysOf } from './keys-of.ts';
 import { requireRelease } from './required-release.ts';
 
 const now = new Program();
@@ -209,11 +210,4 @@ async function answerKeys(program: Program, hasLocks: boolean): Promise<Set<stri
       keysOf(JSON.parse(text!)).map((key) => `${command}: ${key}`),
     ),
   );
-}
-
-/** Paths of all keys. Elements of an array share one path. */
-function keysOf(value: unknown, path = ''): string[] {
-  if (typeof value !== 'object' || value === null) return [path];
-  const entries = Object.entries(value);
-  return entries.flatMap(([key, of]) => keysOf(of, Array.isArray(value) ? path : `${path}.${key}`));
 }
