@@ -2,16 +2,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test, type TestContext } from 'vitest';
 import type { AppProcess } from '../support/app-process.ts';
+import { startCrowd } from '../support/crowd/start-crowd.ts';
 import { root } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { freePorts } from '../systems/live/program-process.ts';
-import { RELEASE_0_4, RELEASE_WITH_LOCKS } from './build.ts';
+import { RELEASE_0_4, RELEASE_0_5, RELEASE_WITH_LOCKS } from './build.ts';
 import { requireRelease } from './required-release.ts';
 import { Shell } from './shell.ts';
 
 const PACKAGES = {
   old: () => RELEASE_WITH_LOCKS.build(),
   '0.4': () => RELEASE_0_4.build(),
+  '0.5': () => RELEASE_0_5.build(),
   new: () => root,
 };
 type Version = keyof typeof PACKAGES;
@@ -35,6 +37,7 @@ const folder = temporaryFolder();
 
 requireRelease(RELEASE_WITH_LOCKS);
 requireRelease(RELEASE_0_4);
+requireRelease(RELEASE_0_5);
 
 function openShell(context: TestContext) {
   const shell = new Shell(context, folder, APP);
@@ -95,22 +98,34 @@ test.concurrent('an old member that takes no lock is named', async (context) => 
   const { app } = openShell(context);
   const young = await app('new', 'write');
   await app('old', 'write');
-  const [warning] = await young.line(/is running a release before 0\.5, which is incompatible.*/);
-  context.expect(warning).toContain('to 0.5 first');
+  const [warning] = await young.line(/is running a release before 0\.6, which is incompatible.*/);
+  context.expect(warning).toContain('to 0.6 first');
 });
 
 test.concurrent.for([
   { seed: 'new', newcomer: '0.4' },
   { seed: '0.4', newcomer: 'new' },
+  { seed: 'new', newcomer: '0.5' },
+  { seed: '0.5', newcomer: 'new' },
 ] as const)(
-  '0.4 is named when $newcomer joins through $seed',
+  'the old member is named when $newcomer joins through $seed',
   async ({ seed, newcomer }, context) => {
     const { app } = openShell(context);
     const apps = { [seed]: await app(seed, 'status'), [newcomer]: await app(newcomer, 'status') };
-    const [warning] = await apps['new']!.line(/is running a release before 0\.5.*/);
-    context.expect(warning).toContain('to 0.5 first');
+    const [warning] = await apps['new']!.line(/is running a release before 0\.6.*/);
+    context.expect(warning).toContain('to 0.6 first');
   },
 );
+
+test.concurrent('the crowd is not reported as outdated', async (context) => {
+  const { agentFlags } = await startCrowd(context, 5);
+  const flags = ['--name', 'a', '--bind', '127.0.0.1:0', '--json', ...agentFlags];
+  const agent = openShell(context).hearsay('new', 'agent', ...flags);
+  await agent.line(/^\{.*"socket".*/);
+  agent.child.kill('SIGTERM');
+  await agent.ended();
+  context.expect(agent.lines.join('\n')).not.toContain('is running a release before');
+});
 
 test.concurrent('the old command `lock` works through an agent of this build', async (context) => {
   const { hearsay } = openShell(context);

@@ -65,7 +65,7 @@ test('an outdated member is named once, however many features report it', () => 
   for (const name of ['a', 'b', 'a']) events.dispatch({ type: 'member-outdated', name });
   expect(lines).toEqual(
     ['a', 'b'].map((name) =>
-      expect.stringContaining(`member ${name} is running a release before 0.5`),
+      expect.stringContaining(`member ${name} is running a release before 0.6`),
     ),
   );
 });

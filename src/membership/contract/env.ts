@@ -10,7 +10,7 @@ export type MembershipEnv<M = never, E = never> = Env<
   MembershipEvent | IdentityEvent | MemberOutdated | E
 >;
 
-/** A member runs a release before 0.5. Each part that notices may report it. */
+/** A member runs a release before 0.6. Each part that notices may report it. */
 export interface MemberOutdated {
   readonly type: 'member-outdated';
   readonly name: string;

@@ -209,6 +209,7 @@ export class JoinClient {
 
   /** Handles the end of a member list. */
   handleLastPage(env: MembershipEnv, from: Peer): void {
+    this.#view.phases.reportOutdated(env, from);
     if (!this.hasJoined && from === this.#acceptedBy) this.#reportIfOutdated(env, from);
     if (from !== this.#readySeed || this.#queue === undefined) return;
     for (const seed of this.#view.withoutMembers(this.#queue.release())) this.#sendJoin(env, seed);

@@ -39,7 +39,7 @@ export class JoinServer {
       return;
     }
     this.#pingSender.noteInboundStream(env, from); // The joining node opened a connection.
-    if (announcement) this.#view.phases.apply(env, from, announcement);
+    if (announcement) this.#view.phases.apply(env, from, announcement, info.name);
     else env.emit({ type: 'member-outdated', name: info.name });
     this.#view.clusterClock.receiveGeneration(env, info.generation);
     for (const { joiningNode } of this.#allPending()) if (joiningNode === from) return;

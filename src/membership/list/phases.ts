@@ -6,13 +6,18 @@
  */
 import { BoundedMap, type Book, type NodeId, type Peer } from '../../core/index.ts';
 import type { FeatureHooks, MembershipEnv } from '../contract/env.ts';
+import type { MemberTable } from '../members/member-table.ts';
 import type { Ack } from '../wire/messages.ts';
 import { ANNOUNCEMENT_SEQ, announcementIn, encodeAnnouncement } from '../wire/announcement.ts';
 import { PHASES, PROTOCOL_LEVEL, type Announcement } from '../wire/announcement.ts';
 
+/** The level of the previous release, 0.6. A member below it is reported as outdated. */
+export const SUPPORTED_LEVEL_MIN = 2;
+
 interface PhasedNode {
   readonly book: Book;
   readonly features: FeatureHooks | undefined;
+  readonly roster: MemberTable;
   readonly self: { readonly firstJoinedMs: number | undefined };
 }
 
@@ -25,6 +30,8 @@ export class Phases {
   readonly #node: PhasedNode;
   /** By instance, so a restarted member starts as unknown. Created on first use. */
   #known: BoundedMap<NodeId, Announcement> | undefined;
+  /** Outdated instances that haven't been reported yet. Created on first use. */
+  #unreported: BoundedMap<NodeId, true> | undefined;
 
   constructor(node: PhasedNode) {
     this.#node = node;
@@ -65,9 +72,12 @@ export class Phases {
     if (seq % 2 === 1) this.tell(env, from);
   }
 
-  /** Ignores a late or repeated announcement. */
-  apply(env: MembershipEnv, from: Peer, announcement: Announcement): void {
+  /** Ignores a late or repeated announcement. Pass `name` if the sender may not be listed yet. */
+  apply(env: MembershipEnv, from: Peer, announcement: Announcement, name?: string): void {
     const before = this.of(from);
+    if (before === undefined && announcement.level < SUPPORTED_LEVEL_MIN)
+      (this.#unreported ??= new BoundedMap(KNOWN_MAX)).set(this.#node.book.nodeIdOf(from), true);
+    this.reportOutdated(env, from, name);
     const after = before === undefined ? announcement : latest(before, announcement);
     if (before !== undefined && encodeAnnouncement(before) === encodeAnnouncement(after)) return;
     (this.#known ??= new BoundedMap(KNOWN_MAX)).setNewest(this.#node.book.nodeIdOf(from), after);
@@ -78,8 +88,21 @@ export class Phases {
     this.#node.features?.handlePhaseChange(env, from, after);
   }
 
+  /**
+   * Reports an instance that announced an unsupported level, once its name is known. A seed
+   * announces itself before it sends the member list that has its name.
+   */
+  reportOutdated(env: MembershipEnv, peer: Peer, name?: string): void {
+    if (this.#unreported === undefined) return;
+    const { book, roster } = this.#node;
+    name ??= roster.info(roster.slotOfPeer(peer))?.name;
+    if (name !== undefined && this.#unreported.delete(book.nodeIdOf(peer)))
+      env.emit({ type: 'member-outdated', name });
+  }
+
   forget(nodeId: NodeId): void {
     this.#known?.delete(nodeId);
+    this.#unreported?.delete(nodeId);
   }
 
   /** The ack that carries this node's announcement. */
