@@ -2,13 +2,16 @@
  * Queue of membership updates to broadcast. Updates are piggybacked on every packet and sent in
  * gossip rounds. The gossip timer stops while the queue is empty.
  *
- * Urgent updates go first. When routine ones pile up in a large cluster, they are dropped and left
- * to push-pull, which sends each about once instead of a dozen times.
+ * Crashes go first, so that an outage can't delay them, and then the other urgent updates. When
+ * routine ones pile up in a large cluster, they are dropped and left to push-pull, which sends each
+ * about once instead of a dozen times.
  *
  * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec
  * et al. 2003). Later rounds come slowly, so that pings and acks carry the remaining copies.
  */
 import type { MemberUpdate } from '../members/member-info.ts';
+import { hasOnlyTimeouts } from '../members/accusation.ts';
+import { ShortVerdicts } from './short-verdicts.ts';
 import { TransmitQueue } from './transmit-queue.ts';
 import { coverageMark } from '../../core/index.ts';
 import { ln } from '../../core/logarithm.ts';
@@ -22,8 +25,10 @@ import { maySlowDown, type Pace } from '../contract/pace.ts';
 export class BroadcastQueue {
   readonly #config: SharedConfig;
   readonly #node: { readonly condition: Pace };
+  readonly #crashes = new TransmitQueue<MemberUpdate>();
   readonly #urgent = new TransmitQueue<MemberUpdate>();
   readonly #routine = new TransmitQueue<MemberUpdate>();
+  readonly verdicts = new ShortVerdicts();
   #overflowMs = -Infinity;
   /** Rounds for which routine updates wait, in case the queue overflows again. */
   #heldRounds = 0;
@@ -49,12 +54,13 @@ export class BroadcastQueue {
   }
 
   get size(): number {
-    return this.#urgent.size + this.#routine.size;
+    return this.#crashes.size + this.#urgent.size + this.#routine.size;
   }
 
   /** Number of packets that the queued updates would fill. */
   get packets(): number {
-    return (this.#urgent.bytes + this.#routine.bytes) / this.#config.packetBytesMax;
+    const bytes = this.#crashes.bytes + this.#urgent.bytes + this.#routine.bytes;
+    return bytes / this.#config.packetBytesMax;
   }
 
   /** True if so many updates came at once that they competed for packets. */
@@ -63,13 +69,14 @@ export class BroadcastQueue {
   }
 
   hasUrgent(slot: number): boolean {
-    return this.#urgent.has(slot);
+    return this.#urgent.has(slot) || this.#crashes.has(slot);
   }
 
   /** Queues an urgent update in place of the previous one about this member. */
   push(env: MembershipEnv, slot: number, update: MemberUpdate, skipped = 0): void {
-    this.#routine.delete(slot);
-    this.#enqueue(env, this.#urgent, slot, update, skipped);
+    const queue = hasOnlyTimeouts(update.accusers) ? this.#urgent : this.#crashes;
+    for (const other of this.#queues) if (other !== queue) other.delete(slot);
+    this.#enqueue(env, queue, slot, update, skipped);
   }
 
   /** Queues a routine update. Returns false if the queue overflows, and drops all of those. */
@@ -118,8 +125,7 @@ export class BroadcastQueue {
   }
 
   delete(slot: number): void {
-    this.#urgent.delete(slot);
-    this.#routine.delete(slot);
+    for (const queue of this.#queues) queue.delete(slot);
   }
 
   dropRoutine(): void {
@@ -127,8 +133,7 @@ export class BroadcastQueue {
   }
 
   clear(): void {
-    this.#urgent.clear();
-    this.#routine.clear();
+    for (const queue of this.#queues) queue.clear();
   }
 
   /** Starts a gossip round. Returns false, and stops the timer, if the queue is empty. */
@@ -157,7 +162,7 @@ export class BroadcastQueue {
   /** Returns `bytes`, or more if the next update needs it. */
   roomFor(bytes: number): number {
     const listBytes = updateListBytes([]);
-    const next = this.#urgent.size > 0 ? this.#urgent : this.#routine;
+    const next = this.#queues.find(({ size }) => size > 0) ?? this.#routine;
     return listBytes + next.roomFor(bytes - listBytes);
   }
 
@@ -174,14 +179,20 @@ export class BroadcastQueue {
   ): readonly MemberUpdate[] {
     const room = bytesMax - updateListBytes(urgent);
     const limit = transmitLimit(this.#config.transmitLambda, live);
-    let taken = this.#urgent.take(room, times, limit);
-    if (this.#routine.size > 0 && this.#heldRounds === 0) {
-      const routine = this.#routine.take(room - updateListBytes(taken), times, limit);
-      taken = taken.length === 0 ? routine : [...taken, ...routine];
+    let taken: readonly MemberUpdate[] = [];
+    for (const queue of this.#queues) {
+      if (queue.size === 0 || (queue === this.#routine && this.#heldRounds > 0)) continue;
+      const more = queue.take(room - updateListBytes(taken), times, limit);
+      taken = taken.length === 0 ? more : [...taken, ...more];
     }
     this.sentTotal += taken.length * times;
     if (urgent.length === 0) return taken;
     return [...urgent, ...taken.filter((update) => !urgent.includes(update))];
+  }
+
+  /** In order of priority. */
+  get #queues(): readonly TransmitQueue<MemberUpdate>[] {
+    return [this.#crashes, this.#urgent, this.#routine];
   }
 
   #enqueue(
@@ -191,7 +202,8 @@ export class BroadcastQueue {
     update: MemberUpdate,
     skipped: number,
   ): void {
-    const trimmed = trimAccusers(update, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
+    const short = this.verdicts.shorten(env.now, slot, update);
+    const trimmed = trimAccusers(short, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
     queue.push(slot, trimmed, updateBytes(trimmed), skipped);
     this.queuedTotal++;
     this.#queuedSinceIdle = this.isGossiping && !this.#isSlow ? this.#queuedSinceIdle + 1 : 1;

@@ -171,7 +171,7 @@ test('in a burst, a seed tells its newcomers of a crash', () => {
   const name = crowd(world, 2);
   retag(world).gossip('m0', { ...world.suspicion('m30', ['m2:refused']), status: 'dead' });
   world.run(1);
-  expect(world.sentOf('gossip', name)[0]!.message.updates.at(-1)).toMatchObject({ status: 'dead' });
+  expect(world.sentOf('gossip', name)[0]!.message.updates[0]).toMatchObject({ status: 'dead' });
 });
 
 test('a flood of referrals gets a bounded number of digests', () => {

@@ -22,6 +22,11 @@ export function compareInstances(a: InstanceId, b: InstanceId): number {
   return a.nodeId < b.nodeId ? -1 : a.nodeId > b.nodeId ? 1 : 0;
 }
 
+/** True if both have the same content, unless one of them is forged or lacks its tags. */
+export function isSameVersion(a: MemberInfo | undefined, b: MemberInfo): boolean {
+  return a === b || (a?.incarnation === b.incarnation && compareInstances(a, b) === 0);
+}
+
 type InstanceId = Pick<MemberInfo, 'generation' | 'nodeId'>;
 
 /** Positive: the update with `a` outranks the update with `b`. 0: both are equal in this order. */

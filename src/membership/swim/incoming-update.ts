@@ -1,11 +1,14 @@
 /** Checks of an update from another node against the member list, before it is applied. */
 import {
+  changedUpdate,
   equalMemberInfo,
   NO_ACCUSERS,
   type MemberInfo,
   type MemberUpdate,
 } from '../members/member-info.ts';
 import { hasOnlyTimeouts } from '../members/accusation.ts';
+import { compareUpdates, isSameVersion } from '../members/merge-order.ts';
+import { isShortVerdict } from '../broadcasts/short-verdicts.ts';
 import { coverageMark, type Peer, type Status } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { ProbePath } from '../contract/events.ts';
@@ -33,6 +36,17 @@ export interface UpdateSource {
    * dead; without this check, members would accept that for their own neighbours.
    */
   readonly verifyDeaths?: boolean;
+}
+
+/** True for a short verdict about a newer version than the known one, whose tags may differ. */
+export function lacksTagsFor(
+  update: MemberUpdate,
+  known: MemberInfo | undefined,
+  knownStatus: Status,
+): boolean {
+  const { info, status } = update;
+  if (isSameVersion(known, info) || !isShortVerdict(update)) return false;
+  return known === undefined || compareUpdates(info, status, known, knownStatus) > 0;
 }
 
 /**
@@ -82,8 +96,8 @@ export function verifyDeath(
  * Corrects an update by the known entry of the same instance:
  *
  * - An evicted instance stays evicted, also with a higher generation. Only a new nodeId returns.
- * - The known info wins if generation and incarnation are equal. Otherwise a forged suspicion could
- *   change the member's address.
+ * - The known info wins if generation and incarnation are equal. That restores the tags of a short
+ *   verdict, and keeps a forged suspicion from changing the member's address.
  *
  * A signed update cannot be corrected. The result is undefined if it must be ignored.
  */
@@ -99,6 +113,6 @@ export function reconcileWithKnown(
   if (staysEvicted) {
     return { info, status: 'evicted', accusers: NO_ACCUSERS, ageMs: 0 };
   }
-  const isSame = known.generation === info.generation && known.incarnation === info.incarnation;
-  return isSame && !equalMemberInfo(known, info) ? { ...update, info: known } : update;
+  const differs = isSameVersion(known, info) && !equalMemberInfo(known, info);
+  return differs ? changedUpdate(update, { info: known }) : update;
 }

@@ -8,13 +8,14 @@ import { isLive, BoundedMap, coverageMark, invariantBroken } from '../../core/in
 import type { Address, NodeId, Peer } from '../../core/index.ts';
 import { isRenewal, changedUpdate, equalTags, NO_ACCUSERS } from '../members/member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from '../members/member-info.ts';
-import { compareUpdates } from '../members/merge-order.ts';
+import { compareUpdates, isSameVersion } from '../members/merge-order.ts';
 import { mergeAccusations, type Accusation } from '../members/accusation.ts';
 import type { MembershipEnv } from '../contract/env.ts';
+import { isShortVerdict } from '../broadcasts/short-verdicts.ts';
 import { repeatDeparture, spread } from '../broadcasts/spread.ts';
 import type { ProbePath } from '../contract/events.ts';
 import { countEvent } from '../contract/counters.ts';
-import { verifyDeath, reconcileWithKnown } from './incoming-update.ts';
+import { lacksTagsFor, verifyDeath, reconcileWithKnown } from './incoming-update.ts';
 import type { UpdateSource } from './incoming-update.ts';
 import { eventsForChange, isCrash } from '../list/member-events.ts';
 import { isGuest } from '../members/guest.ts';
@@ -137,6 +138,12 @@ export class MembershipView extends MemberList implements FeatureView {
   applyUpdate(env: MembershipEnv, received: MemberUpdate, source: UpdateSource): boolean {
     const slot = this.interner.slotOfInfo(received.info);
     const known = slot < 0 ? undefined : this.roster.info(slot);
+    if (lacksTagsFor(received, known, this.roster.status(slot))) {
+      coverageMark('verdict-skipped');
+      // Gossip has missed this node, so it catches up by push-pull.
+      if (source.broadcast) this.bursts?.noteBurst(env);
+      return false;
+    }
     const isReportedDeath = received.status === 'dead' && source.from !== env.self;
     if (
       isReportedDeath &&
@@ -244,6 +251,8 @@ export class MembershipView extends MemberList implements FeatureView {
     const { info, status, accusers } = update;
     const known = this.roster.info(slotBefore);
     const before = this.member(slotBefore);
+    if (info !== known && isShortVerdict(update))
+      invariantBroken('a member listed without its tags');
     if (known?.peer !== info.peer) {
       if (!this.#keepRoute(env, update, slotBefore)) {
         coverageMark('book-full');
@@ -260,6 +269,7 @@ export class MembershipView extends MemberList implements FeatureView {
       }
     }
     const slot = this.roster.set(info, status);
+    if (!isSameVersion(known, info)) this.broadcasts.verdicts.noteNewVersion(env.now, slot);
     this.zones?.handleChange(env, slot);
     const suspectedAt = this.suspicions.get(slot)?.sinceMs;
     const wasAccused = before?.nodeId === info.nodeId && before.status !== 'alive';
