@@ -30,7 +30,7 @@ test('updates are counted when sent and received, and if they changed the member
   expect(received - before.received).toBe(3);
   expect(applied - before.applied).toBe(2);
   expect(queued - before.queued).toBe(2);
-  const updates = world.sentOf('gossip').flatMap(({ message }) => message.updates);
+  const updates = world.updatesSent('c');
   expect(sent - before.sent).toBe(updates.length);
   expect(updates.length).toBeGreaterThan(0);
 });

@@ -2,7 +2,7 @@
  * Answers "Did many members fail at once?". SWIM finds failures one by one and checks each of them
  * thoroughly, which is too slow and too expensive when a zone is lost.
  *
- * - One failure starts a search for more (`extra-probes.ts`).
+ * - One failure starts a search for more (`ring-walk.ts`).
  * - Suspicions get shorter when fewer members are left to confirm them.
  * - Many timeouts together indicate a partition, and each suspect then gets fewer checks.
  * - When the partition heals, the other side's reports of deaths are ignored (`merge.ts`).
@@ -13,13 +13,14 @@ import type { MassFailure } from '../swim/advisers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import type { Probe } from '../swim/probe.ts';
 import type { Prober } from '../swim/prober.ts';
-import { ExtraProbes } from './extra-probes.ts';
 import { Merge, PARTITION_MIN } from './merge.ts';
+import { RingWalk } from './ring-walk.ts';
 
 export class MassFailureDetector implements MassFailure {
   readonly #view: MembershipView;
   readonly #prober: Prober;
-  readonly #extraProbes: ExtraProbes;
+  /** These two are created on first use. */
+  #ringWalk: RingWalk | undefined;
   #merge: Merge | undefined;
   /** Last time at which enough suspicions were open for a partition. */
   #partitionMs = -Infinity;
@@ -30,7 +31,6 @@ export class MassFailureDetector implements MassFailure {
   constructor(view: MembershipView, prober: Prober) {
     this.#view = view;
     this.#prober = prober;
-    this.#extraProbes = new ExtraProbes(view, prober);
   }
 
   get merge(): Merge {
@@ -40,17 +40,19 @@ export class MassFailureDetector implements MassFailure {
   /** Gossip runs whenever there are new suspicions, so this needs no timer of its own. */
   handleGossipRound(env: MembershipEnv): void {
     this.#advanceDeadlines(env);
-    this.#extraProbes.sweep(env);
+    const { config, suspicions } = this.#view;
+    if (env.now - suspicions.latestMs < config.probeIntervalMs) this.#walk(env);
   }
 
   handleFailedProbe(env: MembershipEnv, probe: Probe): void {
-    this.#extraProbes.followUp(env, probe);
+    this.#walk(env);
+    if (this.#view.zones?.isWatchedByRelay(probe.slot) === true) this.#searchZone(env, probe);
   }
 
   skipsHelpers(env: MembershipEnv, probe: Probe): boolean {
     const { receivedCount, suspicions } = this.#view;
     const { isExtra, kind, slot } = probe;
-    if (isExtra) this.#extraProbes.widenSearch(env, probe);
+    if (isExtra) this.#walk(env);
     // A node that receives nothing at all doesn't bother others with its extra probes.
     if (isExtra && probe.receivedBefore === receivedCount) return true;
     const isSettled =
@@ -94,6 +96,25 @@ export class MassFailureDetector implements MassFailure {
     return (suspicions.minMs / 2) * condition.lagFactor;
   }
 
+  #walk(env: MembershipEnv): void {
+    (this.#ringWalk ??= new RingWalk(this.#view, this.#prober)).advance(env);
+  }
+
+  /** Only relays probe another zone, so each must find out by itself if that zone is lost. */
+  #searchZone(env: MembershipEnv, failed: Probe): void {
+    const { condition, roster } = this.#view;
+    if (condition.probeLagFactor > 1) return;
+    const { probes } = this.#prober;
+    const isNew = (slot: number): boolean =>
+      roster.status(slot) === 'alive' && !probes.extra.some((one) => one.slot === slot);
+    let open = probes.extra.filter(({ isOpen }) => isOpen).length;
+    for (; open < ZONE_PROBES_MAX; open++) {
+      const slot = probes.nextTarget(env, isNew, failed.info);
+      if (slot < 0) return;
+      this.#prober.ping(env, probes.open(env, slot, 'extra', failed.receivedBefore));
+    }
+  }
+
   /** Ignores small differences, because each change needs new timers. */
   #advanceDeadlines(env: MembershipEnv): void {
     const { suspicions } = this.#view;
@@ -113,6 +134,8 @@ const PARTITION_SHARE = 0.15;
 const COMEBACK_PERIODS = 120;
 /** Expected number of members that send a final probe across a partition without waiting. */
 const PROBERS = 8;
+/** Open probes while a relay searches another zone. */
+const ZONE_PROBES_MAX = 128;
 /** A suspicion is shortened a few times at most, even if hundreds of members fail at once. */
 const SHORTENED_SHARE = 0.75;
 /** With more of the members left, a suspicion would be at most a few percent shorter. */

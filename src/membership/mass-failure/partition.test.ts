@@ -40,7 +40,8 @@ describe('gossip', () => {
   ] as const)('goes to suspects or not when %s', ([, setUp, expected]) => {
     const world = setUp();
     world.run(3000);
-    const isSent = FAR.slice(0, 14).some((name) => world.sentOf('gossip', name).length > 0);
+    const suspects = FAR.filter((name) => world.status(name) !== 'alive');
+    const isSent = suspects.some((name) => world.sentOf('gossip', name).length > 0);
     expect(isSent).toBe(expected);
   });
 

@@ -141,10 +141,11 @@ test('silent helpers raise the health score, so period and timeout grow', () => 
   expect(timersSet(world, 'ProbePeriod').at(-1)).toBe(4000);
   world.clearEffects();
   world.runTo(atMs + 1000 + 4001); // The next ping has four times the timeout.
-  expect(timersSet(world, 'PingTimeout')).toEqual([500, 3500]); // The first is for the successor.
+  // The short ones belong to the ring walk.
+  expect(timersSet(world, 'PingTimeout').filter((ms) => ms !== 500)).toHaveLength(1);
   expect(world.node.health).toBeGreaterThan(3);
   const ping = world.sentOf('ping').at(-1);
-  expect(timersSet(world, 'PingTimeout')[1]).toBe(500 * (world.node.health + 1));
+  expect(timersSet(world, 'PingTimeout').at(-1)).toBe(500 * (world.node.health + 1));
   expect(ping?.atMs).toBeCloseTo(atMs + 5000, 3);
 });
 
