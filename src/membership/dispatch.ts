@@ -3,7 +3,6 @@ import type { MemberUpdate } from './members/member-info.ts';
 import type { Peer, SendFailure } from '../core/index.ts';
 import type { MembershipEnv } from './contract/env.ts';
 import { EXPIRY_INTERVAL_MS } from './joining/lifecycle.ts';
-import { isIntroduction } from './joining/newcomers.ts';
 import type { BaseMessage, JoinReply, Ping, PushPullState, StreamPing } from './wire/messages.ts';
 import type { Parts } from './parts.ts';
 import { purposeOf } from './wire/sequence-numbers.ts';
@@ -54,9 +53,19 @@ export function handleMessage(
     case 'bucket-digest':
       return parts.pushPull.handleDigestStep(env, from, message);
     case 'referral':
-      return parts.joinClient.handleReferral(env, from, message);
+      return parts.joinClient.useLists().handleReferral(env, from, message);
     case 'join-digest':
       return parts.joinServer.lists?.handleJoinDigest(env, from, message);
+    case 'wave-invite':
+      return parts.joinClient.handleInvite(env, from, message);
+    case 'wave-offer':
+      if (!parts.joinClient.ignoresUpdates) parts.joinClient.useLists().handleOffer(env, from);
+      return;
+    case 'wave':
+      if (parts.joinClient.lists?.handleWave(env, from, message) !== true) return;
+      return parts.joinServer.useLists().tree.passOn(env, message.seed, message);
+    case 'wave-done':
+      return parts.joinServer.lists?.handleWaveDone(env, from);
     case 'signed':
       return parts.view.refusals.rejectSender(env, from, 'unexpected');
     case 'identity-refusal':
@@ -110,12 +119,12 @@ export function handleTimer(parts: Parts, env: MembershipEnv, timer: number, arg
       return parts.joinClient.handleQueueTimer(env);
     case Timer.JoinReplyTimeout:
       return parts.joinServer.handleReplyTimeout(env, arg);
-    case Timer.Referrals:
-      return parts.joinServer.lists?.handleTimer(env);
-    case Timer.Newcomers:
-      return parts.joinServer.lists?.newcomers.handleTimer(env);
-    case Timer.ReferralTimeout:
-      return parts.joinClient.referrals?.handleTimer(env);
+    case Timer.Wave:
+      return parts.joinServer.lists?.handleWaveTimer(env);
+    case Timer.WaveOffers:
+      return parts.joinServer.lists?.tree.handleTimer(env);
+    case Timer.DownloadTimeout:
+      return parts.joinClient.lists?.handleTimer(env);
     case Timer.ExpireTombstones:
       parts.view.expireTombstones(env);
       parts.view.features?.removeExpired(env);
@@ -153,7 +162,8 @@ export function handleSendFailure(
     return;
   }
   parts.pushPull.digests?.handleStreamFailure(env, peer);
-  parts.joinClient.referrals?.handleSendFailure(env, peer);
+  parts.joinClient.lists?.handleSendFailure(env, peer);
+  parts.joinServer.lists?.tree.handleSendFailure(env, peer, token);
   parts.joinClient.replies?.handleSendFailure(parts.view.book.addressOf(peer));
   if (parts.crashes.handleSendFailure(env, peer, token, why)) return;
   if (parts.joinServer.handleSendFailure(env, peer, token, why)) return;
@@ -200,7 +210,7 @@ function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): vo
   parts.massFailure.handleGossipRound(env);
   // In a burst, few but the seed know a new member, so nobody else would tell it of a crash.
   const isCrashInBurst = parts.view.broadcasts.roundsAtOnce > 1 && parts.scheduler.isInBurst;
-  const newcomers = isCrashInBurst ? parts.joinServer.lists?.newcomers.peers(env.now) : undefined;
+  const newcomers = isCrashInBurst ? parts.joinServer.lists?.newcomers(env.now) : undefined;
   if (sendGossip(env, parts.view, newcomers)) return;
   parts.scheduler.noteEmptyQueue(env);
   parts.lifecycle.handleEmptyQueue(env);
@@ -255,7 +265,7 @@ function handlePushPullState(
   page: PushPullState,
 ): void {
   if (parts.joinClient.ignoresUpdates) return;
-  const isCommonKnowledge = isIntroduction(env.now, parts.view, from, page);
+  const isCommonKnowledge = parts.joinClient.lists?.isInWave(from, page) === true;
   if (isCommonKnowledge) parts.view.broadcasts.dropRoutine();
   const isNews = parts.joinClient.hasJoined && !isCommonKnowledge;
   const needsRefutation = parts.pushPull.handleState(env, from, page, isNews);

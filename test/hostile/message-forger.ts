@@ -173,7 +173,12 @@ export class MessageForger {
       case 'identity-refusal':
       case 'digest-offer':
       case 'referral':
+      case 'wave-invite':
+      case 'wave-offer':
+      case 'wave-done':
         return message;
+      case 'wave':
+        return { ...message, relays: message.leaves, leaves: message.relays };
       case 'bucket-checksums':
         return { ...message, byPacket: random.below(2) === 0 };
       case 'bucket-digest':

@@ -101,6 +101,18 @@ test.each<[HearsayMessage, string]>([
     '38 4a 04 0a000002 1f0a 00000000000000bb',
   ],
   [{ type: 'join-digest', hashes: [1] }, '38 4b 01 00000001'],
+  [{ type: 'wave-invite', contacts: ['10.0.0.2:7946'] }, '38 4c 01 04 0a000002 1f0a'],
+  [{ type: 'wave-offer' }, '38 4d'],
+  [
+    {
+      type: 'wave',
+      seed: '00000000000000aa',
+      relays: [{ address: '10.0.0.2:7946', nodeId: '00000000000000bb' }],
+      leaves: [],
+    },
+    '38 4e 00000000000000aa 01 04 0a000002 1f0a 00000000000000bb 00',
+  ],
+  [{ type: 'wave-done' }, '38 4f'],
 ])('version 1, message %#: $type', (message, hex) => {
   const to = new ByteWriter();
   codec.encode(message, to, book);

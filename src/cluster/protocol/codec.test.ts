@@ -21,6 +21,9 @@ const book = new RouteBook({ permanent: true });
 const shared = new ProcessSharedData(book, pureCrypto);
 const codec = hearsayCodec(shared);
 
+const address = fc.constantFrom('10.0.0.2:7946', '[2001:db8::1]:80');
+const routes = fc.array(fc.record({ address, nodeId: fc.constant('00000000000000bb') }));
+
 const peer: fc.Arbitrary<Peer> = fc
   .tuple(
     fc.constantFrom('10.0.0.1:1', '255.255.255.255:65535', '[2001:db8::1]:7946', '[::1]:65535'),
@@ -108,8 +111,16 @@ const message: fc.Arbitrary<HearsayMessage> = fc.oneof(
   }),
   fc.record({
     type: fc.constant('referral'),
-    address: fc.constantFrom('10.0.0.2:7946', '[2001:db8::1]:80'),
+    address,
     nodeId: fc.constant('00000000000000bb'),
+  }),
+  fc.record({ type: fc.constantFrom('wave-offer', 'wave-done') }),
+  fc.record({ type: fc.constant('wave-invite'), contacts: fc.array(address, { maxLength: 4 }) }),
+  fc.record({
+    type: fc.constant('wave'),
+    seed: fc.constant('00000000000000aa'),
+    relays: routes,
+    leaves: routes,
   }),
   fc.record({
     type: fc.constant('page'),

@@ -119,6 +119,8 @@ const SYNC_MESSAGES: Readonly<Record<string, readonly string[]>> = {
     'bucket-checksums',
     'bucket-digest',
     'join-digest',
+    'wave-offer',
+    'wave',
   ],
   state: ['data-compare', 'data-agree', 'data-symbols', 'data-ask', 'data-page'],
   events: ['topic-digest', 'topic-want', 'topic-page'],

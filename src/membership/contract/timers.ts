@@ -36,15 +36,15 @@ export const Timer = {
   PageSent: 16,
   /** Continues to hand over the data of a leaving node. */
   HandOver: 17,
-  /** Checks if the joins at this seed have paused. */
-  Newcomers: 18,
+  /** Sends the next wave to the crowd that is joining through this seed. */
+  Wave: 18,
   /** Saves the time, because this node has run long enough for a sync. */
   SaveTime: 19,
 
-  /** Gives up on the member that a seed has referred this node to. */
-  ReferralTimeout: 70,
-  /** Refers more of the nodes that are waiting at this seed. */
-  Referrals: 71,
+  /** Gives up on the member whose list this node is downloading. */
+  DownloadTimeout: 70,
+  /** Goes around the children that haven't answered the offer of a wave. */
+  WaveOffers: 71,
   /** Asks the remaining seeds, because no ready member has replied. */
   JoinQueue: 72,
   /** Contacts the new seeds that haven't become members in the meantime. */

@@ -48,6 +48,10 @@ export class DigestExchange {
     else this.#send(env, to, { type: 'digest', hashes: hashesOf(roster) });
   }
 
+  has(peer: Peer): boolean {
+    return this.#exchanges.has(peer);
+  }
+
   handleAnnouncement(env: MembershipEnv, from: Peer): void {
     const exchange = this.#exchanges.get(from);
     if (exchange?.awaits === 'level') this.start(env, from, exchange.byPacket);

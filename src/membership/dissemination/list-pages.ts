@@ -6,6 +6,7 @@ import type { MemberList } from '../list/member-list.ts';
 import type { BaseMessage, PushPullState } from '../wire/messages.ts';
 import { updateBytes } from '../wire/member-codec.ts';
 import { ListPages, type Pages } from '../wire/pages.ts';
+import { difference } from './digest.ts';
 
 interface PageOptions {
   /** True if the receiver should return the entries that are missing from these pages. */
@@ -22,10 +23,18 @@ export function sendList(
   options: PageOptions,
 ): void {
   if (list.streamSender.isSending(to, 'page')) return;
-  const slots = [...list.roster.slots()];
-  // Two nodes that join through each other are not in their own lists yet.
-  if (list.selfSlot < 0) slots.push(LOCAL_MEMBER);
-  sendEntries(env, list, to, slots, options);
+  sendEntries(env, list, to, withLocalMember(list, [...list.roster.slots()]), options);
+}
+
+/** Sends the entries that are missing from a digest. */
+export function sendMissing(
+  env: MembershipEnv,
+  list: MemberList,
+  to: Peer,
+  hashes: readonly number[],
+  options: PageOptions,
+): void {
+  sendEntries(env, list, to, withLocalMember(list, difference(list.roster, hashes).ours), options);
 }
 
 export function sendOwnEntry(env: MembershipEnv, list: MemberList, to: Peer): void {
@@ -64,6 +73,11 @@ export function sendSample(env: MembershipEnv, list: MemberList, to: Peer): void
     type: 'gossip',
     updates: pagesOf(list, slots, room, false).next(env.now).updates,
   });
+}
+
+/** A node that is still joining isn't in its own list yet, but may serve others. */
+function withLocalMember({ selfSlot }: MemberList, slots: number[]): number[] {
+  return selfSlot < 0 ? [...slots, LOCAL_MEMBER] : slots;
 }
 
 function pagesOf(

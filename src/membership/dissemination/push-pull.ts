@@ -15,7 +15,8 @@ import { sizeFactor } from '../contract/sync-interval.ts';
 import type { BaseMessage, PushPullState, PushPullRequest } from '../wire/messages.ts';
 import { DIGEST_HASHES_MAX, type DigestStep } from '../wire/digest-codec.ts';
 import { DigestExchange } from './digest-exchange.ts';
-import { sendEntries, sendEntriesByPacket, sendList, sendSample } from './list-pages.ts';
+import { sendEntries, sendEntriesByPacket, sendList } from './list-pages.ts';
+import { sendOwnEntry, sendSample } from './list-pages.ts';
 
 export class PushPull {
   readonly #view: MembershipView;
@@ -70,6 +71,12 @@ export class PushPull {
     if (info !== undefined) this.sendRequest(env, info.peer);
   }
 
+  /** Starts a push-pull with a member whose list is known to differ. */
+  sendDigest(env: MembershipEnv, to: Peer): void {
+    if (this.#view.selfSlot < 0) sendOwnEntry(env, this.#view, to); // It isn't in the digest yet.
+    this.#useDigests().start(env, to);
+  }
+
   handleRequest(env: MembershipEnv, from: Peer, { checksum }: PushPullRequest): void {
     if (this.#view.selfSlot < 0) return; // Not joined: the request was for the previous instance.
     if (checksum === this.#view.roster.checksum) {
@@ -87,7 +94,9 @@ export class PushPull {
   }
 
   handleDigestStep(env: MembershipEnv, from: Peer, step: DigestStep): void {
-    if (this.#view.selfSlot < 0 || !this.#replyLimit.allow(env.now)) return;
+    // A node that is still joining only continues the exchanges that it has started.
+    if (this.#view.selfSlot < 0 && this.digests?.has(from) !== true) return;
+    if (!this.#replyLimit.allow(env.now)) return;
     this.#useDigests().handleStep(env, from, step);
   }
 

@@ -11,8 +11,8 @@ import type { JoinReply, PushPullState } from '../wire/messages.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { sample } from '../contract/saved-records.ts';
 import { Timer } from '../contract/timers.ts';
-import type { Referral } from '../wire/digest-codec.ts';
-import { ReferralFollower } from './referral-follower.ts';
+import type { WaveInvite } from '../wire/wave-codec.ts';
+import { ListClient } from './list-client.ts';
 import { SeedPings } from './seed-pings.ts';
 import { OPEN_REQUESTS_MAX, SeedQueue } from './seed-queue.ts';
 import { type JoinProgress, SeedReplies } from './seed-replies.ts';
@@ -33,6 +33,8 @@ export class JoinClient {
   #acceptedBy: Peer | undefined;
   #replies: SeedReplies | undefined;
   #hasNewcomers = false;
+  /** Members that a seed has named in its invitation to a wave. */
+  #contacts: readonly Address[] | undefined;
   /** Undefined while there are too few seeds for any of them to wait. */
   #queue: SeedQueue | undefined;
   /** The first seed that has replied as a ready member. */
@@ -46,8 +48,8 @@ export class JoinClient {
   /** True if the next round asks seeds that were not asked yet. */
   #hasMoreSeeds = false;
   hasJoined = false;
-  /** Undefined until a busy seed refers this node to another member. */
-  referrals: ReferralFollower | undefined;
+  /** Undefined until a referral or a wave reaches this node. */
+  lists: ListClient | undefined;
   /** True if this instance was a member before. */
   #isRejoin = false;
 
@@ -315,13 +317,20 @@ export class JoinClient {
     this.#view.announce(env);
   }
 
-  handleReferral(env: MembershipEnv, from: Peer, referral: Referral): void {
-    (this.referrals ??= new ReferralFollower(this.#view)).handleReferral(env, from, referral);
+  useLists(): ListClient {
+    return (this.lists ??= new ListClient(this.#view));
+  }
+
+  /** Only an acceptance settles the generation with which this node may be listed. */
+  handleInvite(env: MembershipEnv, seed: Peer, { contacts }: WaveInvite): void {
+    if (!this.hasJoined && !this.isAccepted) return;
+    this.#contacts = contacts;
+    this.useLists().handleInvite(env, seed);
   }
 
   /** Handles a page of a member list. Returns true if that completes the join. */
   handlePage(env: MembershipEnv, from: Peer, page: PushPullState): boolean {
-    if (this.referrals?.handlePage(env, from, page) === true) this.#isReceiving = !this.hasJoined;
+    if (this.lists?.handlePage(env, from, page) === true) this.#isReceiving = !this.hasJoined;
     if (this.hasJoined || this.#acceptedBy !== from) return false;
     this.#isReceiving = true;
     if (!page.last) return false;
@@ -335,6 +344,7 @@ export class JoinClient {
     this.#isReceiving = false;
     this.#joinsSent = undefined;
     this.#pings = undefined;
+    this.#contacts = undefined;
   }
 
   handleAck(env: MembershipEnv, from: Peer, seq: number): void {
@@ -376,13 +386,17 @@ export class JoinClient {
     const isSeedBusy = asked.some(
       (seed) => seed === this.#ackedBy || this.#pings?.hasAnswered(seed) === true,
     );
-    const members = isSeedBusy || this.#asksOnlySeeds(round) ? [] : [...this.#view.liveMembers()];
-    for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++) {
-      const { peer } = members[(round * MEMBERS_EACH_ROUND + i) % members.length]!;
-      candidates.add(book.addressOf(peer));
-    }
+    const members = isSeedBusy || this.#asksOnlySeeds(round) ? [] : this.#knownMembers();
+    for (let i = 0; i < Math.min(members.length, MEMBERS_EACH_ROUND); i++)
+      candidates.add(members[(round * MEMBERS_EACH_ROUND + i) % members.length]!);
     candidates.delete(book.addressOf(env.self));
     return candidates;
+  }
+
+  #knownMembers(): Address[] {
+    const { book } = this.#view;
+    const listed = Array.from(this.#view.liveMembers(), ({ peer }) => book.addressOf(peer));
+    return [...(this.#contacts ?? []), ...listed];
   }
 
   /**

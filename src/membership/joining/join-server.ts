@@ -5,8 +5,9 @@
  * instance has the same name: does it still answer (a conflict), or not (a restart)?
  */
 import { coverageMark, NOBODY, type Peer, type SendFailure } from '../../core/index.ts';
-import type { Streams } from '../members/member-info.ts';
+import type { MemberInfo, Streams } from '../members/member-info.ts';
 import type { PingSender } from '../swim/ping-sender.ts';
+import type { PushPull } from '../dissemination/push-pull.ts';
 import { ListServer } from './list-server.ts';
 import { AHEAD_MS_MAX } from '../list/cluster-clock.ts';
 import type { JoinReply, Join } from '../wire/messages.ts';
@@ -17,19 +18,25 @@ import type { MembershipView } from '../swim/membership-view.ts';
 export class JoinServer {
   readonly #view: MembershipView;
   readonly #pingSender: PingSender;
+  readonly #pushPull: PushPull;
   /** These two are created on the first request, because most nodes never get one. */
   #pending: Map<number, PendingJoin> | undefined;
   lists: ListServer | undefined;
   /** Requests ignored because too many were open. */
   rejectedCount = 0;
 
-  constructor(view: MembershipView, pingSender: PingSender) {
+  constructor(view: MembershipView, pingSender: PingSender, pushPull: PushPull) {
     this.#view = view;
     this.#pingSender = pingSender;
+    this.#pushPull = pushPull;
   }
 
   get pendingCount(): number {
     return this.#pending?.size ?? 0;
+  }
+
+  useLists(): ListServer {
+    return (this.lists ??= new ListServer(this.#view, this.#pushPull));
   }
 
   handleJoin(env: MembershipEnv, from: Peer, { info, announcement }: Join): void {
@@ -54,7 +61,7 @@ export class JoinServer {
       dialSeq,
       holderSeq: mustAskHolder ? this.#view.nextSeq() : 0,
       joiningNode: from,
-      name: info.name,
+      info,
       generation: holder.generation,
       streams: undefined,
       isNameTaken: holder.isNameTaken,
@@ -94,7 +101,7 @@ export class JoinServer {
         // A closed port does not prove that the holder ended; a newer instance does.
         if (why === 'gone') pendingJoin.isNameTaken ??= false;
       } else if (token === 0 && why === 'gone' && pendingJoin.holderSeq !== 0) {
-        const slot = this.#view.roster.slot(pendingJoin.name);
+        const slot = this.#view.roster.slot(pendingJoin.info.name);
         if (this.#view.roster.info(slot)?.peer === peer) pendingJoin.isNameTaken ??= false;
       } else {
         continue;
@@ -149,13 +156,13 @@ export class JoinServer {
   }
 
   #replyWhenReady(env: MembershipEnv, pendingJoin: PendingJoin): void {
-    const { joiningNode, name, streams, isNameTaken } = pendingJoin;
+    const { joiningNode, info, streams, isNameTaken } = pendingJoin;
     if (streams === undefined || isNameTaken === undefined) return;
     this.#pending?.delete(pendingJoin.dialSeq);
     const outcome = isNameTaken ? 'name-taken' : 'welcome';
     this.#sendJoinReply(env, joiningNode, outcome, pendingJoin.generation, streams);
-    if (isNameTaken) env.emit({ type: 'name-conflict', name, yields: false });
-    else (this.lists ??= new ListServer(this.#view)).serve(env, joiningNode);
+    if (isNameTaken) env.emit({ type: 'name-conflict', name: info.name, yields: false });
+    else this.useLists().serve(env, joiningNode, { ...info, streams });
     // The joining node takes over the time of this node.
     if (this.#view.selfSlot >= 0) this.#view.self.isClockConfirmed = true;
     env.forget(joiningNode);
@@ -209,7 +216,7 @@ interface PendingJoin {
   /** 0 if there is no name holder to ask. */
   readonly holderSeq: number;
   readonly joiningNode: Peer;
-  readonly name: string;
+  readonly info: MemberInfo;
   readonly generation: number;
   /** `yes` if streams reach the joining node; undefined before the check has ended. */
   streams: Streams | undefined;

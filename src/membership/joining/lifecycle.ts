@@ -171,8 +171,9 @@ export class Lifecycle {
     if (handOver?.isOver(env) !== true) return;
     this.#finishedHandOver = handOver;
     this.#handOver = undefined;
-    const { view } = this.#parts;
+    const { joinClient, view } = this.#parts;
     view.self.leave();
+    if (!joinClient.hasJoined) joinClient.lists?.withdraw(env);
     if (handOver.isAlone) {
       this.stop(env);
       return;

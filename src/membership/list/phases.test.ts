@@ -4,13 +4,14 @@ import {
   ANNOUNCEMENT_SEQ,
   announcementIn,
   encodeAnnouncement,
+  PROTOCOL_LEVEL,
   type Announcement,
 } from '../wire/announcement.ts';
 import { Phases } from './phases.ts';
 
 const [OLD, NEW] = [1, 2] as [Peer, Peer];
-const SYNCING: Announcement = { level: 2, phase: 'syncing', hasData: false };
-const READY: Announcement = { level: 2, phase: 'ready', hasData: true };
+const SYNCING: Announcement = { level: PROTOCOL_LEVEL, phase: 'syncing', hasData: false };
+const READY: Announcement = { level: PROTOCOL_LEVEL, phase: 'ready', hasData: true };
 const LEAVING: Announcement = { ...READY, phase: 'leaving' };
 const seqOf = (announcement: Announcement) =>
   ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(announcement);

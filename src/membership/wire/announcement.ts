@@ -14,8 +14,10 @@ export type Phase = (typeof PHASES)[number];
 
 /** Level 1 (0.5) has announcements. This one adds referrals and bucket checksums. */
 export const BURSTS_LEVEL = 2;
+/** Adds the waves in which a seed admits a crowd. */
+export const WAVES_LEVEL = 3;
 /** A level includes all lower ones. */
-export const PROTOCOL_LEVEL = 2;
+export const PROTOCOL_LEVEL = 3;
 
 export interface Announcement {
   readonly level: number;

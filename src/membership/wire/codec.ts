@@ -24,7 +24,7 @@ import {
   writeUpdate,
   writeUpdates,
 } from './member-codec.ts';
-import type { MemberInfoDraft, RouteDraft, UpdateDraft } from './member-codec.ts';
+import type { MemberInfoDraft, Route, UpdateDraft } from './member-codec.ts';
 import { decodeAnnouncement, encodeAnnouncement, type Announcement } from './announcement.ts';
 
 /** Never reordered: the index is the number on the wire. Features have the numbers from 10 on. */
@@ -135,7 +135,7 @@ type MessageDraftOf<M> = M extends unknown
         : K extends 'info'
           ? MemberInfoDraft
           : K extends 'target'
-            ? RouteDraft
+            ? Route
             : M[K];
     }
   : never;

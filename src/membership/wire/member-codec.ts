@@ -116,8 +116,9 @@ export function writeUpdate(update: MemberUpdate, to: Writer, book: Book): void 
 /** An update as read from the wire. It gets its peers later, so that garbage interns none. */
 export type UpdateDraft = Omit<MemberUpdate, 'info'> & { readonly info: MemberInfoDraft };
 export type MemberInfoDraft = Omit<MemberInfo, 'peer' | 'slot' | 'bytes' | 'hash'> &
-  Pick<RouteDraft, 'address'>;
-export interface RouteDraft {
+  Pick<Route, 'address'>;
+/** Where to reach an instance. Unlike a `Peer`, it stays valid without being kept. */
+export interface Route {
   readonly address: Address;
   readonly nodeId: NodeId;
 }
@@ -203,7 +204,11 @@ export function writePeer(peer: Peer, to: Writer, book: Book): void {
   writeNodeId(to, book.nodeIdOf(peer));
 }
 
-export function readRoute(from: Reader): RouteDraft {
+export function routeOf(book: Book, peer: Peer): Route {
+  return { address: book.addressOf(peer), nodeId: book.nodeIdOf(peer) };
+}
+
+export function readRoute(from: Reader): Route {
   const address = readAddress(from);
   const nodeId = readNodeId(from);
   if (nodeId === ANYONE) from.fail();

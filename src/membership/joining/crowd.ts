@@ -1,0 +1,149 @@
+/**
+ * Admits a crowd of new nodes together, as Rapid batches its joins (Suresh et al. 2018).
+ *
+ * Served one by one, each would get a list that lacks those after it. Instead, the seed invites
+ * each to send its own entry first. Once per gossip interval, it then sends a *wave*: its list
+ * travels down a tree of the whole crowd (`wave-tree.ts`), with the other members as leaves. So the
+ * seed sends the list only a few times, and each node receives each entry once.
+ */
+import { coverageMark, type NodeId, type Peer } from '../../core/index.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
+import type { MembershipEnv } from '../contract/env.ts';
+import { Timer } from '../contract/timers.ts';
+import type { MemberList } from '../list/member-list.ts';
+import { isGuest } from '../members/guest.ts';
+import type { MemberInfo } from '../members/member-info.ts';
+import { WAVES_LEVEL } from '../wire/announcement.ts';
+import { routeOf, type Route } from '../wire/member-codec.ts';
+import type { Subtree } from '../wire/wave-codec.ts';
+import { TREE_NODES_MAX, type WaveTree } from './wave-tree.ts';
+
+interface Newcomer extends Route {
+  readonly acceptedAtMs: number;
+}
+
+export class Crowd {
+  readonly #list: MemberList;
+  readonly #tree: WaveTree;
+  /** Times of the latest joins, oldest first. */
+  readonly #joinsMs = new Fifo<number>();
+  /** The new nodes that can pass on a wave, oldest first. Outside a crowd, only recent ones. */
+  readonly #relays = new Map<NodeId, Newcomer>();
+  /** The invited nodes whose join hasn't ended yet, oldest first. */
+  readonly #waiting = new Map<NodeId, Newcomer>();
+  /** Until then, no node drops out of the tree, because that would give the others new parents. */
+  #treeUntilMs = -Infinity;
+  #wavesUntilMs = -Infinity;
+  #isTimerSet = false;
+  /** Version of the member list in the last wave. */
+  #sentVersion = -1;
+
+  constructor(list: MemberList, tree: WaveTree) {
+    this.#list = list;
+    this.#tree = tree;
+  }
+
+  /** Counts an accepted node. Returns true if it should be invited to wait for a wave. */
+  admit(env: MembershipEnv, peer: Peer, info: MemberInfo): boolean {
+    const { book, phases } = this.#list;
+    const isCrowd = this.#countJoin(env);
+    const newcomer = { ...routeOf(book, peer), acceptedAtMs: env.now };
+    const { nodeId } = newcomer;
+    // A node that asks again has waited long enough.
+    if (this.#waiting.delete(nodeId) || this.#relays.has(nodeId)) return false;
+    const mayRelay = phases.levelOf(peer) >= WAVES_LEVEL && !isGuest(info);
+    if (!mayRelay || this.#relays.size >= TREE_NODES_MAX) return false;
+    this.#relays.set(nodeId, newcomer);
+    if (!isCrowd || info.streams !== 'yes') return false;
+    this.#waiting.set(nodeId, newcomer);
+    return true;
+  }
+
+  isWaiting(peer: Peer): boolean {
+    return this.#waiting.has(this.#list.book.nodeIdOf(peer));
+  }
+
+  /** Returns false if the node wasn't waiting for a wave. */
+  release(peer: Peer): boolean {
+    return this.#waiting.delete(this.#list.book.nodeIdOf(peer));
+  }
+
+  /** Sends a wave if the list has changed. Returns the nodes that no wave has reached in time. */
+  handleTimer(env: MembershipEnv): Peer[] {
+    const { book, condition, config, roster, self } = this.#list;
+    this.#isTimerSet = false;
+    if (roster.version !== this.#sentVersion) {
+      coverageMark('wave');
+      this.#sentVersion = roster.version;
+      this.#tree.passOn(env, self.info.nodeId, this.#subtree());
+    }
+    const patienceMs = PATIENCE * config.probeTimeoutMs * Math.min(LAG_MAX, condition.lagFactor);
+    const missed = dropOlder(this.#waiting, env.now - patienceMs);
+    if (env.now < this.#wavesUntilMs || this.#waiting.size > 0) this.#setTimer(env);
+    return missed.map(({ address, nodeId }) => book.peer(address, nodeId));
+  }
+
+  /** Returns true if the recent joins make a crowd. */
+  #countJoin(env: MembershipEnv): boolean {
+    const { config, roster, selfSlot } = this.#list;
+    const { now } = env;
+    const fromMs = now - recentMs(this.#list);
+    const joins = this.#joinsMs;
+    joins.push(now);
+    while (joins.head! < fromMs || joins.length > CROWD_ALWAYS) joins.shift();
+    if (now >= this.#treeUntilMs) dropOlder(this.#relays, fromMs);
+    const others = roster.size - this.#relays.size;
+    const needed = Math.min(CROWD_ALWAYS, Math.max(CROWD_MIN, others / OTHERS_PER_JOIN));
+    if (joins.length < needed || selfSlot < 0 || !config.adaptivePace) return false;
+    if (now >= this.#treeUntilMs) this.#treeUntilMs = now + TREE_MS;
+    this.#wavesUntilMs = now + recentMs(this.#list);
+    if (!this.#isTimerSet) this.#setTimer(env);
+    return true;
+  }
+
+  #subtree(): Subtree {
+    const { book, self } = this.#list;
+    const relays = [...this.#relays.values()];
+    const crowd = Math.max(relays.length, this.#joinsMs.length);
+    const leaves = [...this.#list.liveMembers()]
+      .filter(({ nodeId }) => nodeId !== self.info.nodeId && !this.#relays.has(nodeId))
+      .slice(0, Math.min(crowd * OTHERS_PER_JOIN, TREE_NODES_MAX - relays.length));
+    return { relays, leaves: leaves.map(({ peer }) => routeOf(book, peer)) };
+  }
+
+  #setTimer(env: MembershipEnv): void {
+    const { condition, config } = this.#list;
+    this.#isTimerSet = true;
+    env.after(config.gossipIntervalMs * Math.min(LAG_MAX, condition.lagFactor), Timer.Wave);
+  }
+}
+
+/** How long a node counts as new. */
+export function recentMs({ condition, config }: MemberList): number {
+  return RECENT_INTERVALS * config.gossipIntervalMs * condition.lagFactor;
+}
+
+function dropOlder(nodes: Map<NodeId, Newcomer>, fromMs: number): Newcomer[] {
+  const dropped: Newcomer[] = [];
+  for (const newcomer of nodes.values()) {
+    if (newcomer.acceptedAtMs >= fromMs) break;
+    nodes.delete(newcomer.nodeId);
+    dropped.push(newcomer);
+  }
+  return dropped;
+}
+
+/** Gossip intervals: 3 s by default, which covers a lost SYN and a repeated join request. */
+const RECENT_INTERVALS = 15;
+/** Gossip copes with fewer joins in that time. */
+const CROWD_MIN = 32;
+/** With more other members, the digests of a wave would cost more than its entries. */
+const OTHERS_PER_JOIN = 4;
+/** Referrals can't cope with this many, because each would miss those who join at the same time. */
+const CROWD_ALWAYS = 256;
+/** A crowd that never ends then starts a new tree, so that no member pays for it for good. */
+const TREE_MS = 30_000;
+/** Probe timeouts for a wave and a detour: 1.5 s, less than the first sync waits for a seed. */
+const PATIENCE = 3;
+/** Short of CPU, waves slow down less than gossip, because joins are waiting for them. */
+const LAG_MAX = 3;
