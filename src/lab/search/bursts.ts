@@ -13,6 +13,8 @@ const FROM_MS = 4000;
 const AGREEMENT_MS = 15_000;
 /** Long enough for most members of a lost group to be declared dead. */
 const DETECTION_MS = 18_000;
+/** Verdicts about a member keep its tags for 30 s after a change. */
+const TAGS_SETTLED_MS = 32_000;
 /** A leaving member stops within two seconds. */
 const DOWNTIME_MS = 3000;
 
@@ -33,17 +35,20 @@ interface Burst {
   readonly hasFailures?: boolean;
 }
 
+const BURSTS = [massUpdate, rollingRestart, massLeave, massStart, crowd, outage, outages, merge];
+
 export function bursts(
   seed: number,
   size: number | undefined,
 ): Omit<Scenario, 'version' | 'build' | 'seed' | 'design'> {
   const choices = new Choices(new Xoshiro128(seed, 'bursts'));
-  // Clusters of up to 32 members gossip everything.
-  const all = Array.from({ length: size ?? choices.between(36, 64) }, (_, i) => `n${i}`);
+  const generate = choices.pick(BURSTS);
+  // Clusters of up to 32 members gossip everything, and a wave needs more for a second level.
+  const length = size ?? (generate === crowd ? choices.between(60, 120) : choices.between(36, 64));
+  const all = Array.from({ length }, (_, i) => `n${i}`);
   const tagBytes = choices.between(200, 450);
   const fleet = { choices, tagBytes, names: choices.pickSome(all.slice(SEEDS), all.length) };
   const loss = choices.pick([0, 0, 0.01]);
-  const generate = choices.pick([massUpdate, rollingRestart, massLeave, massStart, outage, merge]);
   const { faults: main, hasFailures, newcomers = [], peakMs = FROM_MS } = generate(fleet);
   const chatterMs = choices.chance(0.2) ? choices.between(1000, 5000) : 0;
   const faults = [
@@ -53,6 +58,7 @@ export function bursts(
     ...removals(fleet, peakMs),
   ].sort((a, b) => a.atMs - b.atMs);
   const lastMs = Math.max(peakMs, faults.at(-1)?.atMs ?? 0);
+  const lastFailureMs = faults.findLast(({ type }) => type === 'power-off')?.atMs ?? FROM_MS;
   const goneMs = AGREEMENT_MS + (hasFailures ? DETECTION_MS : 0);
   const crashMs = generate === massUpdate && loss === 0 ? 1000 : 3000;
   return {
@@ -68,7 +74,7 @@ export function bursts(
     })),
     network: { latency: { type: 'uniform', minMs: 0.2, maxMs: choices.pick([2, 2, 10]) }, loss },
     faults,
-    untilMs: Math.max(lastMs + AGREEMENT_MS, FROM_MS + goneMs) + DOWNTIME_MS,
+    untilMs: Math.max(lastMs + AGREEMENT_MS, lastFailureMs + goneMs) + DOWNTIME_MS,
     checks: [
       // Lists can't agree while a member keeps changing. Equal incarnations imply equal tags.
       { type: 'convergence', boundMs: AGREEMENT_MS + chatterMs, counters: true },
@@ -121,6 +127,56 @@ function massStart(fleet: Fleet): Burst {
   if (victims.includes('n0'))
     faults.push({ atMs: atMs + choices.between(100, 4000), type: 'restart', node: 'n0' });
   return { faults, newcomers, hasFailures: victims.length > 0, peakMs: FROM_MS + withinMs };
+}
+
+/**
+ * Enough newcomers for waves, through one seed or both. While the first waves are under way, the
+ * seed or early newcomers, which are the inner nodes of the tree, stop or pause.
+ */
+function crowd(fleet: Fleet): Burst {
+  const { choices } = fleet;
+  const withinMs = choices.pick([10, 300, 2000]);
+  const seeds = choices.pick([[0], [0], [0, 1]]).map(addressOf);
+  const newcomers = someOf(fleet, 0.7, 1).map((name, i, { length }) => ({
+    name,
+    atMs: FROM_MS + Math.floor((i * withinMs) / length),
+    config: { seeds },
+  }));
+  const atMs = FROM_MS + choices.between(withinMs / 2, withinMs + 250);
+  const running = newcomers.filter((node) => node.atMs < atMs).map(({ name }) => name);
+  const inner = choices.pickSome(running.slice(0, 8), choices.between(1, 4));
+  const victims = choices.pick([[], ['n0'], inner, choices.pickSome(running, 6)]);
+  const type = choices.pick(['crash', 'power-off', 'pause', 'leave'] as const);
+  const faults = victims.map((node) =>
+    type === 'leave' ? leave(node, atMs) : { atMs, type, node },
+  );
+  const backMs = atMs + choices.between(100, 4000);
+  if (type === 'pause')
+    faults.push(...victims.map((node) => ({ atMs: backMs, type: 'resume', node }) as const));
+  else if (victims.includes('n0'))
+    faults.push({ atMs: backMs + DOWNTIME_MS, type: 'restart', node: 'n0' });
+  return { faults, newcomers, hasFailures: victims.length > 0, peakMs: FROM_MS + withinMs };
+}
+
+/**
+ * A second outage during the first, right after a change of tags or long after it. In the second
+ * case, one member was cut off and missed the change, so the verdicts lack tags that it needs.
+ */
+function outages(fleet: Fleet): Burst {
+  const { choices, names } = fleet;
+  const isLate = choices.chance(0.5);
+  const fromMs = FROM_MS + (isLate ? TAGS_SETTLED_MS : choices.between(100, 2000));
+  const peakMs = fromMs + choices.between(500, DETECTION_MS / 2);
+  const lost = someOf(fleet, 0.25, 0.5);
+  const faults: ScenarioFault[] = [
+    ...lost.slice(0, 8).map((node) => update(fleet, node, FROM_MS)),
+    ...lost.map((node, i) => ({ atMs: i % 2 ? peakMs : fromMs, type: 'power-off', node }) as const),
+  ];
+  if (isLate) {
+    faults.push({ atMs: FROM_MS - 1, type: 'partition', groups: [names.slice(-1)] });
+    faults.push({ atMs: fromMs + choices.below(3000), type: 'heal' });
+  }
+  return { faults, peakMs, hasFailures: true };
 }
 
 /** One member sleeps through the outage, so it must accept many deaths that it never suspected. */
