@@ -52,6 +52,7 @@ export async function featureMessages() {
     ...folders.map((name) => `features/${name}/messages.ts`),
     'membership/wire/identity-messages.ts',
     'membership/wire/digest-codec.ts',
+    'membership/wire/wave-codec.ts',
   ]) {
     const source = parse(`src/${path}`);
     for (const statement of source.program.body) {

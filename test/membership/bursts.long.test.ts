@@ -12,7 +12,8 @@ import { LargeCluster } from './large-cluster.ts';
 test.for([
   { change: 'tags', agreedMs: 3000, kB: 130, busiestKB: 400 },
   { change: 'merge', agreedMs: 4000, kB: 200, busiestKB: 700 },
-  { change: 'start', agreedMs: 4000, kB: 150, busiestKB: 12_000 },
+  { change: 'start', agreedMs: 4000, kB: 80, busiestKB: 1200 },
+  { change: 'outage', agreedMs: 15_000, kB: 150, busiestKB: 180 },
   { change: 'restart', agreedMs: 3000, kB: 450, busiestKB: 4000 },
 ] as const)('200 members agree within seconds after: $change', ({ change, ...most }) => {
   const result = burst({ change, nodes: 200, loss: 0.01, seed: 1 });
@@ -39,7 +40,7 @@ test('in a rolling restart, only a crash is reported as a failure, and within 1 
 
 test('a seed shares the work of a mass start', () => {
   const { bytesPerNode, busiestBytes, nodes } = burst({ change: 'start', nodes: 600, seed: 1 });
-  expect(busiestBytes / (nodes * bytesPerNode)).toBeLessThan(0.16);
+  expect(busiestBytes / (nodes * bytesPerNode)).toBeLessThan(0.02);
 });
 
 test('with 16,000 tombstones, a burst costs less than one full digest', () => {
@@ -171,6 +172,32 @@ test('a member that slept through an outage accepts its deaths', () => {
   simulation.run(40_000);
   simulation.apply({ type: 'resume', node: 'n0' });
   expect(msUntilAgreed()).toBeLessThan(5000);
+});
+
+test('a second outage during the first is found as quickly, and events keep their tags', () => {
+  const { simulation, names, falseFailures, retag, msUntilAgreed } = fleet(150);
+  retag();
+  simulation.run(35_000);
+  const texts = new Set();
+  simulation.on((_host, event) => 'member' in event && texts.add(event.member.tags['text']));
+  for (const node of names.slice(120)) simulation.apply({ type: 'power-off', node });
+  simulation.run(3000);
+  for (const node of names.slice(90, 120)) simulation.apply({ type: 'power-off', node });
+  expect(msUntilAgreed()).toBeLessThan(15_000);
+  expect([falseFailures, texts]).toEqual([[], new Set([TEXT])]);
+});
+
+test('an outage right after everyone changed a tag shows nobody without tags', () => {
+  const { simulation, names, falseFailures, retag, msUntilAgreed } = fleet(150, {
+    config: { tags: { text: TEXT } },
+  });
+  const texts = new Set();
+  simulation.on((_host, event) => 'member' in event && texts.add(event.member.tags['text']));
+  retag();
+  simulation.run(100);
+  for (const node of names.slice(100)) simulation.apply({ type: 'power-off', node });
+  expect(msUntilAgreed()).toBeLessThan(20_000);
+  expect([falseFailures, texts]).toEqual([[], new Set([TEXT])]);
 });
 
 test('members that were cut off separately return together', () => {

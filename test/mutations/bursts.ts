@@ -37,4 +37,18 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
     text: 'return wasCutOff;',
     instead: 'return true;',
   },
+  {
+    id: 'short-verdict-stored',
+    what: 'a verdict without tags replaces an older version of the member',
+    file: 'membership/swim/incoming-update.ts',
+    text: 'isSameVersion(known, info) || !isShortVerdict(update)',
+    instead: 'true',
+  },
+  {
+    id: 'invited-node-leaves-silently',
+    what: 'a node that is listed already leaves during its join without telling the seed',
+    file: 'membership/joining/lifecycle.ts',
+    text: 'joinClient.lists?.withdraw(env);',
+    instead: '{}',
+  },
 ].map((mutation) => ({ ...mutation, faults: 'bursts' }));

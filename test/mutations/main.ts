@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import { root } from '../support/ensure-built.ts';
 import { COMPLAINTS } from './complaints.ts';
+import { CROWD_BUGS } from './crowds.ts';
 import type { Mutation } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 import { searchFor, whyStale, type Search } from './searches.ts';
@@ -9,12 +10,13 @@ import { TestRunner } from './test-runner.ts';
 
 const PROGRESS_MS = 5000;
 const RECORDED = [...MUTATIONS, ...REGRESSIONS];
-const BUGS = [...RECORDED, ...COMPLAINTS];
+const TESTED = [...COMPLAINTS, ...CROWD_BUGS];
+const BUGS = [...RECORDED, ...TESTED];
 
 const command: Command = new Command('npm run mutations --')
   .argument(
     '[ids...]',
-    'ids of bugs, folders such as features/topics/, "regressions" or "complaints" (default: all)',
+    'ids of bugs, folders such as features/topics/, "regressions", "complaints" or "crowds" (default: all)',
   )
   .option('--check', 'only name the stale recordings')
   .option('--seconds <n>', 'time after which no further run is tried for a bug', Number, 300)
@@ -34,7 +36,7 @@ await forEach(RECORDED.filter(isChosen), async (mutation) => {
   return why ?? 'ok';
 });
 const runner = await TestRunner.open(root);
-await forEach(COMPLAINTS.filter(isChosen), async (complaint) => {
+await forEach(TESTED.filter(isChosen), async (complaint) => {
   const skipReason = await runner.verify(complaint);
   if (skipReason !== undefined) return `skipped: its test ${skipReason}`;
   unsettled.delete(complaint);
@@ -55,6 +57,7 @@ if (unsettled.size > 0) {
 function named(word: string): Mutation[] {
   if (word === 'regressions') return [...REGRESSIONS];
   if (word === 'complaints') return [...COMPLAINTS];
+  if (word === 'crowds') return [...CROWD_BUGS];
   const found = BUGS.filter(
     ({ file, id }) => id === word || (word.includes('/') && file.startsWith(word)),
   );

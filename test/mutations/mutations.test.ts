@@ -4,10 +4,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
 import { COMPLAINTS } from './complaints.ts';
+import { CROWD_BUGS } from './crowds.ts';
 import { occurrences } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 
-const BUGS = [...MUTATIONS, ...REGRESSIONS, ...COMPLAINTS];
+const TESTED = [...COMPLAINTS, ...CROWD_BUGS];
+const BUGS = [...MUTATIONS, ...REGRESSIONS, ...TESTED];
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 test('each bug has a unique id', () => {
@@ -19,6 +21,6 @@ test.for(BUGS)('$id matches the source exactly once', ({ file, text }) => {
   expect(occurrences(read(`src/${file}`), text), `src/${file}: ${text}`).toBe(1);
 });
 
-test.for(COMPLAINTS)('$id names an existing test', ({ test: { file, title } }) => {
+test.for(TESTED)('$id names an existing test', ({ test: { file, title } }) => {
   expect(occurrences(read(file), `'${title}'`), `${file}: ${title}`).toBe(1);
 });

@@ -67,3 +67,23 @@ test.for([
   converge(FIRST_TAGS);
   expect(troubles).toEqual([]);
 });
+
+const isOdd = (name: string): boolean => Number(name.slice(1)) % 2 === 1;
+
+test('a mass start in which half are old is no slower than an all-old one', () => {
+  const [allOldMs, mixedMs] = [releasedDesign(), mixedDesign(isOdd)].map((design) =>
+    openCluster(design, [addressOf(0)]).converge(FIRST_TAGS),
+  );
+  expect(mixedMs).toBeLessThanOrEqual(allOldMs!);
+});
+
+test('old members keep the tags of those that fail in an outage', () => {
+  const { sim, hosts, converge } = changeTags(mixedDesign(isOdd));
+  converge(SECOND_TAGS);
+  sim.run(30_000);
+  const seen: unknown[] = [];
+  sim.on((_host, event) => event.type === 'member-failed' && seen.push(event.member.tags['meta']));
+  for (const { name } of hosts.slice(151)) sim.apply({ type: 'power-off', node: name });
+  sim.run(25_000);
+  expect([seen.length, new Set(seen)]).toEqual([151 * 50, new Set([SECOND_TAGS.meta])]);
+});

@@ -47,7 +47,7 @@ test.each([
   expect(sizes()).toEqual(new Set([options.older + 100]));
 });
 
-test('new members stop gossiping about each other once their seed has introduced them', () => {
+test('new members stop gossiping about each other once a wave has reached them', () => {
   const { simulation, running } = burst();
   const sent = () => running().reduce((sum, { counts }) => sum + counts.updates.sent, 0);
   simulation.run(700);
@@ -115,6 +115,59 @@ test('a node that leaves during the burst is known as left', () => {
   simulation.run(5000);
   const statuses = running().map((node) => node.member('m60')?.status);
   expect(new Set(statuses)).toEqual(new Set(['left']));
+});
+
+test.for(['crash', 'power-off', 'pause'] as const)(
+  'an inner node of the tree does not hold up the others after a %s',
+  (type) => {
+    const { simulation, running } = burst({ joining: 200 });
+    const isEarly = ({ name, protocol }) => name !== 'n0' && protocol.checksum() !== 0;
+    simulation.runUntil(() => simulation.hosts.filter(isEarly).length >= 3, 1000);
+    const inner = simulation.hosts.filter(isEarly);
+    simulation.run(150);
+    for (const { name } of inner) simulation.apply({ type, node: name });
+    simulation.run(1300);
+    const others = running().filter((node) => !inner.some(({ name }) => name === node.self.name));
+    expect(others.filter((node) => [...node.members()].length < 201)).toEqual([]);
+  },
+);
+
+test('a few older members learn of a crowd with its first wave', () => {
+  const { simulation, sizes } = burst({ older: 20, joining: 300 });
+  simulation.run(800);
+  expect(sizes()).toEqual(new Set([320]));
+});
+
+test('newcomers that vanish after their invitation cause no false deaths', () => {
+  const { simulation, sizes } = burst({ joining: 150 });
+  const failed = new Set();
+  simulation.on((_host, event) => event.type === 'member-failed' && failed.add(event.member.name));
+  simulation.run(150);
+  for (let node = 0; node < 150; node += 3)
+    simulation.apply({ type: 'power-off', node: `m${node}` });
+  simulation.run(25_000);
+  expect(sizes()).toEqual(new Set([101]));
+  expect([...failed].filter((name) => simulation.host(name).isUp)).toEqual([]);
+});
+
+test('a crowd that never ends has bounded traffic and connections', () => {
+  const { simulation, sizes } = burst({ joining: 0 });
+  const costsOf = (first: number) => {
+    const before = { ...simulation.counters };
+    for (let node = first; node < first + 800; node++) {
+      simulation.add(`m${node}`, hearsayAdapter.config(`m${node}`, [addressOf(0)], {}));
+      if (node >= 60) simulation.host(`m${node - 60}`).call((old, env) => old.leave(env));
+      simulation.run(40);
+    }
+    const perJoin = (key) => (simulation.counters[key] - before[key]) / 800;
+    return { kB: perJoin('bytes') / 1000, dials: perJoin('dials') };
+  };
+  for (const { kB, dials } of [costsOf(0), costsOf(800)]) {
+    expect(kB).toBeLessThan(1);
+    expect(dials).toBeLessThan(1);
+  }
+  simulation.run(10_000);
+  expect(sizes()).toEqual(new Set([61]));
 });
 
 test('nodes agree with 10 % loss', () => {

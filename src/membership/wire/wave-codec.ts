@@ -19,9 +19,13 @@ export interface WaveOffer {
 }
 
 /** Follows a parent's pages. The receiver now has all that the seed knew when the wave began. */
-export interface Wave extends Subtree {
+export interface Wave {
   readonly type: 'wave';
   readonly seed: NodeId;
+  /** New nodes that have announced that they can pass it on. */
+  readonly relays: readonly Route[];
+  /** Other members. They may run any release, so they get an ordinary push-pull. */
+  readonly leaves: readonly Route[];
 }
 
 /** Tells the seed that its wave has arrived. Answered by an empty `page`, which ends the join. */
@@ -30,12 +34,7 @@ export interface WaveDone {
 }
 
 /** The nodes that a wave still has to reach. */
-export interface Subtree {
-  /** New nodes that have announced that they can pass it on. */
-  readonly relays: readonly Route[];
-  /** Other members. They may run any release, so they get an ordinary push-pull. */
-  readonly leaves: readonly Route[];
-}
+export type Subtree = Pick<Wave, 'relays' | 'leaves'>;
 
 export const waveCodec = extendedCodec<WaveMessage>({
   numbers: { 'wave-invite': 108, 'wave-offer': 109, wave: 110, 'wave-done': 111 },

@@ -2,6 +2,7 @@
 import { beforeAll, test } from 'vitest';
 import { root } from '../../support/ensure-built.ts';
 import { COMPLAINTS } from '../complaints.ts';
+import { CROWD_BUGS } from '../crowds.ts';
 import { TestRunner } from '../test-runner.ts';
 
 let runner: TestRunner;
@@ -11,7 +12,7 @@ beforeAll(async () => {
   return async () => runner.close();
 });
 
-test.for(COMPLAINTS)('$id is caught by its test', async (bug, { skip }) => {
+test.for([...COMPLAINTS, ...CROWD_BUGS])('$id is caught by its test', async (bug, { skip }) => {
   const skipReason = await runner.verify(bug);
   if (skipReason !== undefined) skip(skipReason);
 });

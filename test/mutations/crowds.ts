@@ -1,0 +1,121 @@
+/** Bugs in the rules for mass starts and outages. No checker sees them, so each has a test. */
+import type { Complaint } from './complaints.ts';
+
+type Row = readonly [id: string, text: string, instead: string, title: string];
+
+function bugsIn(file: string, testFile: string, ...rows: Row[]): Complaint[] {
+  return rows.map(([id, text, instead, title]) => {
+    const test = { file: `src/membership/${testFile}`, title };
+    return { id, what: id.replaceAll('-', ' '), file: `membership/${file}`, text, instead, test };
+  });
+}
+
+const VERDICT_TESTS = 'broadcasts/short-verdicts.test.ts';
+const CROWD_TESTS = 'joining/crowd.test.ts';
+
+export const CROWD_BUGS: readonly Complaint[] = [
+  ...bugsIn(
+    'broadcasts/short-verdicts.ts',
+    VERDICT_TESTS,
+    [
+      'verdicts-keep-tags',
+      'short.bytes < info.bytes',
+      'false',
+      'suspicions and deaths are gossiped without tags, and departures with them',
+    ],
+    [
+      'recent-tags-omitted',
+      '< SPREAD_MS',
+      '< 0',
+      'a verdict keeps recent tags, which others may still lack',
+    ],
+  ),
+  ...bugsIn('swim/membership-view.ts', VERDICT_TESTS, [
+    'skipped-verdict-not-fetched',
+    'this.bursts?.noteBurst(env);',
+    '{}',
+    'a short verdict about an unknown version starts a push-pull instead of being applied',
+  ]),
+  ...bugsIn('broadcasts/broadcast-queue.ts', VERDICT_TESTS, [
+    'crash-waits-behind-outage',
+    'hasOnlyTimeouts(update.accusers)',
+    'true',
+    'a crash overtakes the suspicions of an outage',
+  ]),
+  ...bugsIn(
+    'mass-failure/ring-walk.ts',
+    'mass-failure/ring-walk.test.ts',
+    [
+      'walk-stops-at-first-ack',
+      'config.confirmations + 1',
+      '1',
+      'the walk passes failed members until four have answered',
+    ],
+    [
+      'walk-probes-unsound-members',
+      '!roster.isUnsound(slot)',
+      'true',
+      'unsound members are not probed, because their timeouts are normal',
+    ],
+    [
+      'walk-trusts-old-acks',
+      'suspicions.size >= PARTITION_MIN',
+      'false',
+      'in an outage, an ack counts for two periods only',
+    ],
+    [
+      'walk-widens-slowly',
+      'answered > 0',
+      'true',
+      'without any reply, all others are pinged within a second, and no helpers are asked',
+    ],
+  ),
+  ...bugsIn(
+    'joining/crowd.ts',
+    CROWD_TESTS,
+    [
+      'idle-waves',
+      'roster.version !== this.#sentVersion',
+      'true',
+      'sends another wave only if its list has changed',
+    ],
+    [
+      'missed-node-keeps-waiting',
+      'env.now - patienceMs',
+      '0',
+      'serves a node that no wave reaches, before its first sync gives up on the seed',
+    ],
+  ),
+  ...bugsIn(
+    'joining/wave-tree.ts',
+    CROWD_TESTS,
+    [
+      'silent-child-blocks-subtree',
+      'subtree === EMPTY',
+      'true',
+      'goes around a child that is silent',
+    ],
+    [
+      'leaves-not-served',
+      'this.#pushPull.sendDigest(env, info.peer);',
+      '{}',
+      'sends its leaves a digest, and nothing to nodes that are not members',
+    ],
+  ),
+  ...bugsIn(
+    'joining/list-client.ts',
+    CROWD_TESTS,
+    [
+      'other-seeds-wave-ends-join',
+      'this.#invitations.get(seed)',
+      '[...this.#invitations.values()][0]',
+      'sends its entry first, and joins when its seed confirms the wave',
+    ],
+    [
+      'wave-gossiped-again',
+      "!== 'offered'",
+      "!== 'never'",
+      'does not gossip the entries of a later wave',
+    ],
+  ),
+];
