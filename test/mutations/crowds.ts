@@ -77,13 +77,13 @@ export const CROWD_BUGS: readonly Complaint[] = [
       'idle-waves',
       'roster.version !== this.#sentVersion',
       'true',
-      'sends another wave only if its list has changed',
+      'sends another wave when its list has changed',
     ],
     [
       'missed-node-keeps-waiting',
-      'env.now - patienceMs',
-      '0',
-      'serves a node that no wave reaches, before its first sync gives up on the seed',
+      'now - acceptedAtMs < patienceMs',
+      'true',
+      'serves the nodes that no wave reaches, a few at a time',
     ],
   ),
   ...bugsIn(

@@ -69,7 +69,7 @@ describe('the seed', () => {
     });
   });
 
-  test('sends another wave only if its list has changed', () => {
+  test('sends another wave when its list has changed', () => {
     const world = join(seedAmong(0));
     world.run(200);
     for (const name of CROWD.slice(0, 8)) answerOffer(world, name);
@@ -87,12 +87,16 @@ describe('the seed', () => {
     expect(world.sentOf('page', 'new40')).toMatchObject([{ message: { updates: [], last: true } }]);
   });
 
-  test('serves a node that no wave reaches, before its first sync gives up on the seed', () => {
+  test('serves the nodes that no wave reaches, a few at a time', () => {
     const world = join(seedAmong(0));
-    world.run(1900);
-    expect([...world.sentOf('page', 'new40'), ...world.sentOf('referral', 'new40')]).toHaveLength(
-      1,
-    );
+    const served = () =>
+      new Set([...receivers(world, 'page'), ...receivers(world, 'referral')]).size;
+    world.run(1400);
+    expect(served()).toBe(31);
+    world.run(200);
+    expect(served()).toBe(31 + 4);
+    world.run(1000);
+    expect(served()).toBe(CROWD.length);
   });
 
   test('names each of the first nodes as a contact, because they may know only the seed', () => {

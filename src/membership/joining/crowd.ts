@@ -49,8 +49,7 @@ export class Crowd {
     const isCrowd = this.#countJoin(env);
     const newcomer = { ...routeOf(book, peer), acceptedAtMs: env.now };
     const { nodeId } = newcomer;
-    // A node that asks again has waited long enough.
-    if (this.#waiting.delete(nodeId) || this.#relays.has(nodeId)) return false;
+    if (this.#relays.has(nodeId)) return this.#waiting.has(nodeId); // It has asked again.
     const mayRelay = phases.levelOf(peer) >= WAVES_LEVEL && !isGuest(info);
     if (!mayRelay || this.#relays.size >= TREE_NODES_MAX) return false;
     this.#relays.set(nodeId, newcomer);
@@ -68,19 +67,35 @@ export class Crowd {
     return this.#waiting.delete(this.#list.book.nodeIdOf(peer));
   }
 
-  /** Sends a wave if the list has changed. Returns the nodes that no wave has reached in time. */
+  /**
+   * Sends a wave if the list has changed, or if a node is overdue. Returns a few of those, to be
+   * served alone. Serving all would overwhelm a seed whose waves are only slow.
+   */
   handleTimer(env: MembershipEnv): Peer[] {
-    const { book, condition, config, roster, self } = this.#list;
+    const { roster, self } = this.#list;
     this.#isTimerSet = false;
-    if (roster.version !== this.#sentVersion) {
+    const overdue = this.#takeOverdue(env.now);
+    if (roster.version !== this.#sentVersion || overdue.length > 0) {
       coverageMark('wave');
       this.#sentVersion = roster.version;
       this.#tree.passOn(env, self.info.nodeId, this.#subtree());
     }
-    const patienceMs = PATIENCE * config.probeTimeoutMs * Math.min(LAG_MAX, condition.lagFactor);
-    const missed = dropOlder(this.#waiting, env.now - patienceMs);
     if (env.now < this.#wavesUntilMs || this.#waiting.size > 0) this.#setTimer(env);
-    return missed.map(({ address, nodeId }) => book.peer(address, nodeId));
+    return overdue;
+  }
+
+  /** Forgets nodes that haven't sent their entry, or have failed since. Live ones ask again. */
+  #takeOverdue(now: number): Peer[] {
+    const { book, condition, config, roster } = this.#list;
+    const patienceMs = PATIENCE * config.probeTimeoutMs * Math.min(LAG_MAX, condition.lagFactor);
+    const overdue: Peer[] = [];
+    for (const { acceptedAtMs, address, nodeId } of this.#waiting.values()) {
+      if (now - acceptedAtMs < patienceMs || overdue.length === OVERDUE_MAX) break;
+      this.#waiting.delete(nodeId);
+      const peer = book.peer(address, nodeId);
+      if (roster.isLivePeer(peer)) overdue.push(peer);
+    }
+    return overdue;
   }
 
   /** Returns true if the recent joins make a crowd. */
@@ -91,7 +106,10 @@ export class Crowd {
     const joins = this.#joinsMs;
     joins.push(now);
     while (joins.head! < fromMs || joins.length > CROWD_ALWAYS) joins.shift();
-    if (now >= this.#treeUntilMs) dropOlder(this.#relays, fromMs);
+    for (const { acceptedAtMs, nodeId } of this.#relays.values()) {
+      if (now < this.#treeUntilMs || acceptedAtMs >= fromMs || this.#waiting.has(nodeId)) break;
+      this.#relays.delete(nodeId);
+    }
     const others = roster.size - this.#relays.size;
     const needed = Math.min(CROWD_ALWAYS, Math.max(CROWD_MIN, others / OTHERS_PER_JOIN));
     if (joins.length < needed || selfSlot < 0 || !config.adaptivePace) return false;
@@ -123,16 +141,6 @@ export function recentMs({ condition, config }: MemberList): number {
   return RECENT_INTERVALS * config.gossipIntervalMs * condition.lagFactor;
 }
 
-function dropOlder(nodes: Map<NodeId, Newcomer>, fromMs: number): Newcomer[] {
-  const dropped: Newcomer[] = [];
-  for (const newcomer of nodes.values()) {
-    if (newcomer.acceptedAtMs >= fromMs) break;
-    nodes.delete(newcomer.nodeId);
-    dropped.push(newcomer);
-  }
-  return dropped;
-}
-
 /** Gossip intervals: 3 s by default, which covers a lost SYN and a repeated join request. */
 const RECENT_INTERVALS = 15;
 /** Gossip copes with fewer joins in that time. */
@@ -145,5 +153,7 @@ const CROWD_ALWAYS = 256;
 const TREE_MS = 30_000;
 /** Probe timeouts for a wave and a detour: 1.5 s, less than the first sync waits for a seed. */
 const PATIENCE = 3;
+/** Nodes that are served alone after each wave: 20 a second by default. */
+const OVERDUE_MAX = 4;
 /** Short of CPU, waves slow down less than gossip, because joins are waiting for them. */
 const LAG_MAX = 3;

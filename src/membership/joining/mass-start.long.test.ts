@@ -163,11 +163,24 @@ test('a crowd that never ends has bounded traffic and connections', () => {
     return { kB: perJoin('bytes') / 1000, dials: perJoin('dials') };
   };
   for (const { kB, dials } of [costsOf(0), costsOf(800)]) {
-    expect(kB).toBeLessThan(1);
-    expect(dials).toBeLessThan(1);
+    expect(kB).toBeLessThan(130); // Its list alone, with the tombstones, takes up to 70 kB.
+    expect(dials).toBeLessThan(15);
   }
   simulation.run(10_000);
   expect(sizes()).toEqual(new Set([61]));
+});
+
+test('waves that are slow do not make the seed serve everyone alone', () => {
+  const { simulation, sizes } = burst({ joining: 0 });
+  const traffic = simulation.measureTraffic();
+  const tuning = { hearsay: { tags: { text: 'x'.repeat(200) } } };
+  for (let node = 0; node < 300; node++) {
+    simulation.add(`m${node}`, hearsayAdapter.config(`m${node}`, [addressOf(0)], tuning));
+    simulation.apply({ type: 'bandwidth', node: `m${node}`, bitsPerSecond: 5e6 });
+  }
+  simulation.run(8000);
+  expect(sizes()).toEqual(new Set([301]));
+  expect(traffic.bytesOf(0)).toBeLessThan(4e6); // One list for each would be 22 MB.
 });
 
 test('nodes agree with 10 % loss', () => {
