@@ -1,5 +1,5 @@
 /**
- * Leaves a member's tags out of the gossip about its suspicion or death.
+ * Leaves a member's tags out of the packets that report its suspicion or death.
  *
  * The receiver has them already, because it lists the same version of the member. In an outage they
  * would be most of the traffic. A single reserved tag takes their place, so that a receiver with

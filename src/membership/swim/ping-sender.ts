@@ -78,7 +78,7 @@ export class PingSender {
   /** The update about the receiver itself, or about the instance that replaced it. */
   urgentUpdatesFor(env: MembershipEnv, to: Peer): readonly MemberUpdate[] {
     if (!this.#view.mayBeSuspected(to)) return NO_UPDATES;
-    const { config, roster, suspicions } = this.#view;
+    const { broadcasts, config, roster, suspicions } = this.#view;
     const slot = this.#view.slotAtRoute(to);
     if (slot < 0) return NO_UPDATES;
     const status = roster.status(slot);
@@ -90,7 +90,8 @@ export class PingSender {
       (config.tellSuspect && (status === 'suspect' || status === 'dead'));
     const update = isUrgent ? this.#view.updateFor(slot, env.now) : undefined;
     if (update === undefined) return NO_UPDATES;
-    return [trimAccusers(update, config.packetBytesMax - MESSAGE_BYTES.ping)];
+    const short = broadcasts.verdicts.shorten(env.now, slot, update);
+    return [trimAccusers(short, config.packetBytesMax - MESSAGE_BYTES.ping)];
   }
 
   /**

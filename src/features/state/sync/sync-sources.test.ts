@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { admit, lastPage, newcomer, SEEDS } from '../../../../test/membership/joining-node.ts';
 import { READY, SYNCING, welcome } from '../../../../test/membership/joining-node.ts';
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../../membership/wire/announcement.ts';
-import type { Announcement } from '../../../membership/wire/announcement.ts';
+import { PROTOCOL_LEVEL, type Announcement } from '../../../membership/wire/announcement.ts';
 import { missingFeature } from '../../missing/index.ts';
 import { ReconciliationSet } from '../reconcile/reconciliation-set.ts';
 import { randomSaltKey } from '../reconcile/salt.ts';
@@ -266,7 +266,7 @@ describe('merging', () => {
     const { isAnswered, request, world } = merging();
     world.clearEffects();
     request('s2');
-    const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement({ ...SYNCING, level: 2 });
+    const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement({ ...SYNCING, level: PROTOCOL_LEVEL });
     expect(world.sentOf('ack', 's2')).toMatchObject([{ message: { seq } }]);
     expect(isAnswered('s2')).toBe(true);
   });
