@@ -10,10 +10,10 @@ const KEYS = 50;
 interface Setting {
   readonly seeds: readonly string[];
   readonly identity?: true;
-  readonly zones?: true;
+  readonly zones?: boolean;
 }
 
-function setUp({ onTestFinished }: TestContext, { seeds, identity, zones }: Setting) {
+function setUp({ onTestFinished }: TestContext, { seeds, identity, zones = false }: Setting) {
   const world = new World();
   onTestFinished(() => world.close());
   const clusters = new Map<string, Cluster>();

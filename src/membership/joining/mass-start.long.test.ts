@@ -121,9 +121,9 @@ test.for(['crash', 'power-off', 'pause'] as const)(
   'an inner node of the tree does not hold up the others after a %s',
   (type) => {
     const { simulation, running } = burst({ joining: 200 });
-    const isEarly = ({ name, protocol }) => name !== 'n0' && protocol.checksum() !== 0;
-    simulation.runUntil(() => simulation.hosts.filter(isEarly).length >= 3, 1000);
-    const inner = simulation.hosts.filter(isEarly);
+    const joined = () => simulation.hosts.slice(1).filter(({ protocol }) => protocol.live > 0);
+    simulation.runUntil(() => joined().length >= 3, 1000);
+    const inner = joined();
     simulation.run(150);
     for (const { name } of inner) simulation.apply({ type, node: name });
     simulation.run(1300);
@@ -140,7 +140,7 @@ test('a few older members learn of a crowd with its first wave', () => {
 
 test('newcomers that vanish after their invitation cause no false deaths', () => {
   const { simulation, sizes } = burst({ joining: 150 });
-  const failed = new Set();
+  const failed = new Set<string>();
   simulation.on((_host, event) => event.type === 'member-failed' && failed.add(event.member.name));
   simulation.run(150);
   for (let node = 0; node < 150; node += 3)
@@ -159,7 +159,7 @@ test('a crowd that never ends has bounded traffic and connections', () => {
       if (node >= 60) simulation.host(`m${node - 60}`).call((old, env) => old.leave(env));
       simulation.run(40);
     }
-    const perJoin = (key) => (simulation.counters[key] - before[key]) / 800;
+    const perJoin = (key: 'bytes' | 'dials') => (simulation.counters[key] - before[key]) / 800;
     return { kB: perJoin('bytes') / 1000, dials: perJoin('dials') };
   };
   for (const { kB, dials } of [costsOf(0), costsOf(800)]) {
