@@ -8,13 +8,14 @@
 import type { Status } from '../../core/index.ts';
 import { changedUpdate, equalTags, makeMemberInfo } from '../members/member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from '../members/member-info.ts';
-import { encodedTagsBytes } from '../wire/tags.ts';
+import { encodedTagsBytes, hasNoTags } from '../wire/tags.ts';
 
 export class ShortVerdicts {
   /** Time of the last new version. Slots share entries, so that the size is fixed. */
   #changedAtMs: Float64Array | undefined;
 
-  noteNewVersion(now: number, slot: number): void {
+  noteNewVersion(now: number, slot: number, { tags }: MemberInfo): void {
+    if (hasNoTags(tags)) return; // A large simulation without tags then needs no arrays.
     (this.#changedAtMs ??= new Float64Array(ENTRIES).fill(-Infinity))[slot % ENTRIES] = now;
   }
 

@@ -269,7 +269,7 @@ export class MembershipView extends MemberList implements FeatureView {
       }
     }
     const slot = this.roster.set(info, status);
-    if (!isSameVersion(known, info)) this.broadcasts.verdicts.noteNewVersion(env.now, slot);
+    if (!isSameVersion(known, info)) this.broadcasts.verdicts.noteNewVersion(env.now, slot, info);
     this.zones?.handleChange(env, slot);
     const suspectedAt = this.suspicions.get(slot)?.sinceMs;
     const wasAccused = before?.nodeId === info.nodeId && before.status !== 'alive';
