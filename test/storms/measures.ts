@@ -82,6 +82,8 @@ export async function measureChanges(storm: Storm) {
       for (const { nodeId } of added) ids.add(nodeId);
     });
   });
+  // A member may have become sound in the last moment, and `change` waits for half a second.
+  await storm.world.run(2000);
   counts.wrongAtEnd = countOthers(
     sets.values(),
     storm.running.filter(({ self }) => self.quality === 'sound').map(({ self }) => self.nodeId),
