@@ -17,6 +17,11 @@ function seedAmong(others: number, config: Partial<HearsayConfig> = {}): Isolate
   return world;
 }
 
+function inFirstSync(world: IsolatedNode): IsolatedNode {
+  world.node['view'].phases.isSyncing = true;
+  return world;
+}
+
 /** Lets nodes ask to join, and then send their entries. */
 function join(world: IsolatedNode, names = CROWD, level = WAVES_LEVEL): IsolatedNode {
   const announcement = { level, phase: 'syncing', hasData: false } as const;
@@ -50,6 +55,7 @@ describe('the seed', () => {
 
   test.for([
     ['are few compared with the cluster', () => join(seedAmong(400))],
+    ['join a seed that is in its first sync', () => join(inFirstSync(seedAmong(0)))],
     ['run 0.6', () => join(seedAmong(0), CROWD, WAVES_LEVEL - 1)],
     ['join a seed without adaptivePace', () => join(seedAmong(0, { adaptivePace: false }))],
   ] as const)('sends no new message to nodes that %s', ([, setUp]) => {

@@ -45,7 +45,9 @@ export class Crowd {
 
   /** Counts an accepted node. Returns true if it should be invited to wait for a wave. */
   admit(env: MembershipEnv, peer: Peer, info: MemberInfo): boolean {
-    const { book, phases } = this.#list;
+    const { book, phases, selfSlot } = this.#list;
+    // While no seed is ready, new nodes ask all of theirs, so each would start a tree of its own.
+    if (!phases.own.hasData || selfSlot < 0) return false;
     const isCrowd = this.#countJoin(env);
     const newcomer = { ...routeOf(book, peer), acceptedAtMs: env.now };
     const { nodeId } = newcomer;
@@ -100,7 +102,7 @@ export class Crowd {
 
   /** Returns true if the recent joins make a crowd. */
   #countJoin(env: MembershipEnv): boolean {
-    const { config, roster, selfSlot } = this.#list;
+    const { config, roster } = this.#list;
     const { now } = env;
     const fromMs = now - recentMs(this.#list);
     const joins = this.#joinsMs;
@@ -112,7 +114,7 @@ export class Crowd {
     }
     const others = roster.size - this.#relays.size;
     const needed = Math.min(CROWD_ALWAYS, Math.max(CROWD_MIN, others / OTHERS_PER_JOIN));
-    if (joins.length < needed || selfSlot < 0 || !config.adaptivePace) return false;
+    if (joins.length < needed || !config.adaptivePace) return false;
     if (now >= this.#treeUntilMs) this.#treeUntilMs = now + TREE_MS;
     this.#wavesUntilMs = now + recentMs(this.#list);
     if (!this.#isTimerSet) this.#setTimer(env);
