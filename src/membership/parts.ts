@@ -65,7 +65,7 @@ export class Parts {
     this.scheduler = new PushPullScheduler(view, this.pushPull);
     view.bursts = this.scheduler;
     this.joinClient = new JoinClient(view);
-    this.joinServer = new JoinServer(view, this.pingSender, this.pushPull);
+    this.joinServer = new JoinServer(view, this.pingSender, this.pushPull, this.joinClient);
     this.reconnector = new Reconnector(view, this.joinClient, this.pushPull);
     this.peerSnapshot = new PeerSnapshot(view, this.joinClient, saved);
     this.lifecycle = new Lifecycle(this);

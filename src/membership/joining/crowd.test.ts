@@ -19,6 +19,8 @@ function seedAmong(others: number, config: Partial<HearsayConfig> = {}): Isolate
 
 function inFirstSync(world: IsolatedNode): IsolatedNode {
   world.node['view'].phases.isSyncing = true;
+  const seeds = ['10.0.0.0:7946'];
+  world.command((node, env) => node.join(env, seeds));
   return world;
 }
 
@@ -55,7 +57,10 @@ describe('the seed', () => {
 
   test.for([
     ['are few compared with the cluster', () => join(seedAmong(400))],
-    ['join a seed that is in its first sync', () => join(inFirstSync(seedAmong(0)))],
+    [
+      'join a seed in its first sync, which leaves the waves to another',
+      () => join(inFirstSync(seedAmong(0))),
+    ],
     ['run 0.6', () => join(seedAmong(0), CROWD, WAVES_LEVEL - 1)],
     ['join a seed without adaptivePace', () => join(seedAmong(0, { adaptivePace: false }))],
   ] as const)('sends no new message to nodes that %s', ([, setUp]) => {

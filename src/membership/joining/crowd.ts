@@ -16,6 +16,7 @@ import type { MemberInfo } from '../members/member-info.ts';
 import { WAVES_LEVEL } from '../wire/announcement.ts';
 import { routeOf, type Route } from '../wire/member-codec.ts';
 import type { Subtree } from '../wire/wave-codec.ts';
+import type { JoinClient } from './join-client.ts';
 import { TREE_NODES_MAX, type WaveTree } from './wave-tree.ts';
 
 interface Newcomer extends Route {
@@ -25,6 +26,7 @@ interface Newcomer extends Route {
 export class Crowd {
   readonly #list: MemberList;
   readonly #tree: WaveTree;
+  readonly #client: JoinClient;
   /** Times of the latest joins, oldest first. */
   readonly #joinsMs = new Fifo<number>();
   /** The new nodes that can pass on a wave, oldest first. Outside a crowd, only recent ones. */
@@ -38,16 +40,19 @@ export class Crowd {
   /** Version of the member list in the last wave. */
   #sentVersion = -1;
 
-  constructor(list: MemberList, tree: WaveTree) {
+  constructor(list: MemberList, tree: WaveTree, client: JoinClient) {
     this.#list = list;
     this.#tree = tree;
+    this.#client = client;
   }
 
   /** Counts an accepted node. Returns true if it should be invited to wait for a wave. */
   admit(env: MembershipEnv, peer: Peer, info: MemberInfo): boolean {
     const { book, phases, selfSlot } = this.#list;
-    // While no seed is ready, new nodes ask all of theirs, so each would start a tree of its own.
-    if (!phases.own.hasData || selfSlot < 0) return false;
+    // While no seed is ready, new nodes ask all of theirs. One tree among those is enough.
+    const isReady = phases.own.hasData && selfSlot >= 0;
+    if (!isReady && [...this.#client.seeds].some((seed) => seed < book.addressOf(env.self)))
+      return false;
     const isCrowd = this.#countJoin(env);
     const newcomer = { ...routeOf(book, peer), acceptedAtMs: env.now };
     const { nodeId } = newcomer;
@@ -55,7 +60,7 @@ export class Crowd {
     const mayRelay = phases.levelOf(peer) >= WAVES_LEVEL && !isGuest(info);
     if (!mayRelay || this.#relays.size >= TREE_NODES_MAX) return false;
     this.#relays.set(nodeId, newcomer);
-    if (!isCrowd || info.streams !== 'yes') return false;
+    if (!isCrowd || !isReady || info.streams !== 'yes') return false;
     this.#waiting.set(nodeId, newcomer);
     return true;
   }

@@ -8,6 +8,7 @@ import { coverageMark, NOBODY, type Peer, type SendFailure } from '../../core/in
 import type { MemberInfo, Streams } from '../members/member-info.ts';
 import type { PingSender } from '../swim/ping-sender.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
+import type { JoinClient } from './join-client.ts';
 import { ListServer } from './list-server.ts';
 import { AHEAD_MS_MAX } from '../list/cluster-clock.ts';
 import type { JoinReply, Join } from '../wire/messages.ts';
@@ -19,16 +20,23 @@ export class JoinServer {
   readonly #view: MembershipView;
   readonly #pingSender: PingSender;
   readonly #pushPull: PushPull;
+  readonly #client: JoinClient;
   /** These two are created on the first request, because most nodes never get one. */
   #pending: Map<number, PendingJoin> | undefined;
   lists: ListServer | undefined;
   /** Requests ignored because too many were open. */
   rejectedCount = 0;
 
-  constructor(view: MembershipView, pingSender: PingSender, pushPull: PushPull) {
+  constructor(
+    view: MembershipView,
+    pingSender: PingSender,
+    pushPull: PushPull,
+    client: JoinClient,
+  ) {
     this.#view = view;
     this.#pingSender = pingSender;
     this.#pushPull = pushPull;
+    this.#client = client;
   }
 
   get pendingCount(): number {
@@ -36,7 +44,7 @@ export class JoinServer {
   }
 
   useLists(): ListServer {
-    return (this.lists ??= new ListServer(this.#view, this.#pushPull));
+    return (this.lists ??= new ListServer(this.#view, this.#pushPull, this.#client));
   }
 
   handleJoin(env: MembershipEnv, from: Peer, { info, announcement }: Join): void {

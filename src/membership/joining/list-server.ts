@@ -24,6 +24,7 @@ import type { JoinDigest } from '../wire/digest-codec.ts';
 import { routeOf, type Route } from '../wire/member-codec.ts';
 import { CONTACTS_MAX } from '../wire/wave-codec.ts';
 import { Crowd, recentMs } from './crowd.ts';
+import type { JoinClient } from './join-client.ts';
 import { WaveTree } from './wave-tree.ts';
 
 export class ListServer {
@@ -37,10 +38,10 @@ export class ListServer {
   readonly #served = new BoundedMap<NodeId, Route & { readonly atMs: number }>(SERVED_MAX);
   #invitedCount = 0;
 
-  constructor(list: MemberList, pushPull: PushPull) {
+  constructor(list: MemberList, pushPull: PushPull, client: JoinClient) {
     this.#list = list;
     this.tree = new WaveTree(list, pushPull);
-    this.#crowd = new Crowd(list, this.tree);
+    this.#crowd = new Crowd(list, this.tree, client);
   }
 
   serve(env: MembershipEnv, newcomer: Peer, info: MemberInfo): void {
