@@ -48,11 +48,8 @@ export class Crowd {
 
   /** Counts an accepted node. Returns true if it should be invited to wait for a wave. */
   admit(env: MembershipEnv, peer: Peer, info: MemberInfo): boolean {
-    const { book, phases, selfSlot } = this.#list;
-    // While no seed is ready, new nodes ask all of theirs. One tree among those is enough.
-    const isReady = phases.own.hasData && selfSlot >= 0;
-    if (!isReady && [...this.#client.seeds].some((seed) => seed < book.addressOf(env.self)))
-      return false;
+    const { book, phases } = this.#list;
+    if (!this.#mayLead(env)) return false;
     const isCrowd = this.#countJoin(env);
     const newcomer = { ...routeOf(book, peer), acceptedAtMs: env.now };
     const { nodeId } = newcomer;
@@ -60,7 +57,7 @@ export class Crowd {
     const mayRelay = phases.levelOf(peer) >= WAVES_LEVEL && !isGuest(info);
     if (!mayRelay || this.#relays.size >= TREE_NODES_MAX) return false;
     this.#relays.set(nodeId, newcomer);
-    if (!isCrowd || !isReady || info.streams !== 'yes') return false;
+    if (!isCrowd || info.streams !== 'yes') return false;
     this.#waiting.set(nodeId, newcomer);
     return true;
   }
@@ -103,6 +100,13 @@ export class Crowd {
       if (roster.isLivePeer(peer)) overdue.push(peer);
     }
     return overdue;
+  }
+
+  /** While no seed is ready, new nodes ask all of theirs. One tree among those is enough. */
+  #mayLead(env: MembershipEnv): boolean {
+    const { book, phases, selfSlot } = this.#list;
+    if (phases.own.hasData && selfSlot >= 0) return true;
+    return [...this.#client.seeds].every((seed) => seed >= book.addressOf(env.self));
   }
 
   /** Returns true if the recent joins make a crowd. */
