@@ -45,8 +45,14 @@ export class ListServer {
   }
 
   serve(env: MembershipEnv, newcomer: Peer, info: MemberInfo): void {
-    if (this.#crowd.admit(env, newcomer, info)) this.#invite(env, newcomer, info.name);
-    else this.#serveAlone(env, newcomer, this.#list.phases.levelOf(newcomer));
+    const { phases } = this.#list;
+    if (this.#crowd.admit(env, newcomer, info)) {
+      this.#invite(env, newcomer, info.name);
+      if (phases.own.hasData) return;
+      // The other seeds of a new cluster end joins immediately, and this one's list is short too.
+      this.#crowd.release(newcomer);
+    }
+    this.#serveAlone(env, newcomer, phases.levelOf(newcomer));
   }
 
   /** Returns the nodes that most other members may not know yet, oldest first. */
