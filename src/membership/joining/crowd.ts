@@ -6,7 +6,7 @@
  * travels down a tree of the whole crowd (`wave-tree.ts`), with the other members as leaves. So the
  * seed sends the list only a few times, and each node receives each entry once.
  */
-import { coverageMark, type NodeId, type Peer } from '../../core/index.ts';
+import { coverageMark, type Address, type NodeId, type Peer } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { Timer } from '../contract/timers.ts';
@@ -16,7 +16,6 @@ import type { MemberInfo } from '../members/member-info.ts';
 import { WAVES_LEVEL } from '../wire/announcement.ts';
 import { routeOf, type Route } from '../wire/member-codec.ts';
 import type { Subtree } from '../wire/wave-codec.ts';
-import type { JoinClient } from './join-client.ts';
 import { TREE_NODES_MAX, type WaveTree } from './wave-tree.ts';
 
 interface Newcomer extends Route {
@@ -26,7 +25,6 @@ interface Newcomer extends Route {
 export class Crowd {
   readonly #list: MemberList;
   readonly #tree: WaveTree;
-  readonly #client: JoinClient;
   /** Times of the latest joins, oldest first. */
   readonly #joinsMs = new Fifo<number>();
   /** The new nodes that can pass on a wave, oldest first. Outside a crowd, only recent ones. */
@@ -40,16 +38,19 @@ export class Crowd {
   /** Version of the member list in the last wave. */
   #sentVersion = -1;
 
-  constructor(list: MemberList, tree: WaveTree, client: JoinClient) {
+  constructor(list: MemberList, tree: WaveTree) {
     this.#list = list;
     this.#tree = tree;
-    this.#client = client;
   }
 
-  /** Counts an accepted node. Returns true if it should be invited to wait for a wave. */
-  admit(env: MembershipEnv, peer: Peer, info: MemberInfo): boolean {
+  /**
+   * Counts an accepted node. Returns true if it should be invited to the next wave.
+   *
+   * @param seeds this node's own seeds
+   */
+  admit(env: MembershipEnv, peer: Peer, info: MemberInfo, seeds: Iterable<Address>): boolean {
     const { book, phases } = this.#list;
-    if (!this.#mayLead(env)) return false;
+    if (!this.#mayLead(env, seeds)) return false;
     const isCrowd = this.#countJoin(env);
     const newcomer = { ...routeOf(book, peer), acceptedAtMs: env.now };
     const { nodeId } = newcomer;
@@ -58,7 +59,8 @@ export class Crowd {
     if (!mayRelay || this.#relays.size >= TREE_NODES_MAX) return false;
     this.#relays.set(nodeId, newcomer);
     if (!isCrowd || info.streams !== 'yes') return false;
-    this.#waiting.set(nodeId, newcomer);
+    // The other seeds of a new cluster end joins immediately, and this one's list is short too.
+    if (phases.own.hasData) this.#waiting.set(nodeId, newcomer);
     return true;
   }
 
@@ -103,10 +105,10 @@ export class Crowd {
   }
 
   /** While no seed is ready, new nodes ask all of theirs. One tree among those is enough. */
-  #mayLead(env: MembershipEnv): boolean {
+  #mayLead(env: MembershipEnv, seeds: Iterable<Address>): boolean {
     const { book, phases, selfSlot } = this.#list;
     if (phases.own.hasData && selfSlot >= 0) return true;
-    return [...this.#client.seeds].every((seed) => seed >= book.addressOf(env.self));
+    return [...seeds].every((seed) => seed >= book.addressOf(env.self));
   }
 
   /** Returns true if the recent joins make a crowd. */

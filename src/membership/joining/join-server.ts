@@ -44,7 +44,7 @@ export class JoinServer {
   }
 
   useLists(): ListServer {
-    return (this.lists ??= new ListServer(this.#view, this.#pushPull, this.#client));
+    return (this.lists ??= new ListServer(this.#view, this.#pushPull));
   }
 
   handleJoin(env: MembershipEnv, from: Peer, { info, announcement }: Join): void {
@@ -170,7 +170,7 @@ export class JoinServer {
     const outcome = isNameTaken ? 'name-taken' : 'welcome';
     this.#sendJoinReply(env, joiningNode, outcome, pendingJoin.generation, streams);
     if (isNameTaken) env.emit({ type: 'name-conflict', name: info.name, yields: false });
-    else this.useLists().serve(env, joiningNode, { ...info, streams });
+    else this.useLists().serve(env, joiningNode, { ...info, streams }, this.#client.seeds);
     // The joining node takes over the time of this node.
     if (this.#view.selfSlot >= 0) this.#view.self.isClockConfirmed = true;
     env.forget(joiningNode);

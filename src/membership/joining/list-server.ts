@@ -11,7 +11,7 @@
  * when it accepted it, even if other members are behind or dead.
  */
 import { BoundedMap, coverageMark, RateLimit } from '../../core/index.ts';
-import type { NodeId, Peer } from '../../core/index.ts';
+import type { Address, NodeId, Peer } from '../../core/index.ts';
 import { sendEntries, sendList, sendMissing } from '../dissemination/list-pages.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
 import type { MembershipEnv } from '../contract/env.ts';
@@ -24,7 +24,6 @@ import type { JoinDigest } from '../wire/digest-codec.ts';
 import { routeOf, type Route } from '../wire/member-codec.ts';
 import { CONTACTS_MAX } from '../wire/wave-codec.ts';
 import { Crowd, recentMs } from './crowd.ts';
-import type { JoinClient } from './join-client.ts';
 import { WaveTree } from './wave-tree.ts';
 
 export class ListServer {
@@ -38,21 +37,17 @@ export class ListServer {
   readonly #served = new BoundedMap<NodeId, Route & { readonly atMs: number }>(SERVED_MAX);
   #invitedCount = 0;
 
-  constructor(list: MemberList, pushPull: PushPull, client: JoinClient) {
+  constructor(list: MemberList, pushPull: PushPull) {
     this.#list = list;
     this.tree = new WaveTree(list, pushPull);
-    this.#crowd = new Crowd(list, this.tree, client);
+    this.#crowd = new Crowd(list, this.tree);
   }
 
-  serve(env: MembershipEnv, newcomer: Peer, info: MemberInfo): void {
-    const { phases } = this.#list;
-    if (this.#crowd.admit(env, newcomer, info)) {
-      this.#invite(env, newcomer, info.name);
-      if (phases.own.hasData) return;
-      // The other seeds of a new cluster end joins immediately, and this one's list is short too.
-      this.#crowd.release(newcomer);
-    }
-    this.#serveAlone(env, newcomer, phases.levelOf(newcomer));
+  /** @param seeds this node's own seeds */
+  serve(env: MembershipEnv, newcomer: Peer, info: MemberInfo, seeds: Iterable<Address>): void {
+    if (this.#crowd.admit(env, newcomer, info, seeds)) this.#invite(env, newcomer, info.name);
+    if (!this.#crowd.isWaiting(newcomer))
+      this.#serveAlone(env, newcomer, this.#list.phases.levelOf(newcomer));
   }
 
   /** Returns the nodes that most other members may not know yet, oldest first. */
