@@ -110,8 +110,11 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.self.info.streams !== 'yes';
   }
 
-  accepted(env: MembershipEnv): void {
-    this.#parts.pingSender.noteInboundStream(this.wrapEnv(env), NOBODY);
+  accepted(hostEnv: MembershipEnv): void {
+    const env = this.wrapEnv(hostEnv);
+    this.#parts.pingSender.noteInboundStream(env, NOBODY);
+    // Until others know that the port is open, they would treat a crash as a power failure.
+    this.#parts.watchedMembers.informWatchers(env);
   }
 
   /** Backs off from reconnecting to an address where a different cluster answers. */

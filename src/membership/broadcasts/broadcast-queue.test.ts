@@ -42,6 +42,18 @@ test.each([
   expect(world.updatesSent('n1')).toHaveLength(times);
 });
 
+// The last round may exceed the limit.
+test.each([
+  [0, 16],
+  [200, 32],
+])('among %d members that time out, a crash is sent %d times', (suspects, times) => {
+  const world = calm(2000);
+  for (let i = 0; i < suspects; i++) world.gossip('n0', world.suspicion(`n${100 + i}`, ['n0']));
+  world.gossip('n0', { ...world.suspicion('n1', ['n0:refused']), status: 'dead' });
+  world.run(60_000);
+  expect([0, 1, 2]).toContain(world.updatesSent('n1').length - times);
+});
+
 test('the gossip timer stops while the queue is empty', () => {
   const world = calm(9);
   world.run(600_000);

@@ -182,7 +182,9 @@ export class BroadcastQueue {
     let taken: readonly MemberUpdate[] = [];
     for (const queue of this.#queues) {
       if (queue.size === 0 || (queue === this.#routine && this.#heldRounds > 0)) continue;
-      const more = queue.take(room - updateListBytes(taken), times, limit);
+      const isInOutage = queue === this.#crashes && this.#urgent.size > queue.size;
+      const copies = isInOutage ? OUTAGE_FACTOR * limit : limit;
+      const more = queue.take(room - updateListBytes(taken), times, copies);
       taken = taken.length === 0 ? more : [...taken, ...more];
     }
     this.sentTotal += taken.length * times;
@@ -241,6 +243,8 @@ export function transmitLimit(lambda: number, live: number): number {
 
 /** With more, an update would get a turn in fewer than half of the rounds. */
 const PACKETS_QUEUED_MAX = 2;
+/** In an outage, many copies of a crash go to failed members. This makes up for half of them. */
+const OUTAGE_FACTOR = 2;
 /** Covers two push-pulls, which fill the queue again if the burst goes on. */
 const HELD_ROUNDS = 4;
 /** A tenth of the interval: 20 ms by default. */

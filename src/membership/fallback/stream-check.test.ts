@@ -26,3 +26,19 @@ test.each([2, 5, 20])(
     expect(streamsOf(cluster)).toEqual(new Set(['yes']));
   },
 );
+
+test('a crash right after the port was confirmed is still detected as a crash', () => {
+  const { simulation } = new LargeCluster(100);
+  simulation.apply({ type: 'tcp-port', node: 'n7', is: 'rejects' });
+  simulation.apply({ type: 'pause', node: 'n7' });
+  simulation.run(5000);
+  simulation.apply({ type: 'resume', node: 'n7' });
+  simulation.run(60_000);
+  const { protocol } = simulation.host('n7');
+  expect(protocol.self.streams).toBe('no');
+  simulation.apply({ type: 'tcp-port', node: 'n7', is: 'sound' });
+  for (let ms = 0; ms < 35_000 && protocol.self.streams !== 'yes'; ms++) simulation.run(1);
+  simulation.apply({ type: 'crash', node: 'n7' });
+  simulation.run(5000);
+  expect(simulation.host('n8').protocol.member('n7')?.status).toBe('dead');
+});
