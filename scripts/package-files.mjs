@@ -40,6 +40,6 @@ function writeIgnoreFiles(folder) {
     else if (path.endsWith('.d.ts') && !reached.has(path.replace('.d.ts', '')))
       ignored.push(`/${entry.name}`);
   }
-  if (folder === 'cli') ignored.push('!/main.js');
+  if (folder === 'cli') ignored.push('!/main.js', '!/code-cache.js');
   write(`${folder}/.npmignore`, ['/.*', '/*.js', '/*.map', '/*.tsbuildinfo', '/*.txt', ...ignored]);
 }

@@ -7,12 +7,13 @@ import { root, run, tool } from './checkout.mjs';
 import { entryPoints } from './entry-points.mjs';
 
 /** Catches accidents, such as a packed cache. */
-const KB_MAX = 3700;
+const KB_MAX = 4400;
 /** A file belongs to the first part that matches. */
 const PARTS = {
   'web pages': /^dist\/web\//,
   'chart library': /^dist\/bundle\/(vega\.js|LICENSES)/,
   types: /\.d\.c?ts$/,
+  'agent script': /agent-script\.cjs$/,
   'code as CommonJS': /\.cjs$/,
   code: /^dist\//,
   pictures: /\.(png|svg)$/,

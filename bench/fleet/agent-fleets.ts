@@ -70,6 +70,7 @@ export class HearsayFleet extends AgentFleet {
 
   protected commandOf(member: number, seeds: readonly string[]): string[] {
     return [
+      ['env', `XDG_CACHE_HOME=${this.#sockets}`], // Empty at first, so the seed fills it.
       [process.execPath, this.#program, 'agent', '--name', nameOf(member)],
       ['--bind', addressOf(member), '--secret', SECRET, '--socket', this.#clientOf(member).path],
       ['--json', '--log', 'info', '--log-format', 'json', '--retry'],

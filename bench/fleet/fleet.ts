@@ -53,7 +53,7 @@ function scheduleOf(quick: boolean, limitSeconds: number): Schedule {
   const limitMs = 1000 * limitSeconds;
   return quick
     ? { warmUpMs: 1000, idleMs: 3000, limitMs }
-    : { warmUpMs: 15_000, idleMs: 20_000, limitMs };
+    : { warmUpMs: 60_000, idleMs: 20_000, limitMs };
 }
 
 interface Column {
@@ -131,6 +131,7 @@ const ROWS: readonly Row[] = [
   ...changeRows('start', 'until all list each other', false),
   { phase: 'idle', title: 'CPU time per second, ms', figureOf: (p) => (1000 * p.cpuMs) / p.ms },
   { phase: 'idle', title: 'memory (RSS) per member, MB', figureOf: (p) => p.rssBytes / 1e6 },
+  { phase: 'idle', title: 'private memory per member, MB', figureOf: (p) => p.privateBytes / 1e6 },
   {
     phase: 'idle',
     title: 'traffic per member, B/s',

@@ -7,7 +7,7 @@ export interface Fleet {
   readonly views: Views;
   readonly nowMs: number;
   /** Totals over all members so far. `bytes` includes all headers; `packets` counts UDP only. */
-  costs(): Readonly<Record<'cpuMs' | 'bytes' | 'packets' | 'rssBytes', number>>;
+  costs(): Readonly<Record<'cpuMs' | 'bytes' | 'packets' | 'rssBytes' | 'privateBytes', number>>;
   sleep(ms: number): Promise<void>;
   /** Starts member 0, then all others with it as their seed. */
   start(): Promise<void>;
@@ -59,6 +59,7 @@ export interface Phase {
   /** Means per member. */
   readonly bytes: number;
   readonly rssBytes: number;
+  readonly privateBytes: number;
 }
 
 export type Phases = Partial<Record<PhaseName, Phase>>;
@@ -172,12 +173,13 @@ async function measure(
   const before = { ...fleet.costs(), falseFailures: fleet.views.falseFailures };
   const outcome = await run();
   await rest();
-  const { cpuMs, bytes, rssBytes } = fleet.costs();
+  const { cpuMs, bytes, rssBytes, privateBytes } = fleet.costs();
   return {
     ...outcome,
     falseFailures: fleet.views.falseFailures - before.falseFailures,
     cpuMs: cpuMs - before.cpuMs,
     bytes: (bytes - before.bytes) / fleet.size,
     rssBytes: rssBytes / fleet.size,
+    privateBytes: privateBytes / fleet.size,
   };
 }

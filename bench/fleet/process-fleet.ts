@@ -52,18 +52,20 @@ export abstract class ProcessFleet implements Fleet {
 
   /** @throws Error with its last lines if a process has ended by itself */
   costs() {
-    let [cpuMs, rssBytes] = [this.#cpuMsOfKilled, 0];
+    let [cpuMs, rssBytes, privateBytes] = [this.#cpuMsOfKilled, 0, 0];
     for (const { child, lines } of this.#measured) {
       if ((child.exitCode ?? child.signalCode) !== null)
         throw new Error(`a member has ended:\n${lines.slice(-20).join('\n')}`);
       cpuMs += cpuMsOf(child);
       rssBytes += rssBytesOf(child);
+      privateBytes += rssBytesOf(child, 'RssAnon');
     }
     const total = (table: string, name: string): number =>
       this.sides.reduce((sum, side) => sum + counterOf(side, table, name), 0);
     return {
       cpuMs,
       rssBytes,
+      privateBytes,
       bytes: total('IpExt', 'OutOctets'),
       packets: total('Udp', 'OutDatagrams'),
     };

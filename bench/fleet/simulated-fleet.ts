@@ -57,7 +57,7 @@ export class SimulatedFleet implements Fleet {
       packets += this.#traffic.messagesOf(member);
     }
     bytes += HEADER_BYTES * packets;
-    return { bytes, packets, cpuMs: Number.NaN, rssBytes: Number.NaN };
+    return { bytes, packets, cpuMs: Number.NaN, rssBytes: Number.NaN, privateBytes: Number.NaN };
   }
 
   async sleep(ms: number): Promise<void> {

@@ -9,6 +9,7 @@ import { compared, inTurn, usableSystems, type Figures } from '../load/rounds.ts
 import type { SystemName } from '../load/systems/client.ts';
 import { packageFolderOf } from '../load/systems/systems.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
+import { startup } from './startup.ts';
 
 export async function* importCost(options: BenchOptions): AsyncGenerator<Measurement> {
   const { quick, rounds = quick ? 1 : 15 } = options;
@@ -45,6 +46,10 @@ export async function* importCost(options: BenchOptions): AsyncGenerator<Measure
     await redis?.stop();
     rmSync(homes, { recursive: true });
   }
+  yield* startup(
+    systems.filter((system) => system !== 'redis'),
+    rounds,
+  );
 }
 
 const IMPORTED = 'CPU time to start and import, ms';

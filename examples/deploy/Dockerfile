@@ -8,15 +8,18 @@ RUN apk add --no-cache tini
 COPY hearsay-*.tgz /tmp/
 RUN npm install --global /tmp/hearsay-*.tgz && npm cache clean --force && rm /tmp/hearsay-*.tgz
 
-# The only folder that the agent writes. Platforms that choose a user id use group 0.
+# The only folder that the agent has to write. Platforms that choose a user id use group 0.
 RUN mkdir -m 770 /data
 VOLUME /data
+# Compiled code, which speeds up restarts and commands.
+RUN install -d -m 700 -o 1000 /cache
 USER 1000:0
 
 ENV HEARSAY_BIND=0.0.0.0:7946 \
     HEARSAY_DATA_DIR=/data \
     HEARSAY_HTTP=127.0.0.1:8080 \
-    HEARSAY_SOCKET=/data/agent.sock
+    HEARSAY_SOCKET=/data/agent.sock \
+    XDG_CACHE_HOME=/cache
 EXPOSE 7946/tcp 7946/udp
 # Without `-Y off`, the wget of BusyBox uses http_proxy, whatever no_proxy says.
 HEALTHCHECK --start-period=60s \

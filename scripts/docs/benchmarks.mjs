@@ -23,6 +23,7 @@ export const BENCH_TABLES = {
   growth: () => columnTable('members', linesOf('growth')),
   application,
   footprint,
+  startup,
   brokers: brokersTable,
   cache,
   locks,
@@ -97,9 +98,17 @@ function application() {
 }
 
 function footprint() {
-  const lines = [...linesOf('import'), ...linesOf('rest')];
+  const lines = [...linesOf('import', /^CPU time to/), ...linesOf('rest')];
   const rows = lines.map((line) => [line.what, ...ownAndRedis(line)]);
   return figureTable(['measure', 'hearsay', 'ioredis'], rows);
+}
+
+function startup() {
+  const rows = linesOf('import', /minimal/).map((line) => [
+    line.what,
+    namedFigure(line, /^hearsay/),
+  ]);
+  return figureTable(['measure', 'median'], rows);
 }
 
 function ownAndRedis(line) {

@@ -85,6 +85,7 @@ const SERF_ROWS = [
   },
   { line: /^idle: CPU/, unit: 'ms/s', en: 'idle CPU time, all agents', zh: '空闲时的 CPU 总时间' },
   { line: /^idle: memory/, unit: 'MB', en: 'memory per agent', zh: '每个 agent 的内存' },
+  { line: /^idle: private/, unit: 'MB', en: 'of which private', zh: '其中的私有内存' },
 ];
 
 function serfTable(language) {

@@ -20,14 +20,12 @@ import type { AgentInfo } from './client/agent-info.ts';
 import { joinOptionsOf, type AgentOptions } from './options/agent-options.ts';
 import { EventHooks } from './hooks/event-hooks.ts';
 import { ClientLimits } from './http/client-limits.ts';
-import { httpApp } from './http/http-app.ts';
 import { exposureOf, httpSettings, type HttpSettings } from './http/http-options.ts';
 import { HttpServer } from './http/http-server.ts';
 import { EventLogs } from './events/event-logs.ts';
 import { ClientLocks } from './locks/client-locks.ts';
 import { Reloader, type ReloadedOptions } from './options/reload.ts';
 import type { AgentParts, ApiEnv } from './api/route.ts';
-import { serveRoutes } from './api/serve-routes.ts';
 import { socketPaths } from './control/socket-path.ts';
 import { ConfiguredServices } from './services/configured-services.ts';
 import { isGuest } from '../membership/members/guest.ts';
@@ -219,12 +217,14 @@ export class Agent {
     await Promise.all([this.#socket?.close(), this.#http?.close()]);
   }
 
-  get #api(): Hono<ApiEnv> {
+  /** The routes and their schemas take long to build, and many agents never get a request. */
+  async #api(): Promise<Hono<ApiEnv>> {
+    const { serveRoutes } = await import('./api/serve-routes.ts');
     return (this.#routes ??= serveRoutes(this.#parts));
   }
 
   #controlServer(): Server {
-    return controlServer(() => this.#api, this.#parts.logger);
+    return controlServer(() => this.#api(), this.#parts.logger);
   }
 
   /** Answer to the query `info`. A part of {@link info}, because answers are small. */
@@ -245,8 +245,9 @@ export class Agent {
   async #openHttp(options: AgentOptions): Promise<void> {
     const settings = httpSettings(options);
     if (settings === undefined) return;
+    const { httpApp } = await import('./http/http-app.ts');
     const app = httpApp({
-      api: this.#api,
+      api: await this.#api(),
       settings: () => this.#httpSettings ?? settings,
       clients: this.#clients,
     });

@@ -1,16 +1,11 @@
 /** The program `hearsay`. */
-import { isMainThread } from 'node:worker_threads';
-import { Command } from 'commander';
-import { version } from '../live/version.ts';
+import type { Command } from 'commander';
 import { cleanVariables } from '../cli/environment.ts';
 import { EXIT_CODES_HELP } from '../cli/exit-codes.ts';
-import { writeError } from '../cli/output.ts';
 import { loadCommands, underHeadings, type CommandModules } from '../cli/load-commands.ts';
-import { repeatedFlagWarnings, watchRepeatedFlags } from '../cli/repeated-flags.ts';
-import { reportError, usageText } from '../cli/report-error.ts';
+import { runCommand, runProgram, type ProgramOptions } from '../cli/run-program.ts';
 import { wantsChinese } from '../cli/text/language.ts';
-import { designPathIn } from '../lab/cli/own/design-path.ts';
-import { loadSim } from '../lab/cli/commands/sim.ts';
+import { loadSim, registerSim } from '../lab/cli/commands/sim.ts';
 import { understood, withSimHint } from '../lab/cli/guesses.ts';
 
 const EXAMPLES = `Try:
@@ -19,23 +14,9 @@ const EXAMPLES = `Try:
   hearsay sim converge --nodes 10,100  how fast gossip spreads
 `;
 
-const program = new Command('hearsay')
-  .description(
-    'Gossip for Node.js: learn it in a simulator, run it for pub/sub, a cache, ' +
-      'locks and cron jobs without Redis, and compare it with Serf and Cassandra.',
-  )
-  .version(version)
-  .exitOverride()
-  .configureOutput({
-    outputError(text) {
-      const line = usageText(text, knownFlags());
-      writeError(
-        wanted === 'sim' ? translate(withSimHint(line, subcommand ?? '', knownFlags())) : line,
-      );
-    },
-  })
-  .addHelpText('before', EXAMPLES)
-  .addHelpText('after', EXIT_CODES_HELP);
+const DESCRIPTION =
+  'Gossip for Node.js: learn it in a simulator, run it for pub/sub, a cache, ' +
+  'locks and cron jobs without Redis, and compare it with Serf and Cassandra.';
 
 /** By their headings in the help. */
 const GROUPS: Readonly<Record<string, CommandModules>> = {
@@ -64,21 +45,11 @@ const GROUPS: Readonly<Record<string, CommandModules>> = {
   'Learn, test and compare:': {
     demo: async () => (await import('../lab/cli/own/demo-command.ts')).registerDemoWithDesign,
     playground: async () => (await import('../lab/cli/commands/playground.ts')).registerPlayground,
-    sim: async () => loadSim(subcommand),
+    sim: async () => ([wanted, subcommand].includes('sim') ? loadSim(subcommand) : registerSim),
     impair: async () => (await import('../cli/commands/impair.ts')).registerImpair,
     observe: async () => (await import('../cli/commands/observe.ts')).registerObserve,
   },
 };
-
-/** Returns the flags and arguments of the wanted command and its subcommands. */
-function knownFlags(): string[] {
-  const command = program.commands.find((one) => one.name() === wanted);
-  const commands = command === undefined ? [] : [command, ...command.commands];
-  return commands.flatMap(({ options, registeredArguments }) => [
-    ...options.flatMap(({ long }) => long ?? []),
-    ...registeredArguments.map((argument) => argument.name()),
-  ]);
-}
 
 cleanVariables(process.env);
 // The command `help` of commander ignores the name of a subcommand.
@@ -89,40 +60,30 @@ const COMMANDS = underHeadings(GROUPS);
 const names = Object.keys(COMMANDS).flatMap((some) => some.split(' '));
 process.argv = [...process.argv.slice(0, 2), ...understood(process.argv.slice(2), names)];
 const [wanted, subcommand] = process.argv.slice(2).filter((word) => !word.startsWith('-'));
-const isAgent = wanted === 'agent';
-const translate =
-  wanted === 'sim' && wantsChinese(process.argv, process.env)
-    ? (await import('../lab/cli/text/chinese-errors.ts')).chineseError
-    : (text: string) => text;
-/** Time for the reader of an ended agent. */
-const LAST_LINES_MS = 500;
+await runProgram({ wanted, run, ...(wanted === 'sim' && (await simTexts())) });
 
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (isAgent) return; // An agent does not need its readers.
-  // A reader such as `head` may close its pipe early.
-  if (error.code !== 'EPIPE') reportError(error, knownFlags());
-  process.exit();
-});
-process.stderr.on('error', () => {}); // The exit code still reports the failure.
-
-try {
-  const design = wanted === 'sim' || wanted === 'demo' ? designPathIn(process.argv) : undefined;
-  if (design !== undefined && isMainThread) {
+async function run(program: Command): Promise<void> {
+  const design =
+    wanted === 'sim' || wanted === 'demo'
+      ? (await import('../lab/cli/own/design-path.ts')).designPathIn(process.argv)
+      : undefined;
+  if (design !== undefined && (await import('node:worker_threads')).isMainThread) {
     // This program starts again in a worker, which can be ended if the user's file hangs.
     const { supervise } = await import('../lab/cli/own/supervise.ts');
     process.exitCode = (await supervise(design, { programUrl: import.meta.url })).exitCode;
-  } else {
-    for (const register of await loadCommands(COMMANDS, wanted)) register(program);
-    program.helpCommand('help [command]');
-    watchRepeatedFlags(program);
-    program.hook('preAction', (_, command) => {
-      // An agent writes them to its log, which may be JSON.
-      if (!isAgent) for (const text of repeatedFlagWarnings(command)) writeError(text);
-    });
-    await program.parseAsync();
+    return;
   }
-} catch (error) {
-  reportError(error, knownFlags(), (text) => process.stderr.write(`hearsay: ${translate(text)}\n`));
+  program
+    .description(DESCRIPTION)
+    .addHelpText('before', EXAMPLES)
+    .addHelpText('after', EXIT_CODES_HELP);
+  for (const register of await loadCommands(COMMANDS, wanted)) register(program);
+  await runCommand(program);
 }
-// Unread lines, or a request to a frozen agent, would keep the process running.
-if (isAgent || wanted === 'lock') setTimeout(() => process.exit(), LAST_LINES_MS).unref();
+
+async function simTexts(): Promise<Pick<ProgramOptions, 'withHint' | 'translate'>> {
+  const withHint = (text: string, flags: string[]): string =>
+    withSimHint(text, subcommand ?? '', flags);
+  if (!wantsChinese(process.argv, process.env)) return { withHint };
+  return { withHint, translate: (await import('../lab/cli/text/chinese-errors.ts')).chineseError };
+}

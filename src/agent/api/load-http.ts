@@ -1,7 +1,6 @@
 /**
- * Loads Hono on first use. Together with the Fetch API of Node.js, it's a large part of an agent's
- * startup, and many agents never get a request. Unlike `import()`, `require` tries again after a
- * failure, such as a shortage of file descriptors.
+ * Evaluates Hono on first use. Together with the Fetch API of Node.js, it's a large part of an
+ * agent's startup, and many agents never get a request. The bundles contain its code.
  */
 import { createRequire } from 'node:module';
 import type * as NodeServer from '@hono/node-server';

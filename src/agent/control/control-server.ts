@@ -9,17 +9,21 @@ import type { ApiEnv, Caller } from '../api/route.ts';
 const CALLER: Caller = { role: 'admin', isLocal: true, mayImpair: true };
 
 /** Returns a server for the control socket. It only creates the API for its first request. */
-export function controlServer(createApi: () => Hono<ApiEnv>, logger: Logger): Server {
+export function controlServer(
+  createApi: () => Hono<ApiEnv> | Promise<Hono<ApiEnv>>,
+  logger: Logger,
+): Server {
   let listener: RequestListener | undefined;
-  return loadHttp().createServer((request, response) => {
+  const serve = async (...[request, response]: Parameters<RequestListener>): Promise<void> => {
     try {
-      listener ??= listenerOf(createApi());
+      listener ??= listenerOf(await createApi());
     } catch (error) {
       logger.error(`cannot load the control API: ${describeError(error)}`);
       return void response.destroy();
     }
     listener(request, response);
-  });
+  };
+  return loadHttp().createServer((request, response) => void serve(request, response));
 }
 
 function listenerOf(api: Hono<ApiEnv>): RequestListener {

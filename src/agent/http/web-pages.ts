@@ -33,7 +33,8 @@ export class WebPages {
 
   /** @param path path below the address of the page, such as `assets/main-1a2b.js` */
   async respond(request: Request, path: string): Promise<Response> {
-    this.#files ??= readFiles(this.#folder);
+    // The folder is missing for a moment while the package is being replaced.
+    if (!this.#files?.size) this.#files = readFiles(this.#folder);
     const file = this.#files.get(path === '' ? 'index.html' : path);
     if (file === undefined) return this.#missing(path);
     const { bytes, headers } = file;

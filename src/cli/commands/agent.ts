@@ -1,24 +1,13 @@
 import { hostname } from 'node:os';
-import { isatty } from 'node:tty';
-import { execFile } from 'node:child_process';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { LOG_FORMATS, LOG_LEVELS } from '../../agent/options/log-levels.ts';
 import { HOOK_EVENTS } from '../../agent/membership/member-events.ts';
-import { printable } from '../../core/printable.ts';
 import { OPTION_DEFAULTS } from '../../cluster/options/join-cluster-options.ts';
 import { expandHome } from '../../live/files/text-file.ts';
-import { withAgentOptions, reloadAgent } from '../agent/agent-options.ts';
-import type { AgentFlags, AgentCommandOptions } from '../agent/agent-options.ts';
-import { ExitCode } from '../exit-codes.ts';
 import { parseSeconds, variableOption } from '../flags.ts';
-import { LineWriter } from '../agent/line-writer.ts';
-import { reportError } from '../report-error.ts';
-import type { StderrLog } from '../agent/stderr-log.ts';
-import { counted } from '../text/quantities.ts';
-import type { Logger } from '../../cluster/events/logger.ts';
-import type { Agent as RunningAgent } from '../../agent/agent.ts';
+import type { AgentFlags } from '../agent/agent-options.ts';
 
-export function registerAgent(program: Command): void {
+export function registerAgent(program: Command, run = loadAndRun): void {
   const command = program.command('agent');
   for (const option of OPTIONS) command.addOption(option);
   command
@@ -26,12 +15,17 @@ export function registerAgent(program: Command): void {
     .addHelpText('after', HELP)
     .action(async (flags: AgentFlags) => {
       try {
-        await runAgent(command, flags);
+        await run(command, flags);
       } finally {
         // An open standard input would keep the process running.
         if (flags.withParent === true) process.stdin.destroy();
       }
     });
+}
+
+async function loadAndRun(command: Command, flags: AgentFlags): Promise<void> {
+  const { runAgent } = await import('../agent/run-agent.ts');
+  await runAgent(command, flags);
 }
 
 /** In the order of the help. */
@@ -175,100 +169,6 @@ Examples:
   hearsay keygen > cluster.key
   hearsay agent --bind 0.0.0.0:7946 --join 10.0.0.4 --secret-file cluster.key`;
 
-async function runAgent(command: Command, flags: AgentFlags): Promise<void> {
-  let log = undefined as StderrLog | undefined;
-  try {
-    // Returns after the start, so that the tokens of a file do not stay in memory.
-    const agent = await withAgentOptions(command, flags, async (options) => {
-      log = options.logger;
-      return startAgent(options, command, flags);
-    });
-    if (agent !== undefined) setExitCode((await agent.ended()).reason);
-  } catch (error) {
-    if (log?.format !== 'json') throw error;
-    const names = command.options.flatMap(({ long }) => long ?? []);
-    reportError(error, names, (text, code) => log?.fatal(text, code));
-  }
-}
-
-/** Returns undefined if the agent is stopped while it joins. */
-async function startAgent(
-  options: AgentCommandOptions,
-  command: Command,
-  flags: AgentFlags,
-): Promise<RunningAgent | undefined> {
-  const [{ Agent }, { tuneV8 }] = await Promise.all([
-    import('../../agent/agent.ts'),
-    import('../../agent/tune-v8.ts'),
-  ]);
-  const leaving = new AbortController();
-  leaveOnSignal(leaving, flags.withParent === true);
-  const starting = Agent.start({ ...options, signal: leaving.signal }).catch((error) => {
-    if (leaving.signal.aborted) return undefined; // Stopped while joining.
-    throw error;
-  });
-  let isJoining = true;
-  onHangUp(leaving, async () => {
-    if (isJoining) options.logger.warn(JOINING_TEXT);
-    const agent = await starting;
-    if (agent !== undefined) await reloadAgent(agent, options.logger, command, flags);
-  });
-  const agent = await starting;
-  isJoining = false;
-  if (agent === undefined) return undefined;
-  options.logger.attach(agent);
-  tuneV8();
-  const leave = (): void => void agent.cluster.leave();
-  leaving.signal.addEventListener('abort', leave);
-  if (leaving.signal.aborted) leave();
-  const info = agent.info();
-  const { name, address, cluster, members } = info;
-  new LineWriter(process.stdout).write(
-    flags.json === true
-      ? `${JSON.stringify({ type: 'ready', socket: agent.socket, ...info })}\n`
-      : `hearsay: "${printable(name)}" is up at ${address}, ${counted(members, 'member')} in ` +
-          `cluster "${printable(cluster)}"; control socket ${agent.socket}` +
-          `${agent.url === undefined ? '' : `; dashboard ${agent.url}`}\n`,
-  );
-  notifySystemd(options.logger);
-  return agent;
-}
-
-const JOINING_TEXT =
-  'not reloaded yet, because this node is still joining: restart it if its seeds have changed';
-
-function setExitCode(reason: 'left' | 'evicted' | 'name-taken' | 'failed'): void {
-  const codes = {
-    left: ExitCode.Ok,
-    evicted: ExitCode.Evicted,
-    'name-taken': ExitCode.NameTaken,
-    failed: ExitCode.Failed,
-  };
-  process.exitCode = codes[reason];
-}
-
-/** Leaves the cluster when the user, the system or the parent ends the agent. */
-function leaveOnSignal(leaving: AbortController, withParent: boolean): void {
-  const leave = (): void => leaving.abort();
-  let isSecond = false;
-  const leaveOrExit = (): void => {
-    if (isSecond) process.exit(ExitCode.Failed);
-    isSecond = true;
-    leave();
-  };
-  process.on('SIGINT', leaveOrExit).on('SIGTERM', leaveOrExit);
-  if (withParent) process.stdin.on('end', leave).on('error', leave).resume();
-}
-
-/**
- * Handles SIGHUP. A closed terminal sends it, often twice. Without a terminal, the agent is a
- * service or was started by `nohup`, and reloads its options.
- */
-function onHangUp(leaving: AbortController, reload: () => Promise<void>): void {
-  const hasTerminal = [0, 1, 2].some(isatty);
-  process.on('SIGHUP', () => (hasTerminal ? leaving.abort() : void reload().catch(() => {})));
-}
-
 /** Parses a further `--on`: the name of a query or an event, and its command. */
 function parseEventCommand(
   text: string,
@@ -280,16 +180,4 @@ function parseEventCommand(
   if (Object.hasOwn(before, name))
     throw new InvalidArgumentError(`Specify only one command for ${name}.`);
   return { ...before, [name]: text.slice(at + 1) };
-}
-
-/**
- * Reports to systemd that a service with `Type=notify` is ready. Uses the program of systemd,
- * because Node.js cannot open its kind of socket.
- */
-function notifySystemd(logger: Logger): void {
-  if (process.env['NOTIFY_SOCKET'] === undefined) return;
-  execFile('systemd-notify', ['--ready'], (error) => {
-    if (error !== null)
-      logger.warn(`could not notify systemd that the agent is ready: ${error.message}`);
-  });
 }

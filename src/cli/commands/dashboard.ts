@@ -1,10 +1,4 @@
-import { randomBytes } from 'node:crypto';
 import type { Command } from 'commander';
-import { adoptLatest } from '../../agent/membership/witnesses.ts';
-import { liveClusterOf } from '../../live/live-cluster.ts';
-import { findApplication, noApplicationError } from '../control/find-application.ts';
-import { visitApplication } from '../control/visit-application.ts';
-import { writeLines } from '../output.ts';
 
 export function registerDashboard(program: Command): void {
   program
@@ -12,7 +6,10 @@ export function registerDashboard(program: Command): void {
     .description('serve a web dashboard for the application in this folder')
     .option('--http <port>', 'local port to serve on; 0 picks a free one', '0')
     .addHelpText('after', HELP)
-    .action(dashboard);
+    .action(async ({ http }: { readonly http: string }) => {
+      const { serveDashboard } = await import('./dashboard/serve-dashboard.ts');
+      await serveDashboard(http);
+    });
 }
 
 const HELP = `
@@ -23,24 +20,3 @@ dashboard: see \`hearsay agent --http\`.
 Examples:
   hearsay dashboard
   NODE_ENV=production hearsay dashboard --http 8080`;
-
-async function dashboard({ http }: { readonly http: string }): Promise<void> {
-  const application = await findApplication('observer');
-  if (application === undefined) throw noApplicationError();
-  const token = randomBytes(TOKEN_BYTES).toString('base64url');
-  await visitApplication(
-    application,
-    async ({ cluster, url }) => {
-      await adoptLatest(cluster, liveClusterOf('dashboard', cluster).history);
-      const name = application.discovery.options.cluster;
-      writeLines([`Dashboard for ${name} (Ctrl-C to stop): ${url}/#token=${token}`]);
-      for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void cluster.leave());
-      const { error } = await cluster.closed;
-      if (error !== undefined) throw error as Error;
-    },
-    { http, httpTokens: [`read:${token}`] },
-  );
-}
-
-/** As strong as the secret of the cluster. */
-const TOKEN_BYTES = 32;

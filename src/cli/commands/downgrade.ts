@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { downgradeDataDir } from '../../live/disk/downgrade.ts';
 import { expandHome } from '../../live/files/text-file.ts';
 import { print } from '../control/control-options.ts';
 
@@ -11,6 +10,7 @@ export function registerDowngrade(program: Command): void {
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action(async (path: string, flags: { readonly json?: boolean }) => {
+      const { downgradeDataDir } = await import('../../live/disk/downgrade.ts');
       const { changed, unsignedKeys } = await downgradeDataDir(path);
       const lines = changed
         ? [`${path} is now in format 1`, ...adviceFor(unsignedKeys)]

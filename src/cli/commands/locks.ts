@@ -7,7 +7,6 @@ import { parseSeconds } from '../flags.ts';
 import { tableColumns } from '../output.ts';
 import { lockLines } from '../text/lock-text.ts';
 import { outerLocks } from '../../live/outer-locks.ts';
-import { runLocked } from './locks/run-locked.ts';
 
 interface LockFlags extends ControlFlags {
   readonly ifAvailable?: boolean;
@@ -72,6 +71,7 @@ async function lock(name: string, words: readonly string[], flags: LockFlags): P
     ifAvailable: flags.ifAvailable === true,
     timeoutMs: flags.timeout && Math.ceil(flags.timeout * 1000),
   };
+  const { runLocked } = await import('./locks/run-locked.ts');
   process.exitCode = await withCluster(
     flags,
     async (client) => runLocked(client, name, options, words),

@@ -1,7 +1,6 @@
 import { Argument, InvalidArgumentError, Option, type Command } from 'commander';
 import { OBSERVED_SYSTEMS } from '../../systems/observe/observe-options.ts';
 import type { ObservedSystem, ObserveOptions } from '../../systems/observe/observe-options.ts';
-import { observeCluster } from '../../systems/observe/observe-cluster.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { contentOf } from '../../live/identity/pem-file.ts';
 import { parseMilliseconds, variableOption } from '../flags.ts';
@@ -93,6 +92,7 @@ async function observe(
   for (const [flag, owner] of Object.entries({ key: 'serf', password: 'redis-cluster' }))
     if (owner !== system && command.getOptionValueSource(flag) === 'env')
       command.setOptionValue(flag, undefined);
+  const { observeCluster } = await import('../../systems/observe/observe-cluster.ts');
   const observer = await observeCluster(observeOptions(system, nodes, command.opts()));
   const { members } = observer;
   if (json === true) writeJson(follow === true ? { type: 'members', members } : members);

@@ -1,9 +1,6 @@
-/**
- * Width of text in columns of a terminal. Apart from `paint.ts`, because its tables take long to
- * load, and many commands do not need them.
- */
-import stringWidth from 'string-width';
+/** Width of text in columns of a terminal. */
 import { printable } from '../../core/printable.ts';
+import { stringWidth } from './string-width.ts';
 import { span, type StyledLine } from './paint.ts';
 
 /** Width in columns, as terminals show the text: two for an ideograph or an emoji. */
@@ -17,7 +14,7 @@ export function fit(text: string, columns: number): string {
   if (stringWidth(shown) <= columns) return shown;
   let width = 0;
   let cut = '';
-  for (const { segment } of LETTERS.segment(shown)) {
+  for (const { segment } of (letters ??= new Intl.Segmenter()).segment(shown)) {
     width += stringWidth(segment);
     if (width > columns) break;
     cut += segment;
@@ -41,7 +38,7 @@ export function fitLine(line: StyledLine, columns: number): StyledLine {
 }
 
 /** Splits text into letters with their marks, and whole emoji. */
-const LETTERS = new Intl.Segmenter();
+let letters: Intl.Segmenter | undefined;
 
 export function padEnd(text: string, columns: number): string {
   return text + ' '.repeat(Math.max(0, columns - widthOf(text)));

@@ -25,7 +25,7 @@ const key = z
   .pipe(z.custom<Uint8Array>((bytes) => bytes !== undefined, PUBLIC_KEY_ADVICE));
 const TIME_ADVICE = 'use a date such as 2030-01-31 or 2030-01-31T12:00:00Z, or leave it out';
 /** A time needs its zone, because all nodes must agree on it. */
-const time = z.union([z.iso.date(), z.iso.datetime({ offset: true })]);
+const time = z.lazy(() => z.union([z.iso.date(), z.iso.datetime({ offset: true })]));
 // An empty value is refused, because the default may grant more than was meant.
 const until = requiredText(TIME_ADVICE)
   .refine((text) => time.safeParse(text).success, TIME_ADVICE)
@@ -33,12 +33,14 @@ const until = requiredText(TIME_ADVICE)
 const role = requiredText(`specify a role, or leave it out for ${ROLE_DEFAULT}`).optional();
 const name = requiredText('specify the node name');
 
-const schema = settingsObject({
-  authorities: groupSetting(z.array(settingsObject({ key, until }))),
-  members: groupSetting(z.array(settingsObject({ name, key, role, until }))),
-  revoked: groupSetting(z.array(key)),
-  roles: groupSetting(z.record(z.string(), groupSetting(roleSchema))),
-});
+const schema = z.lazy(() =>
+  settingsObject({
+    authorities: groupSetting(z.array(settingsObject({ key, until }))),
+    members: groupSetting(z.array(settingsObject({ name, key, role, until }))),
+    revoked: groupSetting(z.array(key)),
+    roles: groupSetting(z.record(z.string(), groupSetting(roleSchema))),
+  }),
+);
 
 export interface TrustFile {
   readonly trust: Trust;

@@ -101,15 +101,17 @@ function isIpAddress(text: string): boolean {
   return formatAddress(parseHostPort(text, 0)?.host ?? '', 1) !== undefined;
 }
 
-const schema = settingsObject({
-  system: choiceSetting(OBSERVED_SYSTEMS),
-  nodes: listSetting(nodeSchema),
-  key: keysSetting,
-  cluster: textSetting,
-  username: textSetting,
-  password: z.string('expected a string').optional(), // Never prints the value.
-  tls: tlsSetting,
-  advertise: checkedTextSetting(isIpAddress, 'an IP address, such as 10.0.0.4 or 10.0.0.4:7100'),
-  intervalMs: durationSetting(100, DAY_MS),
-  timeoutMs: durationSetting(10, DAY_MS),
-});
+const schema = z.lazy(() =>
+  settingsObject({
+    system: choiceSetting(OBSERVED_SYSTEMS),
+    nodes: listSetting(nodeSchema),
+    key: keysSetting,
+    cluster: textSetting,
+    username: textSetting,
+    password: z.string('expected a string').optional(), // Never prints the value.
+    tls: tlsSetting,
+    advertise: checkedTextSetting(isIpAddress, 'an IP address, such as 10.0.0.4 or 10.0.0.4:7100'),
+    intervalMs: durationSetting(100, DAY_MS),
+    timeoutMs: durationSetting(10, DAY_MS),
+  }),
+);

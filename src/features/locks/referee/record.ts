@@ -57,33 +57,39 @@ function isAddress(text: string): boolean {
 const FORMAT = 1;
 const whole = z.int().nonnegative();
 const id = z.string().regex(/^[0-9a-f]{16}$/);
-const ledgerSchema = z.object({
-  token: whole,
-  claims: z
-    .array(
-      z.object({
-        owner: id,
-        name: z.string(),
-        ms: z.number().max(2 * LEASE_MS_MAX),
-        isWatched: z.boolean(),
-      }),
-    )
-    .max(CLAIMS_MAX),
-  jobs: z.array(z.object({ holder: id, call: whole, hash: id, dueMs: whole })).max(RECENT_JOBS_MAX),
-  mark: whole,
-  older: z
-    .object({ jobs: z.array(z.tuple([id, whole])).max(OLDER_JOBS_MAX), mark: whole })
-    .optional(),
-});
-const recordSchema = z.object({
-  format: z.literal(FORMAT),
-  term: whole.max(TERM_MAX),
-  write: whole,
-  leader: z
-    .object({ nodeId: id, address: z.string().refine(isAddress), name: z.string() })
-    .optional(),
-  ledger: ledgerSchema.optional(),
-  earlier: ledgerSchema.optional(),
-  isMixed: z.literal(true).optional(),
-  isOutnumbered: z.literal(true).optional(),
-});
+const ledgerSchema = z.lazy(() =>
+  z.object({
+    token: whole,
+    claims: z
+      .array(
+        z.object({
+          owner: id,
+          name: z.string(),
+          ms: z.number().max(2 * LEASE_MS_MAX),
+          isWatched: z.boolean(),
+        }),
+      )
+      .max(CLAIMS_MAX),
+    jobs: z
+      .array(z.object({ holder: id, call: whole, hash: id, dueMs: whole }))
+      .max(RECENT_JOBS_MAX),
+    mark: whole,
+    older: z
+      .object({ jobs: z.array(z.tuple([id, whole])).max(OLDER_JOBS_MAX), mark: whole })
+      .optional(),
+  }),
+);
+const recordSchema = z.lazy(() =>
+  z.object({
+    format: z.literal(FORMAT),
+    term: whole.max(TERM_MAX),
+    write: whole,
+    leader: z
+      .object({ nodeId: id, address: z.string().refine(isAddress), name: z.string() })
+      .optional(),
+    ledger: ledgerSchema.optional(),
+    earlier: ledgerSchema.optional(),
+    isMixed: z.literal(true).optional(),
+    isOutnumbered: z.literal(true).optional(),
+  }),
+);

@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import { loadCommands, underHeadings } from '../../../cli/load-commands.ts';
 import type { CommandModules, RegisterCommand } from '../../../cli/load-commands.ts';
 import { VIEWS } from '../experiments/views.ts';
@@ -50,12 +51,17 @@ Examples:
 export async function loadSim(name?: string): Promise<RegisterCommand> {
   const commands = await loadCommands(SIM_COMMANDS, name);
   return (program) => {
-    const sim = program
-      .command('sim')
-      .description('simulate a cluster in virtual time')
-      .configureHelp({ subcommandTerm: (command) => command.name() })
-      .addHelpText('after', EXAMPLES);
+    const sim = registerSim(program);
     for (const register of commands) register(sim);
     sim.helpCommand('help [command]');
   };
+}
+
+/** Registers `sim` without its commands, which is enough for the main help. */
+export function registerSim(program: Command): Command {
+  return program
+    .command('sim')
+    .description('simulate a cluster in virtual time')
+    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .addHelpText('after', EXAMPLES);
 }

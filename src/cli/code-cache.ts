@@ -1,0 +1,110 @@
+/**
+ * Reuses compiled code between starts. A cache that is missing or unusable only costs time.
+ *
+ * The cache is executable code, so it's only kept where no other user can write. This file runs
+ * before the bundle, so it imports nothing from the project.
+ */
+import type { Stats } from 'node:fs';
+import type { Script } from 'node:vm';
+
+// Faster than imports, which evaluate every lazy export of a built-in module.
+const fs = process.getBuiltinModule('node:fs');
+const modules = process.getBuiltinModule('node:module');
+const { dirname, join } = process.getBuiltinModule('node:path');
+
+export interface LoadedScript {
+  readonly exports: unknown;
+  /** Call it after startup, so that the cache holds the functions that have run. */
+  readonly saveCache: () => void;
+}
+
+/** Lets Node.js 22 and later cache the ES modules that are imported from now on. */
+export function cacheModules(): void {
+  const { enableCompileCache } = modules as { enableCompileCache?: (folder: string) => void };
+  const folder = enableCompileCache && cacheFolder();
+  if (folder !== undefined) enableCompileCache?.(folder);
+}
+
+/** Like `require`, for a CommonJS file that doesn't call `import()`. */
+export function loadScript(url: URL): LoadedScript {
+  const path = process.getBuiltinModule('node:url').fileURLToPath(url);
+  const require = modules.createRequire(path);
+  const folder = cacheFolder();
+  if (folder === undefined) return { exports: require(path), saveCache() {} };
+
+  const source = fs.readFileSync(path);
+  const file = join(folder, cacheName(path));
+  // V8 only compares the length of the source, and crashes on damaged data.
+  const sourceSum = crc32(source);
+  const cachedData = readCache(file, sourceSum);
+  const code = `(function (exports, require, __filename) {${source.toString()}\n})`;
+  const script = new (process.getBuiltinModule('node:vm').Script)(code, {
+    filename: path,
+    cachedData,
+  });
+  const exports = {};
+  (script.runInThisContext() as (...args: unknown[]) => void)(exports, require, path);
+  const isCached = cachedData !== undefined && script.cachedDataRejected !== true;
+  // A closure would keep the file's bytes in memory.
+  return {
+    exports,
+    saveCache: isCached ? () => {} : writeCache.bind(undefined, file, sourceSum, script),
+  };
+}
+
+function cacheFolder(): string | undefined {
+  const { HOME = '', NODE_DISABLE_COMPILE_CACHE, XDG_CACHE_HOME } = process.env;
+  const isNode = !('bun' in process.versions || 'deno' in process.versions);
+  if (!isNode || NODE_DISABLE_COMPILE_CACHE !== undefined) return undefined;
+  const folder = join(XDG_CACHE_HOME || `${HOME}/.cache`, 'hearsay');
+  try {
+    if (!isPrivate(fs.statSync(dirname(folder)))) return undefined;
+    fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
+    return isPrivate(fs.statSync(folder)) ? folder : undefined;
+  } catch {
+    return undefined; // Containers and services often have no cache folder.
+  }
+}
+
+function isPrivate({ mode, uid }: Stats): boolean {
+  return uid === process.getuid?.() && (mode & 0o022) === 0;
+}
+
+/** One file per installation and engine, so an upgrade replaces the cache of the old build. */
+function cacheName(path: string): string {
+  const engine = process.getBuiltinModule('node:v8').cachedDataVersionTag();
+  return `script-${process.version}-${crc32(`${engine} ${path}`).toString(16)}`;
+}
+
+/** The file is a checksum of the source and V8's data, followed by that data. */
+function readCache(file: string, sourceSum: number): Buffer | undefined {
+  try {
+    const stats = fs.lstatSync(file);
+    if (!stats.isFile() || !isPrivate(stats)) return undefined;
+    const bytes = fs.readFileSync(file);
+    const data = bytes.subarray(HEADER_BYTES);
+    return bytes.readUInt32LE() === crc32(data, sourceSum) ? data : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function writeCache(file: string, sourceSum: number, script: Script): void {
+  const temporary = `${file}.${process.pid}`;
+  try {
+    const data = script.createCachedData();
+    const header = Buffer.alloc(HEADER_BYTES);
+    header.writeUInt32LE(crc32(data, sourceSum));
+    fs.writeFileSync(temporary, Buffer.concat([header, data]), { flag: 'wx', mode: 0o600 });
+    fs.renameSync(temporary, file);
+  } catch {
+    fs.rm(temporary, () => {}); // The disk is full or read-only.
+  }
+}
+
+function crc32(data: Buffer | string, start?: number): number {
+  return process.getBuiltinModule('node:zlib').crc32(data, start);
+}
+
+/** Keeps the data aligned, which saves V8 a copy. */
+const HEADER_BYTES = 8;

@@ -1,0 +1,28 @@
+import { randomBytes } from 'node:crypto';
+import { adoptLatest } from '../../../agent/membership/witnesses.ts';
+import { liveClusterOf } from '../../../live/live-cluster.ts';
+import { findApplication, noApplicationError } from '../../control/find-application.ts';
+import { visitApplication } from '../../control/visit-application.ts';
+import { writeLines } from '../../output.ts';
+
+/** Joins the application in this folder as a guest, and serves its dashboard until Ctrl-C. */
+export async function serveDashboard(http: string): Promise<void> {
+  const application = await findApplication('observer');
+  if (application === undefined) throw noApplicationError();
+  const token = randomBytes(TOKEN_BYTES).toString('base64url');
+  await visitApplication(
+    application,
+    async ({ cluster, url }) => {
+      await adoptLatest(cluster, liveClusterOf('dashboard', cluster).history);
+      const name = application.discovery.options.cluster;
+      writeLines([`Dashboard for ${name} (Ctrl-C to stop): ${url}/#token=${token}`]);
+      for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void cluster.leave());
+      const { error } = await cluster.closed;
+      if (error !== undefined) throw error as Error;
+    },
+    { http, httpTokens: [`read:${token}`] },
+  );
+}
+
+/** As strong as the secret of the cluster. */
+const TOKEN_BYTES = 32;
