@@ -42,7 +42,8 @@ export const chunkGroups = [
   { name: 'commander', test: /node_modules.commander/ },
   { name: 'zod', test: /node_modules.zod/ },
   ...Object.entries(CHUNKS).map(([name, [modules, ...folders]]) => {
-    const isIn = (file) => folders.some((folder) => `${pathOf(file)}/`.startsWith(`${folder}/`));
+    const isIn = (file) =>
+      folders.some((folder) => `${pathOf(file)}/`.startsWith(`${String(folder)}/`));
     return { name, test: (file) => modules.has(file) && isIn(file) };
   }),
 ];

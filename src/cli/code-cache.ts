@@ -10,7 +10,7 @@ import type { Script } from 'node:vm';
 // Faster than imports, which evaluate every lazy export of a built-in module.
 const fs = process.getBuiltinModule('node:fs');
 const modules = process.getBuiltinModule('node:module');
-const { dirname, join } = process.getBuiltinModule('node:path');
+const paths = process.getBuiltinModule('node:path');
 
 export interface LoadedScript {
   readonly exports: unknown;
@@ -33,7 +33,7 @@ export function loadScript(url: URL): LoadedScript {
   if (folder === undefined) return { exports: require(path), saveCache() {} };
 
   const source = fs.readFileSync(path);
-  const file = join(folder, cacheName(path));
+  const file = paths.join(folder, cacheName(path));
   // V8 only compares the length of the source, and crashes on damaged data.
   const sourceSum = crc32(source);
   const cachedData = readCache(file, sourceSum);
@@ -56,9 +56,9 @@ function cacheFolder(): string | undefined {
   const { HOME = '', NODE_DISABLE_COMPILE_CACHE, XDG_CACHE_HOME } = process.env;
   const isNode = !('bun' in process.versions || 'deno' in process.versions);
   if (!isNode || NODE_DISABLE_COMPILE_CACHE !== undefined) return undefined;
-  const folder = join(XDG_CACHE_HOME || `${HOME}/.cache`, 'hearsay');
+  const folder = paths.join(XDG_CACHE_HOME || `${HOME}/.cache`, 'hearsay');
   try {
-    if (!isPrivate(fs.statSync(dirname(folder)))) return undefined;
+    if (!isPrivate(fs.statSync(paths.dirname(folder)))) return undefined;
     fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
     return isPrivate(fs.statSync(folder)) ? folder : undefined;
   } catch {

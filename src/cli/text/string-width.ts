@@ -5,6 +5,7 @@ import type * as Package from 'string-width';
 const NARROW =
   /^[\u0020-\u007E\u00AE-\u02FF\u2010-\u2027\u2190-\u22FF\u2500-\u25FC\u2713-\u2718]*$/;
 
+const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);
 let measure: ((text: string) => number) | undefined;
 
 export function stringWidth(text: string): number {
@@ -13,7 +14,6 @@ export function stringWidth(text: string): number {
 
 function load(): (text: string) => number {
   try {
-    const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);
     return (require('string-width') as typeof Package).default;
   } catch {
     // The package may have been removed under a running watch. Columns then merely misalign.
