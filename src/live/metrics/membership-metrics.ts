@@ -1,4 +1,4 @@
-import { counterName } from '../../cluster/counter-names.ts';
+import { ALIASES, BYTES, labelOf } from './labels.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterCounters } from '../../cluster/node-instance.ts';
 import type { ResourceUsage, Status } from '../../core/index.ts';
@@ -149,7 +149,9 @@ export const MEMBERSHIP_METRICS = metrics<JoinedCluster>({
     help: 'Input that was over a limit, invalid or too late.',
     labels: ['of'],
     read: ({ cluster }) =>
-      Object.entries(cluster.load.turnedAway).map(([what, count]) => [count, labelOf(what)]),
+      Object.entries(cluster.load.turnedAway).flatMap(([what, count]) =>
+        [labelOf(what), ALIASES[what] ?? []].flat().map((label): Sample => [count, label]),
+      ),
   },
 });
 
@@ -174,10 +176,3 @@ function usageSamples(
     .filter(({ what, countMax }) => countMax > 0 && what.startsWith(BYTES) === isBytes)
     .map((usage) => [read(usage), labelOf(usage.what)]);
 }
-
-/** `bytes of large values` becomes `large-values`. */
-function labelOf(what: string): string {
-  return counterName(what).replace(BYTES, '').replaceAll(' ', '-');
-}
-
-const BYTES = 'bytes of ';
