@@ -119,9 +119,13 @@ export class KeyvStore {
     return Promise.all(keys.map((key) => this.has(key)));
   }
 
-  /** Calls `set` for each entry. `ttl` is in ms. */
-  async setMany(entries: readonly { key: string; value: unknown; ttl?: number }[]): Promise<void> {
-    await Promise.all(entries.map(({ key, value, ttl }) => this.set(key, value, ttl)));
+  /** Calls `set` for each entry, and resolves to one boolean per entry. `ttl` is in ms. */
+  setMany<Result = boolean[]>(entries: readonly KeyvEntry[]): Promise<void & NoInfer<Result>>;
+  // `void` and this overload keep programs and mocks valid that expect `Promise<void>`.
+  /** @internal */
+  setMany<_Result = boolean[]>(entries: readonly KeyvEntry[]): Promise<void>;
+  async setMany(entries: readonly KeyvEntry[]): Promise<unknown> {
+    return Promise.all(entries.map(({ key, value, ttl }) => this.set(key, value, ttl)));
   }
 
   /** Calls `delete` for each key. Resolves to true if any of them had a value. */
@@ -185,3 +189,9 @@ const LOST =
   'old value: call leave() only after the last use of the cache';
 const SHARED =
   'two namespaces share a store, which mixes their entries: call createKeyvStore for each Keyv';
+
+interface KeyvEntry {
+  key: string;
+  value: unknown;
+  ttl?: number;
+}

@@ -25,7 +25,8 @@ test.for(['keyv', 'keyv6'])('%s shares values with any key, by namespace', async
     new Version({ store: createKeyvStore(node, { name }), namespace });
   const [here, there, other] = [open(a, 'one'), open(b, 'one'), open(b, 'two')];
   const keys = ['k', `/search?q=${'x'.repeat(10_000)}`, '\ud800'];
-  await here.setMany(keys.map((key, value) => ({ key, value, ttl: 60_000 })));
+  const results = await here.setMany(keys.map((key, value) => ({ key, value, ttl: 60_000 })));
+  expect(results).toEqual(keys.map(() => true));
   await other.set('k', 'other');
   expect(await there.get(keys)).toEqual([0, 1, 2]);
   expect([await there.delete('k'), await here.delete('k')]).toEqual([true, false]);

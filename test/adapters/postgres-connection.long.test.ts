@@ -52,6 +52,7 @@ describe.concurrent('a connection of hearsay', () => {
       'database does not exist': `${url}2`,
       'cannot use the connection string': `${url}?sslrootcert=missing.pem`,
       'remove `sslrootcert=system`': `${url}?sslrootcert=system`,
+      'replace it with `sslmode': `${url}?ssl=require`,
       'the query reached a standby': urlOf(standby),
     })) {
       const call = postgresReferee({ connectionString }).read(SHOP);

@@ -77,11 +77,19 @@ function openPool(connectionString: string): Pg.Pool {
     query_timeout: TIMEOUT_MS,
     idleTimeoutMillis: IDLE_MS,
   };
+  let ssl: unknown;
   try {
-    void new Client(config); // Reads the parameters of the URL, and the files that they name.
+    ({ ssl } = new Client(config)); // Reads the URL's parameters, and the files they name.
   } catch (error) {
     const what = `pg cannot use the connection string (${errorText(error)})`;
     throw new Problem(what, parameterAdvice(connectionString), { isMisuse: true });
+  }
+  // pg passes on a value that it doesn't know, and then throws inside a socket listener.
+  if (typeof ssl === 'string' && ssl !== '') {
+    const advice = 'replace it with `sslmode=verify-full`, or `sslmode=disable` for no TLS';
+    throw new Problem('pg does not support the value of `ssl` in the connection string', advice, {
+      isMisuse: true,
+    });
   }
   return new Pool(config).on('error', () => {}); // The next query reports a lasting failure.
 }
