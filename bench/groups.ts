@@ -17,6 +17,7 @@ import { importCost } from './live/import-cost.ts';
 import { live } from './live/live.ts';
 import { brokers } from './load/brokers.ts';
 import { soak } from './load/soak.ts';
+import { aged } from './membership/aged.ts';
 import { bursts } from './membership/bursts.ts';
 import { closedPorts } from './membership/closed-ports.ts';
 import { detection } from './membership/detect.ts';
@@ -63,6 +64,7 @@ export const PUBLISHED: Groups = {
 /** These check a guarantee or look for a regression. Their results are only printed. */
 export const CHECKS: Groups = {
   scale,
+  aged,
   ports: closedPorts,
   'mass-restart': restarts,
   ...STORMS,

@@ -1,11 +1,11 @@
-import { isLive, publicMember, type Member } from '../membership/api/member.ts';
+import { publicMember, type Member } from '../membership/api/member.ts';
 import { isGuest } from '../membership/members/guest.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 
 /** Lists the members without guests, and rebuilds only those that have changed or been probed. */
 export class MemberCache {
   readonly #protocol: HearsayProtocol;
-  /** By slot. Null for a free slot or a guest; undefined if it must be read again. */
+  /** By slot. Null for a guest; undefined if it must be read again. */
   readonly #members: (Member | null | undefined)[] = [];
 
   constructor(protocol: HearsayProtocol) {
@@ -17,11 +17,10 @@ export class MemberCache {
 
   /** Yields copies, because callers may modify them. */
   *list(onlyLive: boolean): Generator<Member> {
-    for (let slot = 0; slot < this.#protocol.slotsEnd; slot++) {
+    for (const slot of this.#protocol.slots(onlyLive)) {
       let member = this.#members[slot];
       if (member === undefined) member = this.#members[slot] = this.#read(slot);
-      if (member !== null && (!onlyLive || isLive(member)))
-        yield publicMember(member, member.probe);
+      if (member !== null) yield publicMember(member, member.probe);
     }
   }
 

@@ -59,6 +59,7 @@ export class Parts {
     this.massFailure = new MassFailureDetector(view, this.prober);
     view.consult(this);
     this.watchedMembers = new WatchedMembers(view);
+    view.watchers = this.watchedMembers;
     this.streamCheck = new StreamCheck(view);
     this.absenceDetector = new AbsenceDetector(view, this.condition);
     this.pushPull = new PushPull(view);

@@ -4,7 +4,7 @@
  */
 import type { MemberInfo, Tags } from './members/member-info.ts';
 import type { JoinProgress } from './joining/seed-replies.ts';
-import { NOBODY, UsageError, type LogRecord, type MemberView } from '../core/index.ts';
+import { NOBODY, UsageError, type Book, type LogRecord, type MemberView } from '../core/index.ts';
 import type { Address, Disconnection, ResourceUsage, Peer, SendFailure } from '../core/index.ts';
 import { checkTags, checkZone, LEAVE_TIMEOUT_MS, type HearsayConfig } from './contract/config.ts';
 import type { FeatureHooks, MembershipEnv } from './contract/env.ts';
@@ -235,6 +235,10 @@ export abstract class MembershipProtocol<M extends Message> {
 
   // Queries by the host and the application.
 
+  get book(): Book {
+    return this.shared.book;
+  }
+
   get info(): MemberInfo {
     return this.view.self.info;
   }
@@ -270,9 +274,8 @@ export abstract class MembershipProtocol<M extends Message> {
     return this.view.member(slot);
   }
 
-  /** Exclusive upper bound on slot numbers. */
-  get slotsEnd(): number {
-    return this.view.roster.capacity;
+  slots(onlyLive: boolean): Iterable<number> {
+    return onlyLive ? this.view.roster.liveSlots() : this.view.roster.slots();
   }
 
   /** Sets the single observer to notify when a slot's member or last probe changes. */
@@ -281,10 +284,7 @@ export abstract class MembershipProtocol<M extends Message> {
   }
 
   *allMembers(onlyLive = false): Generator<Member> {
-    const { roster } = this.view;
-    for (const slot of roster.slots()) {
-      if (!onlyLive || roster.isLive(slot)) yield this.view.member(slot) as Member;
-    }
+    for (const slot of this.slots(onlyLive)) yield this.view.member(slot) as Member;
   }
 
   *members(): Generator<MemberView> {

@@ -49,7 +49,7 @@ async function attempt(
   const protocol = {
     self: { address: own, tags: {} },
     allMembers: () => state.members,
-    slotsEnd: 0,
+    slots: () => [],
     observeSlots() {},
     checksum: () => 0,
     holdings: () => [],

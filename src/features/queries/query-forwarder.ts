@@ -53,11 +53,10 @@ export class QueryForwarder {
   /** Forwards a received query to all members in its range. */
   forwardQuery(env: QueryEnv, query: Query): void {
     coverageMark('query-passed-on');
-    const { roster, self } = this.#view;
+    const { self } = this.#view;
     const members: MemberInfo[] = [];
-    for (const slot of roster.slots()) {
-      const info = roster.info(slot);
-      if (info === undefined || !roster.isLive(slot) || !isWithin(info.nodeId, query)) continue;
+    for (const info of this.#view.liveMembers()) {
+      if (!isWithin(info.nodeId, query)) continue;
       if (info.name === self.name || info.name === query.asker) continue;
       if (hasTags(this.#view.tagsOf(info), query.where)) members.push(info);
     }

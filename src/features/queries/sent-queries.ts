@@ -196,8 +196,7 @@ export class SentQueries {
   }
 
   #targets({ names, where = {} }: QuerySpec): string[] {
-    const { roster } = this.#view;
-    const all = names ?? [...roster.slots()].map((slot) => roster.info(slot)!.name);
+    const all = names ?? Array.from(this.#view.liveMembers(), ({ name }) => name);
     return this.#liveMembers(new Set(all))
       .filter((info) => !isGuest(info) && hasTags(this.#view.tagsOf(info), where))
       .map(({ name }) => name);

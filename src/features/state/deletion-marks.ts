@@ -123,10 +123,8 @@ export class DeletionMarks {
   }
 
   get #haveAllMarks(): boolean {
-    const { roster } = this.#view;
-    for (const slot of roster.slots()) {
-      if (roster.isLive(slot) && this.#markOf(roster.info(slot)!.nodeId) === undefined)
-        return false;
+    for (const { nodeId } of this.#view.liveMembers()) {
+      if (this.#markOf(nodeId) === undefined) return false;
     }
     return true;
   }

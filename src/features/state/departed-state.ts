@@ -27,6 +27,8 @@ interface Departed extends Pick<Member, 'name' | 'nodeId' | 'start' | 'status'> 
   refusedAt?: number;
 }
 
+export type DepartedShare = Readonly<Record<'members' | 'bytes' | 'allBytes', number>>;
+
 export class DepartedState {
   /** Number of members whose state was dropped for lack of room. */
   droppedCount = 0;
@@ -52,6 +54,14 @@ export class DepartedState {
   /** True if no departed member has entries here. */
   get isEmpty(): boolean {
     return this.#held.size === 0;
+  }
+
+  /** The departed members that have entries here, and the memory of those and of all entries. */
+  get share(): DepartedShare {
+    const sum = ({ values, tombstones, large }: Sizes): number => values + tombstones + large;
+    let bytes = 0;
+    for (const member of this.#held) bytes += sum(this.#sizesOf(member));
+    return { members: this.#held.size, bytes, allBytes: sum(this.#totals) };
   }
 
   handleMemberChange(before: Member | undefined, after: Member | undefined): void {

@@ -1,4 +1,5 @@
 /** Own state of each member, and the shared map. The entries themselves are in `StateReplica`. */
+import type { DepartedShare } from './departed-state.ts';
 import { contentOf } from './large-values/content.ts';
 import { INLINE_BYTES_MAX, type HeldValue, type InlineValue, type Value } from './value.ts';
 import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
@@ -173,6 +174,10 @@ export class StateFeature implements Feature {
   /** Nodes with the same entries have the same checksum. */
   get checksum(): SetChecksum {
     return this.#replica.table.digests.checksum;
+  }
+
+  get departedShare(): DepartedShare {
+    return this.#replica.departed.share;
   }
 
   /** Syncs once this node has joined, then emits `synced`. */

@@ -142,6 +142,9 @@ function nodeOf(program: Program): FeatureNode {
       get phase() {
         return program.phase;
       },
+      get self() {
+        return publicMember(protocol.self);
+      },
       allMembers: (onlyLive) => [...protocol.allMembers(onlyLive)].map((one) => publicMember(one)),
       member(name) {
         const member = protocol.member(name);

@@ -2,9 +2,9 @@
 import { hashText, isLive, mix32, type Env, type Status } from '../../core/index.ts';
 import { makeMemberInfo, NO_ACCUSERS } from '../../membership/members/member-info.ts';
 import type { MemberInfo, Tags } from '../../membership/members/member-info.ts';
-import { addressOf } from '../../sim/simulation.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 import type { DesignAdapter, MemberProtocol, Tuning } from '../systems/adapter.ts';
+import { departures } from '../systems/hearsay-history.ts';
 import { hearsayAdapter } from '../systems/hearsay.ts';
 import { serfAdapter } from '../systems/serf.ts';
 
@@ -42,24 +42,7 @@ export const hearsayBursts = burstDesign(hearsayAdapter, {
     type: 'gossip',
     updates: members.map(({ info }) => ({ info, status: 'dead', accusers: NO_ACCUSERS, ageMs: 0 })),
   }),
-  departures({ book, protocol }, count) {
-    const infoOf = (i: number): MemberInfo => {
-      const name = `departed-${i}`;
-      const nodeId = (i + 1).toString(16).padStart(16, '0');
-      const peer = book.peer(addressOf(FIRST_DEPARTED_NODE + i), nodeId);
-      const bytes = protocol.info.bytes + name.length - protocol.info.name.length;
-      return makeMemberInfo({ ...protocol.info, name, nodeId, peer, bytes, slot: -1 });
-    };
-    return {
-      type: 'gossip',
-      updates: Array.from({ length: count }, (_, i) => ({
-        info: infoOf(i),
-        status: 'left',
-        accusers: NO_ACCUSERS,
-        ageMs: (count - i) * 1000,
-      })),
-    };
-  },
+  departures: ({ protocol }, count) => ({ type: 'gossip', updates: departures(protocol, count) }),
 });
 
 export const serfBursts = burstDesign(serfAdapter, {
@@ -103,6 +86,3 @@ function serfHash(record: Pick<MemberInfo, 'name' | 'peer' | 'incarnation'>): nu
 function paddedTags(version: string, bytes: number): Tags {
   return { v: version.padEnd(bytes - 3, 'x') };
 }
-
-/** Keeps the addresses of departed members apart from those of simulated nodes. */
-const FIRST_DEPARTED_NODE = 1_000_000;

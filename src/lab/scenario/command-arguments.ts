@@ -8,6 +8,7 @@ import {
 import { DIRECT_BYTES_MAX, DIRECT_MS_MAX } from '../../features/send/messages.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import { FORGERY_KINDS } from './forgeries.ts';
+import { BUSY_DAY, type History } from '../systems/hearsay-history.ts';
 import { largeBytes } from '../state/large-bytes.ts';
 
 /** Arguments that the commands of scenarios accept, with an example. Others accept any text. */
@@ -15,6 +16,7 @@ const ARGUMENTS: Readonly<Record<string, readonly [pattern: RegExp, example: str
   join: [/^\S+:\d+$/, 'an address such as 10.0.0.1:7946'],
   evict: [/./, 'the name of a member'],
   forge: [new RegExp(`^(${FORGERY_KINDS.join('|')})=.`), 'kind=member, such as state=n1'],
+  age: [/^\d+,\d+\*\d+$/, 'tombstones,crashed*keys, such as 2000,10*300'],
   set: [/^[^=]+=/, 'key=value'],
   'map-set': [/^[^=]+=/, 'key=value'],
   'set-large': [/^[^=]+=\d+\*\d+$/, 'key=number*bytes, such as photo=1*50000'],
@@ -54,6 +56,11 @@ export function argumentAdvice(command: string, argument: string | undefined): s
   return isRight === true ? exceededLimit(command, argument ?? '') : example;
 }
 
+export function historyOf(argument: string): History {
+  const [tombstones = 0, crashed = 0, keys = 0] = argument.split(/[,*]/).map(Number);
+  return { tombstones, crashed, keys };
+}
+
 /** The protocol relies on the API to refuse calls beyond these limits. */
 function exceededLimit(command: string, argument: string): string | undefined {
   if (command === 'send') {
@@ -66,6 +73,12 @@ function exceededLimit(command: string, argument: string): string | undefined {
     if (Math.max(payloadBytes, answerBytes) > LARGE_BYTES_MAX)
       return `at most ${LARGE_BYTES_MAX} bytes`;
     if (deadlineMs > QUERY_MS_MAX) return `a deadline of at most ${QUERY_MS_MAX} ms`;
+  } else if (command === 'age') {
+    const history = historyOf(argument);
+    const excess = (['tombstones', 'crashed', 'keys'] as const).find(
+      (key) => history[key] > BUSY_DAY[key],
+    );
+    if (excess !== undefined) return `at most ${BUSY_DAY[excess]} ${excess}`;
   } else if (command === 'offer') {
     if (offerOf(argument).port > 65_535) return 'a port of at most 65535';
   } else if (command === 'run-once') {

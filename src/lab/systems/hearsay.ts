@@ -35,12 +35,14 @@ import {
   entryToFill,
   entryOf,
   eventOf,
+  historyOf,
   largeEntryOf,
   TOPIC,
   type KeyValue,
 } from '../scenario/command-arguments.ts';
 import { forge } from '../scenario/forgeries.ts';
 import { designAdapter } from './adapter.ts';
+import { remember } from './hearsay-history.ts';
 import { refusalOf } from '../../sim/scenario/scenario-run.ts';
 import type { CallsRefused } from '../scenario/command-results.ts';
 
@@ -66,6 +68,8 @@ const hearsayRuns = scenarioDesign(
     /** Argument: the name of a member. */
     evict: (protocol, env, name = '') => void protocol.evict(env, name),
     forge,
+    /** Argument: `tombstones,crashed*keys`. */
+    age: (protocol, env, text = '') => remember(protocol, env, historyOf(text)),
     ...CALL_COMMANDS,
     /** Argument: any text, which becomes a tag. */
     update(protocol, env, text = '') {

@@ -21,6 +21,7 @@ export interface MembersChange {
 export class LiveMembers {
   readonly #node: NodeHandle;
   readonly #observers = new Set<() => unknown>();
+  readonly #waiters = new Set<() => void>();
   readonly #timer: SettleTimer;
   #list: readonly Member[] | undefined;
 
@@ -69,15 +70,34 @@ export class LiveMembers {
     return () => void this.#observers.delete(observer);
   }
 
+  /** Resolves as soon as a change of the members makes `holds` true, or after `waitMs`. */
+  until(holds: () => boolean, waitMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        this.#waiters.delete(check);
+        cancel();
+        resolve();
+      };
+      const check = (): void => {
+        if (holds()) end();
+      };
+      const cancel = this.#node.platform.after(Math.max(0, waitMs), end);
+      this.#waiters.add(check);
+      check();
+    });
+  }
+
   /** Call with `member-updated` after a change of the own tags, which emits no event. */
   handleEvent(type: string): void {
     this.#list = undefined;
+    for (const check of this.#waiters) check();
     if (this.#observers.size > 0 || this.#timer.isWaiting) this.#timer.handleEvent(type);
   }
 
   #notify(): void {
     this.#timer.cancel();
     this.#list = undefined;
+    for (const check of this.#waiters) check();
     for (const observer of this.#observers) this.#node.listeners.call('change or moved', observer);
   }
 }

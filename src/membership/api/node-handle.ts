@@ -51,6 +51,7 @@ export interface NodeHandle {
 
 export interface InstanceHandle {
   readonly phase: 'running' | 'leaving' | 'stopped';
+  readonly self: Member;
   allMembers(onlyLive?: boolean): Iterable<Member>;
   member(name: string): Member | undefined;
 }
@@ -141,6 +142,11 @@ export function withContext<A>(
 ): typeof run {
   const inContext = platform.keepContext?.();
   return inContext === undefined ? run : (argument) => inContext(() => run(argument));
+}
+
+/** True once a leaving node has told the others, who then no longer count on it. */
+export function hasLeft({ last }: NodeHandle): boolean {
+  return last?.phase !== 'running' && last?.self.status === 'left';
 }
 
 /** Records a write that waits for no confirmation, so that an exit right after it can warn. */

@@ -1,4 +1,5 @@
 /** What membership exchanges with its host, and with the features on top of it. */
+import type { MemberUpdate } from '../members/member-info.ts';
 import type { Env, LogRecord, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
 import type { IdentityEvent, Member, MembershipEvent, Undelivered } from './events.ts';
 import type { BaseMessage, Message } from '../wire/messages.ts';
@@ -24,6 +25,11 @@ export interface PacketChecks {
   check(env: MembershipEnv, peer: Peer): void;
   /** The same after a lost ping to or from the member, unless ordinary loss explains it. */
   handleLostPing(env: MembershipEnv, peer: Peer): void;
+}
+
+/** The members that would notice first if this node's process ended. */
+export interface Watchers {
+  sendToWatchers(env: MembershipEnv, update: MemberUpdate): void;
 }
 
 /** Calls from the member list to the push-pull scheduler. */

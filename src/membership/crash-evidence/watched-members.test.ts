@@ -88,3 +88,14 @@ test.each([30, 300])('a member of %i has three watchers', (nodes) => {
   simulation.run(400);
   expect(simulation.marks.get('disconnected')).toBe(6);
 });
+
+test.each([1, 2, 3])('evictions during a burst are not reported as crashes: seed %i', (seed) => {
+  const { failures, names, simulation } = started(60, {}, seed);
+  for (const host of simulation.hosts)
+    host.call((protocol, env) => protocol.setTags(env, { text: 'x'.repeat(200) }));
+  simulation.run(500);
+  for (const name of names.slice(-5))
+    simulation.host('n0').call((protocol, env) => protocol.evict(env, name));
+  simulation.run(5000);
+  expect([failures(), simulation.host('n1').protocol.live]).toEqual([[], 55]);
+});

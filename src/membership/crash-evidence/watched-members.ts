@@ -67,19 +67,23 @@ export class WatchedMembers {
     if (self.currentUpdate === this.#told || !broadcasts.hasUrgent(selfSlot)) return;
     if (!maySlowDown(config, roster.live)) return;
     this.#told = self.currentUpdate;
-    const message = { type: 'gossip', updates: [self.currentUpdate] } as const;
+    this.sendToWatchers(env, self.currentUpdate);
+  }
+
+  sendToWatchers(env: MembershipEnv, update: MemberUpdate): void {
+    const message = { type: 'gossip', updates: [update] } as const;
     for (const peer of this.#neighbors(-1)) env.send(peer, message);
   }
 
   /** Returns the members that this node watches (1), or that watch it (−1). */
   #neighbors(direction: 1 | -1): Peer[] {
-    const { config, interner, roster, selfSlot, zones } = this.#view;
+    const { config, roster, selfSlot, zones } = this.#view;
     const peers: Peer[] = [];
     if (!config.refusal || !config.streamProbe || selfSlot < 0) return peers;
     const count = roster.live <= WATCH_ALL_MAX ? roster.live - 1 : WATCHES;
-    let slot = selfSlot;
-    for (let steps = 0; steps < STEPS_MAX && peers.length < count; steps++) {
-      if ((slot = interner.ring.neighborOf(slot, direction)) === selfSlot) break;
+    let steps = 0;
+    for (const slot of this.#view.ringNeighbors(direction)) {
+      if (peers.length >= count || steps++ === STEPS_MAX) break;
       if (this.#takesPart(slot) && (zones?.isLocal(slot) ?? true)) {
         peers.push(roster.info(slot)!.peer);
       }
@@ -100,7 +104,7 @@ const NO_PEERS: readonly Peer[] = [];
 const WATCHES = 3;
 /** Up to this size, each member watches all others. */
 export const WATCH_ALL_MAX = 8;
-/** Passes tombstones and other zones. Bounds the work if few members take part. */
+/** Live members to look at. Bounds the work if few take part, or few are in this zone. */
 const STEPS_MAX = 1024;
 /** A cluster that grows all the time needs watches, too. */
 const UNSETTLED_PERIODS_MAX = 5;

@@ -43,15 +43,13 @@ export class StreamCheck {
   }
 
   #choose(now: number): void {
-    const { book, config, interner, roster, selfSlot } = this.#view;
+    const { book, config, roster, selfSlot } = this.#view;
     this.#version = roster.version;
     if (!config.streamProbe || selfSlot < 0) return;
     const checks: Check[] = [];
-    let slot = selfSlot;
-    for (let steps = 0, live = 0; steps < STEPS_MAX && live < SUCCESSORS; steps++) {
-      if ((slot = interner.ring.neighborOf(slot, 1)) === selfSlot) break;
-      if (!roster.isLive(slot)) continue;
-      live++;
+    let count = 0;
+    for (const slot of this.#view.ringNeighbors(1)) {
+      if (count++ === SUCCESSORS) break;
       const { peer, streams } = roster.info(slot)!;
       if (streams === 'yes' || isStreamed(book.addressOf(peer))) continue;
       const check = { peer, dueMs: now + DELAY_MS_MIN, delayMs: DELAY_MS_MIN, isDialled: false };
@@ -64,8 +62,6 @@ export class StreamCheck {
 const NO_CHECKS: readonly Check[] = [];
 /** One check suffices, but its node may be cut off from the member. */
 const SUCCESSORS = 3;
-/** Bounds the work if most members are tombstones. */
-const STEPS_MAX = 1024;
 /** Above 0, so that the ordinary watch of the member has ended before the first check. */
 const DELAY_MS_MIN = 500;
 /** A port that stays closed costs six dials a minute in the whole cluster. */

@@ -11,7 +11,13 @@ import type { FeatureFacts } from './feature-view.ts';
 import type { MemberInterner } from '../members/member-interner.ts';
 import { MESSAGE_BYTES } from '../wire/codec.ts';
 import type { HearsayConfig } from '../contract/config.ts';
-import type { Bursts, FeatureHooks, MembershipEnv, PacketChecks } from '../contract/env.ts';
+import type {
+  Bursts,
+  Watchers,
+  FeatureHooks,
+  MembershipEnv,
+  PacketChecks,
+} from '../contract/env.ts';
 import type { Member } from '../contract/events.ts';
 import type { PacketMessage } from '../wire/messages.ts';
 import { Refusals } from '../identity/refusals.ts';
@@ -64,6 +70,7 @@ export abstract class MemberList {
   /** These two are set by the protocol. */
   packetChecks: PacketChecks | undefined;
   bursts: Bursts | undefined;
+  watchers: Watchers | undefined;
   /**
    * Routes of instances that a newer one has replaced, by slot. An old instance that still sends a
    * ping gets the newer one in the reply.
@@ -158,8 +165,14 @@ export abstract class MemberList {
   }
 
   *liveMembers(): Generator<MemberInfo> {
-    for (const slot of this.roster.slots()) {
-      if (this.roster.isLive(slot)) yield this.roster.info(slot) as MemberInfo;
+    for (const slot of this.roster.liveSlots()) yield this.roster.info(slot) as MemberInfo;
+  }
+
+  /** Slots of the live members after (1) or before (−1) this node in the ring of names. */
+  *ringNeighbors(direction: 1 | -1): Generator<number> {
+    let slot = this.selfSlot;
+    while ((slot = this.interner.ring.neighborOf(slot, direction)) !== this.selfSlot) {
+      if (this.roster.isLive(slot)) yield slot;
     }
   }
 

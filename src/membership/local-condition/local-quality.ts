@@ -192,9 +192,14 @@ export class LocalQuality {
     const isByMany =
       updates.some(({ status }) => status === 'dead') ||
       accusers.size >= Math.max(2, Math.min(ACCUSERS_MIN, live - 1));
-    // Of two members, neither can know which one has the fault.
-    const canCompare = this.#view.roster.size > 2;
-    return canCompare && isByMany && updates.length >= REFUTATIONS_MIN;
+    return isByMany && updates.length >= REFUTATIONS_MIN && this.#hasThirdMember();
+  }
+
+  /** Of two members, neither can know which one has the fault. Those long gone don't count. */
+  #hasThirdMember(): boolean {
+    const { roster, tombstones } = this.#view;
+    const sinceMs = this.#refutations[0]!.atMs - RECENT_END_MS;
+    return roster.live + [...tombstones.values()].filter((endMs) => endMs >= sinceMs).length > 2;
   }
 
   /** False if all accusers are unsound. A tombstone or a doubted death names none. */
@@ -257,3 +262,5 @@ const STABLE_PERIODS_MIN = 60;
 const STABLE_PERIODS_MAX = 960;
 /** The sound members must take over the work. If more are affected, the network has the fault. */
 const SHARE_MAX = 1 / 3;
+/** A faulty node may wrongly list a member as dead for this long. */
+const RECENT_END_MS = 600_000;

@@ -52,11 +52,10 @@ export class RingWalk {
 
   /** Skips unsound members, whose timeouts are normal and would keep the walk going. */
   *#successors(): Generator<number> {
-    const { interner, roster, selfSlot, zones } = this.#view;
+    const { roster, zones } = this.#view;
     const isInScope = zones?.probeScope();
-    let slot = selfSlot;
-    while ((slot = interner.ring.neighborOf(slot, 1)) !== selfSlot) {
-      if (roster.isLive(slot) && isInScope?.(slot) !== false && !roster.isUnsound(slot)) yield slot;
+    for (const slot of this.#view.ringNeighbors(1)) {
+      if (isInScope?.(slot) !== false && !roster.isUnsound(slot)) yield slot;
     }
   }
 

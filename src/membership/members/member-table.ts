@@ -16,6 +16,8 @@ export class MemberTable {
   #changes: Map<number, number> | undefined;
   /** Slots freed since the current pass started, with their names. */
   #freed: Map<number, string> | undefined;
+  /** Cache for {@link sparseLiveSlots}. */
+  #liveSlots: readonly number[] | undefined;
   #size = 0;
   #live = 0;
   #checksum = 0;
@@ -141,6 +143,7 @@ export class MemberTable {
     source.#changes ??= new Map();
     this.#changes = new Map();
     this.#entries = source.#entries;
+    this.#liveSlots = undefined;
     this.#size = source.#size;
     this.#live = source.#live;
     this.#checksum = source.#checksum;
@@ -157,6 +160,17 @@ export class MemberTable {
     for (let slot = 0; slot < this.#entries.length; slot++) {
       if (this.#read(slot) !== 0) yield slot;
     }
+  }
+
+  /** Slots of the live members, in ascending order. */
+  *liveSlots(): Generator<number> {
+    for (const slot of this.sparseLiveSlots ?? this.slots()) if (this.isLive(slot)) yield slot;
+  }
+
+  /** The same, but only if most entries are tombstones, which an old cluster shouldn't pay for. */
+  get sparseLiveSlots(): readonly number[] | undefined {
+    if (this.#size < 2 * this.#live + SPARSE_MIN) return undefined;
+    return (this.#liveSlots ??= [...this.slots()].filter((slot) => this.isLive(slot)));
   }
 
   /** Visits every entry with a hash of its version and status, as used in digests. */
@@ -185,6 +199,8 @@ export class MemberTable {
       if (slot !== self && this.isLive(slot)) return slot;
     }
     let skipped = slot % others;
+    const sparse = this.sparseLiveSlots;
+    if (sparse !== undefined) return sparse.filter((each) => each !== self)[skipped]!;
     for (slot = 0; slot < capacity; slot++) {
       if (slot !== self && this.isLive(slot) && skipped-- === 0) return slot;
     }
@@ -217,8 +233,10 @@ export class MemberTable {
   }
 
   #write(slot: number, entry: number): void {
+    const wasLive = this.isLive(slot);
     if (this.#changes === undefined) this.#entries[slot] = entry;
     else this.#changes.set(slot, entry);
+    if (wasLive !== this.isLive(slot)) this.#liveSlots = undefined;
     this.onChange?.(slot);
   }
 
@@ -265,4 +283,6 @@ const STATUS_CODES: Readonly<Record<Status, number>> = {
   left: 4,
   evicted: 5,
 };
+/** Fewer tombstones are cheap to skip. */
+const SPARSE_MIN = 256;
 const PICK_TRIES = 32;

@@ -89,6 +89,7 @@ export class OpenProbes {
       env.random,
       (slot) =>
         slot !== selfSlot && roster.isLive(slot) && isInScope?.(slot) !== false && accepts(slot),
+      roster.sparseLiveSlots,
     );
     if (this.#order.passes !== passes) roster.startPass();
     return next;

@@ -18,6 +18,7 @@ export class ProbeOrder {
   #key5 = 0;
   #key6 = 0;
   #capacity = 0;
+  #candidates: readonly number[] | undefined;
   #halfBits = 1;
   #position = 0;
   #passes = 0;
@@ -31,14 +32,22 @@ export class ProbeOrder {
    * Returns the next slot that `accepts` accepts, or −1 if a whole pass finds none.
    *
    * @param capacity number of slots. A change takes effect with the next pass.
+   * @param candidates limits the next pass to these slots
    */
-  next(capacity: number, random: Random, accepts: (slot: number) => boolean): number {
+  next(
+    capacity: number,
+    random: Random,
+    accepts: (slot: number) => boolean,
+    candidates?: readonly number[],
+  ): number {
     for (let passes = 0; passes < 3; passes++) {
       while (this.#position < this.#capacity) {
-        const slot = this.#slotAt(this.#position++);
+        const index = this.#slotAt(this.#position++);
+        const slot = this.#candidates?.[index] ?? index;
         if (accepts(slot)) return slot;
       }
-      this.#startPass(capacity, random);
+      this.#candidates = candidates;
+      this.#startPass(candidates?.length ?? capacity, random);
     }
     return -1;
   }

@@ -24,6 +24,7 @@ export function handleUpdateAboutSelf(
   if (status === 'evicted') {
     coverageMark('evicted');
     env.emit({ type: 'member-evicted', member: memberSnapshot(self.info, 'evicted', list.book) });
+    list.watchers?.sendToWatchers(env, update); // They would report the exit as a crash.
     env.stop('evicted');
     return false;
   }

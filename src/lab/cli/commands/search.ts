@@ -67,6 +67,7 @@ export function registerSearch(sim: Command): void {
         '--faults <set>',
         'half-broken: faults hit only a minority; cache: short cache-only runs; ' +
           'bursts: many simultaneous changes in a cluster of 36 to 64; ' +
+          'aged: a cluster that remembers thousands of departed members; ' +
           'application: deploys of a program that uses discovery. ' +
           `For your own protocol, pass none or any of: ${FAULT_NAMES.join(', ')}`,
       ).default('all'),
