@@ -2,53 +2,70 @@
 import { fork } from 'node:child_process';
 import { joinCluster } from 'hearsay';
 
-const SKILLS = {
-  shout: (text) => text.toUpperCase(),
-  count: (text) => `${text.split(' ').length} words`,
-  reverse: (text) => text.split(' ').reverse().join(' '),
-};
-const AGENTS = { ash: ['shout', 'count'], elm: ['shout'], fir: ['reverse'] };
-
 const [name = 'planner', ...seeds] = process.argv.slice(2);
-const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
-await (name === 'planner' ? planner() : agent());
+const shout = (text) => `by ${name}: ${text.toUpperCase()}`;
+const count = (text) => `by ${name}: ${text.split(' ').length} words`;
+const AGENTS = { ash: { shout, count }, elm: { shout } };
 
-function agent() {
-  for (const skill of AGENTS[name]) cluster.receive(skill, ({ payload }) => SKILLS[skill](payload));
-  cluster.state.set('skills', AGENTS[name]);
-  process.on('disconnect', () => process.exit());
-}
+const node = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
+process.on('disconnect', () => process.exit());
+if (name === 'planner') await plan();
+else serve(node, AGENTS[name]);
 
-async function planner() {
-  const start = (agent) => fork(import.meta.filename, [agent, cluster.self.address]);
-  const [ash, ...others] = Object.keys(AGENTS).map(start);
-  await untilAgents(3);
-  await useAllSkills('news travels fast');
+async function plan() {
+  const start = (agent) => fork(import.meta.filename, [agent, node.self.address]);
+  const [ash, elm] = Object.keys(AGENTS).map(start);
+  await useSkills({ shout: 2, count: 1 });
 
   console.log('ash is killed');
   ash.kill('SIGKILL');
-  await untilAgents(2);
-  await useAllSkills('news travels fast');
+  await useSkills({ shout: 1, count: 0 });
 
-  await cluster.leave();
-  for (const child of others) child.disconnect();
+  await node.leave();
+  elm.disconnect();
 }
 
-async function untilAgents(count) {
-  for await (const { member, value } of cluster.everywhere.watch('skills')) {
-    console.log(value ? `${member.name} can ${value.join(' and ')}` : `${member.name} is gone`);
-    if (cluster.everywhere.get('skills').length === count) return;
+/** Uses each skill once the expected number of agents offer it. */
+async function useSkills(expected) {
+  for (const [skill, agents] of Object.entries(expected)) {
+    for await (const { length } of node.services.watch(skill)) if (length === agents) break;
+    await ask(node, skill, 'news travels fast').then(
+      (answer) => console.log(`  ${skill} ${answer}`),
+      (error) => console.log(`  ${skill}: ${error.message}`),
+    );
   }
 }
 
-async function useAllSkills(text) {
-  for (const skill of Object.keys(SKILLS)) {
-    const [found] = cluster.everywhere.find('skills', (skills) => skills.includes(skill));
-    if (found === undefined) console.log(`  ${skill}: no agent has this skill`);
-    else
-      console.log(
-        `  ${skill} by ${found.member.name}:`,
-        await cluster.send(found.member, skill, text),
-      );
+/** Offers each skill as a service, and reports the number of open calls as its load. */
+function serve(cluster, skills) {
+  for (const [skill, run] of Object.entries(skills)) {
+    let open = 0;
+    cluster.receive(skill, async ({ payload }) => {
+      offer.setLoad(++open);
+      try {
+        return await run(payload);
+      } finally {
+        offer.setLoad(--open);
+      }
+    });
+    const offer = cluster.services.offer(skill, { port: 0 }); // It needs no server.
   }
+}
+
+/** Calls an agent that has the skill, and up to two others if that fails. */
+async function ask(cluster, skill, input) {
+  const tried = [];
+  let failure = new Error('no agent has this skill');
+  while (tried.length < 3) {
+    const instance = cluster.services.pick(skill, { exclude: tried });
+    if (!instance) break;
+    tried.push(instance);
+    try {
+      return await cluster.send(instance.member, skill, input);
+    } catch (error) {
+      if (error.code === 'HANDLER_FAILED') throw error;
+      failure = error;
+    }
+  }
+  throw failure;
 }

@@ -24,8 +24,7 @@ async function gateway() {
       ring.on('moved', (move) => move.members.length === count && resolve(move)),
     );
   const visitAll = async () => {
-    for (const key of keys)
-      console.log(`  ${key}:`, await cluster.send(ring.ownerOf(key), 'visit', key));
+    for (const key of keys) console.log(`  ${key}:`, await ring.send(key, 'visit', key));
   };
 
   const start = (worker) => fork(import.meta.filename, [worker, cluster.self.address]);

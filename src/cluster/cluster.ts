@@ -605,9 +605,8 @@ export class Cluster implements AsyncDisposable {
   ring(name: string, options: RingOptions = {}): Ring {
     const mayOwn = (member: Member): boolean =>
       this.#node.last?.protocol.permits(member.name, 'rings', name) === true;
-    return new Ring(name, options, this.name, this.#apis.live, mayOwn, (text) =>
-      this.#node.warnOfUse(text),
-    );
+    const { live, send: calls } = this.#apis;
+    return new Ring(name, options, { node: this.#node, live, mayOwn, calls });
   }
 
   /**

@@ -1,6 +1,8 @@
 /** The steps of `leave()`, and a pause between them for the last hooks of a framework. */
 import type { LockNode } from '../features/locks/api/lock-node.ts';
 import type { LocksApi } from '../features/locks/api/locks.ts';
+import type { Offers } from '../features/services/api/offers.ts';
+import type { StateHandle } from '../features/state/api/key-value-view.ts';
 import { LEAVE_TIMEOUT_MS } from '../membership/contract/config.ts';
 import { beforeLeave } from './before-leave.ts';
 import type { Closed } from './events/events.ts';
@@ -10,6 +12,8 @@ export interface DepartureParts {
   readonly node: Instances;
   readonly locks: LocksApi;
   readonly lockNode: LockNode;
+  readonly offers: Offers;
+  readonly state: StateHandle;
   readonly timeoutMs: number | undefined;
 }
 
@@ -30,7 +34,9 @@ export class Departure {
    * stays a member until the result resolves.
    */
   leave(stay?: () => Promise<void>): Promise<Closed> {
-    const { locks, node } = this.#parts;
+    const { locks, node, offers, state } = this.#parts;
+    const write = state.later({ whileLeaving: true });
+    offers.handleLeave((key) => write((feature, env) => void feature.delete(env, key)));
     const closed = locks.leave(this.#timeoutMs, async () => {
       if (stay !== undefined) await this.#withdraw().then(stay);
       for (const callback of beforeLeave(this.#cluster)) callback();

@@ -66,9 +66,6 @@ export class FeatureApis {
     this.caches = new Caches(cluster, new FeatureHandle(node, cacheFeature));
     this.lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node);
     this.locks = new LocksApi(this.lockNode);
-    const timeoutMs = options.leaveTimeoutMs;
-    const parts = { node, locks: this.locks, lockNode: this.lockNode, timeoutMs };
-    this.departure = new Departure(cluster, parts);
 
     const jobs = new LeaderJobs(this.lockNode);
     this.runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs, () =>
@@ -89,5 +86,8 @@ export class FeatureApis {
     const offers = new Offers(node, this.ownState, () => platform.now());
     this.arrival = new Arrival(node, this.lockNode, offers, options);
     this.services = new Services(node, offers, memberStates(this.state));
+    const { locks, lockNode, state } = this;
+    const timeoutMs = options.leaveTimeoutMs;
+    this.departure = new Departure(cluster, { node, locks, lockNode, offers, state, timeoutMs });
   }
 }

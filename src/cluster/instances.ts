@@ -17,6 +17,7 @@ import type { NodeInstance } from './node-instance.ts';
 import { EventListeners } from './events/event-listeners.ts';
 import { EventLog } from './events/event-log.ts';
 import { SILENT } from '../core/logger.ts';
+import { departedStateWarning } from './events/departed-state.ts';
 import { lastCopyWarning } from './events/last-copy.ts';
 import { ListenerErrors } from './events/listener-errors.ts';
 import { logGaps, logTroubles, unusedKeysText } from './events/log-troubles.ts';
@@ -108,18 +109,7 @@ export class Instances implements FeatureNode {
     });
     logGaps(this.events, logger, platform, () => this.#last!.protocol.topics.hasListened);
     logTroubles(this.events, logger, platform, this.#warnings);
-    this.events.on('map-keys-unused', (event) => this.#warnings.showOnce(unusedKeysText(event)));
-    this.events.on('synced-without-source', ({ lost }) => {
-      const cause =
-        this.#missing?.explainWait() ??
-        (lost && `member ${lost} went away before this node had finished copying them`);
-      if (cause !== undefined) this.warn(`${WITHOUT_DATA}; ${cause}`);
-    });
-    this.events.on('departed', ({ unsynced }) => {
-      if (this.isGuest || platform.hasSavedData === true) return;
-      const text = lastCopyWarning(this.name, this.#last!.protocol, unsynced);
-      if (text !== undefined) this.warn(text);
-    });
+    this.#warnOfData();
     this.troubles = new Troubles(platform, logger, () => this.#last);
     this.troubles.listenTo(this.events);
     this.events.on('identity-refused', ({ by, fault }) => {
@@ -281,6 +271,26 @@ export class Instances implements FeatureNode {
       if (!hasJoined) return { reason: 'left' };
     }
     return this.#last?.leave(this.#options.leaveTimeoutMs) ?? { reason: 'left' };
+  }
+
+  #warnOfData(): void {
+    this.events.on('map-keys-unused', (event) => this.#warnings.showOnce(unusedKeysText(event)));
+    this.events.on('synced-without-source', ({ lost }) => {
+      const cause =
+        this.#missing?.explainWait() ??
+        (lost && `member ${lost} went away before this node had finished copying them`);
+      if (cause !== undefined) this.warn(`${WITHOUT_DATA}; ${cause}`);
+    });
+    this.events.on('departed', ({ unsynced }) => {
+      if (this.isGuest || this.platform.hasSavedData === true) return;
+      const text = lastCopyWarning(this.name, this.#last!.protocol, unsynced);
+      if (text !== undefined) this.warn(text);
+    });
+    this.events.on('synced', () => {
+      const { departedShare } = this.#last!.protocol.data;
+      const text = departedStateWarning(departedShare, this.#options.tuning?.departedStateMs);
+      if (text !== undefined && !this.isGuest) this.warn(text);
+    });
   }
 
   /** After a failed attempt, the member list of the previous instance stays readable. */

@@ -66,13 +66,18 @@ export {
 export type { ServiceEvent } from '../features/services/health-changes.ts';
 export type { ServiceInstance } from '../features/services/instance.ts';
 export type { Offer, OfferOptions } from '../features/services/api/offers.ts';
-export type { ServiceFilter, Services } from '../features/services/api/services.ts';
+export type { PickOptions, ServiceFilter, Services } from '../features/services/api/services.ts';
 export { Cache, type CacheStats } from '../features/cache/api/cache.ts';
 export type { Loader } from '../features/cache/api/reads.ts';
 export type { CacheKey, LoadOptions, Serializer } from '../features/cache/api/options.ts';
 export type { CacheOptions, EntryOptions } from '../features/cache/api/options.ts';
 export type { Confirmations } from '../features/cache/env.ts';
-export { Ring, type RingMove, type RingOptions } from '../features/ring/api.ts';
+export {
+  Ring,
+  type RingMove,
+  type RingOptions,
+  type RingSendOptions,
+} from '../features/ring/api.ts';
 export type { MembersChange } from '../membership/api/live-members.ts';
 export type { MessageHandler, ReceivedMessage, SendOptions } from '../features/send/api.ts';
 export type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';

@@ -8,6 +8,7 @@ import type { Cache } from '../../features/cache/api/cache.ts';
 import type { CacheOptions } from '../../features/cache/api/options.ts';
 import type { Answers } from '../../features/queries/api/answers.ts';
 import type { QueryOptions } from '../../features/queries/api/queries.ts';
+import type { Ring, RingOptions } from '../../features/ring/api.ts';
 import type { ReceivedMessage, Receiver, SendOptions } from '../../features/send/api.ts';
 import type { TopicListener } from '../../features/topics/api/topic-notice.ts';
 import type { ListenOptions, Topic } from '../../features/topics/api/topic.ts';
@@ -47,6 +48,8 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
     name: N,
     ...rest: Rest<Messages<C>[N], SendOptions>
   ): Promise<ResultOf<Messages<C>[N]>>;
+
+  ring(name: string, options?: RingOptions): TypedRing<Messages<C>>;
 
   /** @internal */
   notify(this: never): never;
@@ -105,6 +108,17 @@ type Rest<F, Options> =
   undefined extends PayloadOf<F>
     ? [payload?: PayloadOf<F>, options?: Options]
     : [payload: PayloadOf<F>, options?: Options];
+
+/** A {@link Ring} whose `send` accepts only the messages in the contract. */
+interface TypedRing<S> extends Ring {
+  /** @internal */
+  send(this: never): never;
+  send<N extends NameIn<S>>(
+    key: string,
+    name: N,
+    ...rest: Rest<S[N], SendOptions>
+  ): Promise<ResultOf<S[N]>>;
+}
 
 /** A table, because the compiler would otherwise widen a result such as `'on'` to `string`. */
 type Handlers<S> = {

@@ -248,7 +248,7 @@ export interface ClusterOptions
       | 'referee'
       | 'guest'
     >,
-    Pick<JoinClusterOptions, 'cluster' | 'resolveIntervalMs' | 'seedsStaleMs'> {
+    Pick<JoinClusterOptions, 'cluster' | 'resolveIntervalMs' | 'seedsStaleMs' | 'tuning'> {
   readonly leaveTimeoutMs?: JoinClusterOptions['leaveTimeoutMs'];
   /** Called when a listener throws or rejects, after the error was logged. */
   readonly onListenerError?: OnListenerError | undefined;

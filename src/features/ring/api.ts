@@ -5,6 +5,9 @@ import { checkCount, checkName, checkOptionNames, checkText } from '../../core/a
 import { Subscriptions } from '../../membership/api/live-members.ts';
 import type { LiveMembers, MembersChange } from '../../membership/api/live-members.ts';
 import type { Member } from '../../membership/api/member.ts';
+import { HearsayError, notRunningError, UsageError } from '../../core/index.ts';
+import type { NodeHandle } from '../../membership/api/node-handle.ts';
+import type { Content } from '../kit/content.ts';
 import { ringOwners, weightIn } from './owners.ts';
 import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
@@ -26,6 +29,28 @@ export interface RingMove extends MembersChange {
   readonly ownerBefore: (key: string) => Member | undefined;
 }
 
+/** Options for `ring.send`. */
+export interface RingSendOptions {
+  /** Time for the whole call, with any wait for a new owner: 1 to 600,000 ms. Default: 5,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+interface RingParts {
+  readonly node: NodeHandle;
+  readonly live: LiveMembers;
+  readonly mayOwn: (member: Member) => boolean;
+  readonly calls: {
+    /** Calls `next` if the receiver is leaving, and then tries the member that it names. */
+    send(
+      to: string,
+      name: string,
+      payload: unknown,
+      options: RingSendOptions,
+      next: (waitMs: number) => Promise<string>,
+    ): Promise<unknown>;
+  };
+}
+
 /**
  * Assigns each key to one live member, for sharding. When a member joins or leaves, only its own
  * keys move (rendezvous hashing). Lookups are local, and the ring doesn't move any data.
@@ -36,43 +61,33 @@ export interface RingMove extends MembersChange {
  *
  * @example
  * const ring = cluster.ring('rooms', { where: { role: 'worker' } });
- * await cluster.send(ring.ownerOf('lobby'), 'enter', 'lobby');
+ * await ring.send('lobby', 'enter', 'lobby');
  */
 export class Ring {
   /** Name of the ring. Rings with different names distribute the same keys differently. */
   readonly name: string;
-  readonly #self: string;
+  readonly #parts: RingParts;
   readonly #where: Tags;
-  readonly #live: LiveMembers;
-  readonly #mayOwn: (member: Member) => boolean;
   readonly #weightOf: (member: Member) => number;
   readonly #subscriptions: Subscriptions<RingMove>;
   #cache: { readonly of: readonly Member[]; readonly hashing: Rendezvous<Member> } | undefined;
 
   /** @internal */
-  constructor(
-    name: string,
-    options: RingOptions,
-    self: string,
-    live: LiveMembers,
-    mayOwn: (member: Member) => boolean = () => true,
-    warn: (text: string) => void = () => {},
-  ) {
+  constructor(name: string, options: RingOptions, parts: RingParts) {
+    const { live, node } = parts;
     checkName('ring: name', name, RING_NAME_BYTES_MAX);
     checkOptionNames('ring', options, ['where', 'weightTag']);
     const { weightTag } = options;
     if (weightTag !== undefined) checkName('ring: weightTag', weightTag, RING_NAME_BYTES_MAX);
     checkTags(options.where ?? {}, undefined, 'where');
     this.name = name;
-    this.#self = self;
+    this.#parts = parts;
     this.#where = { ...options.where };
-    this.#live = live;
-    this.#mayOwn = mayOwn;
     this.#weightOf = (member) => {
       const weight = weightIn(member.tags, weightTag);
       if (weight !== undefined) return weight;
       const advice = `set its tag ${weightTag} to a number such as 2 or 0.5`;
-      warn(`ring ${JSON.stringify(name)}: ${member.name} owns no keys: ${advice}`);
+      node.warnOfUse(`ring ${JSON.stringify(name)}: ${member.name} owns no keys: ${advice}`);
       return 0;
     };
     this.#subscriptions = new Subscriptions('moved', (listener) =>
@@ -107,7 +122,23 @@ export class Ring {
 
   /** True if this node owns the key. */
   isMine(key: string): boolean {
-    return this.ownerOf(key)?.name === this.#self;
+    return this.ownerOf(key)?.name === this.#parts.node.name;
+  }
+
+  /**
+   * Calls the key's owner, like `cluster.send`. If the owner is leaving, waits for the key to move
+   * and calls the next owner. It never repeats a call whose handler may have run.
+   *
+   * Rejects like `cluster.send`: with NO_SUCH_MEMBER if the ring is empty, and with MEMBER_LEAVING
+   * if the key hasn't moved within `timeoutMs`.
+   */
+  send<R = Content | undefined>(
+    key: string,
+    name: string,
+    payload?: unknown,
+    options: RingSendOptions = {},
+  ): Promise<R> {
+    return this.#parts.node.wrapPromise(this.#send(key, name, payload, options) as Promise<R>);
   }
 
   /**
@@ -126,12 +157,42 @@ export class Ring {
     return this;
   }
 
+  async #send(
+    key: string,
+    name: string,
+    payload: unknown,
+    options: RingSendOptions,
+  ): Promise<unknown> {
+    const { calls, live } = this.#parts;
+    let owner = this.#requireOwner(key);
+    const hasMoved = (): boolean => this.ownerOf(key)?.nodeId !== owner.nodeId;
+    return calls.send(owner.name, name, payload, options, async (waitMs) => {
+      await live.until(hasMoved, waitMs);
+      if (hasMoved()) return (owner = this.#requireOwner(key)).name;
+      const text = `ring.send "${name}": ${owner.name} is still leaving, so no handler ran`;
+      throw new HearsayError('MEMBER_LEAVING', `${text}: try again, or raise timeoutMs`);
+    });
+  }
+
+  #requireOwner(key: string): Member {
+    const owner = this.ownerOf(key);
+    if (owner !== undefined) return owner;
+    if (this.#parts.node.last?.phase !== 'running') throw notRunningError('ring.send');
+    const text = `ring.send: the ring ${JSON.stringify(this.name)} has no members`;
+    throw new UsageError('NO_SUCH_MEMBER', `${text}: start one, or check \`where\` and the tags`);
+  }
+
   get #hashing(): Rendezvous<Member> {
-    const { list } = this.#live;
+    const { list } = this.#parts.live;
     if (this.#cache?.of !== list) {
       this.#cache = {
         of: list,
-        hashing: ringOwners(this.name, this.#where, list.filter(this.#mayOwn), this.#weightOf),
+        hashing: ringOwners(
+          this.name,
+          this.#where,
+          list.filter(this.#parts.mayOwn),
+          this.#weightOf,
+        ),
       };
     }
     return this.#cache.hashing;

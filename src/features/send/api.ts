@@ -1,14 +1,9 @@
 /** Sends messages to one member and runs the handlers for received ones. */
-import { noteUnconfirmedWrite } from '../../membership/api/node-handle.ts';
-import { equalBytes, HearsayError, UsageError } from '../../core/index.ts';
-import {
-  FORBIDDEN,
-  DIRECT_BYTES_MAX,
-  DIRECT_NAME_BYTES_MAX,
-  FINAL_REFUSAL,
-  NO_REPLY_ID,
-} from './messages.ts';
+import { hasLeft, noteUnconfirmedWrite } from '../../membership/api/node-handle.ts';
+import { HearsayError, UsageError } from '../../core/index.ts';
+import { DIRECT_BYTES_MAX, DIRECT_NAME_BYTES_MAX, FINAL_REFUSAL, NO_REPLY_ID } from './messages.ts';
 import type { ReplyKind } from './messages.ts';
+import { callError } from './call-error.ts';
 import type { DirectEvent } from './env.ts';
 import { checkName, checkOptionNames, checkTimeout, isObject } from '../../core/arguments.ts';
 import type { Content } from '../kit/content.ts';
@@ -24,7 +19,7 @@ import {
 } from '../kit/payload.ts';
 import { PendingCalls } from '../kit/pending-calls.ts';
 import type { FeatureHandle } from '../kit/feature-handle.ts';
-import { decodeError, encodeError, Handlers } from '../kit/handlers.ts';
+import { encodeError, Handlers } from '../kit/handlers.ts';
 import type { SendFeature } from './protocol.ts';
 import type { SubscribeOptions } from '../../membership/api/subscription.ts';
 
@@ -62,6 +57,9 @@ export type BuiltInHandlers = Readonly<Record<string, MessageHandler<unknown>>>;
 /** A member, or its name. */
 export type Receiver = string | Pick<Member, 'name'>;
 
+/** Names the member to call instead of one that is leaving, or rejects within `waitMs`. */
+export type NextReceiver = (waitMs: number) => Promise<string>;
+
 type DirectReceived = Extract<DirectEvent, { type: 'direct-received' }>;
 type DirectEnded = Extract<DirectEvent, { type: 'direct-ended' }>;
 
@@ -71,6 +69,8 @@ export class SendApi {
   readonly #handlers: Handlers<MessageHandler<unknown>>;
   /** Names of `notify` that have arrived without a handler. */
   readonly #unhandled = new Set<string>();
+  /** Number of the application's handlers that still owe a result, by name. */
+  #running = new Map<string, number>();
   #queue: DirectReceived[] = [];
 
   constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
@@ -79,6 +79,8 @@ export class SendApi {
     this.#calls = new PendingCalls(handle, 'send');
     handle.events.on('direct-ended', (event) => this.#calls.resolve(event.id, event));
     handle.events.on('direct-received', (event) => this.#queueMessage(event));
+    handle.events.on('departed', () => this.#warnOfRunning());
+    handle.events.on('instance-opened', () => (this.#running = new Map()));
   }
 
   get openCalls(): number {
@@ -91,14 +93,15 @@ export class SendApi {
     name: string,
     content: unknown,
     options: SendOptions,
+    nextReceiver?: NextReceiver,
   ): Promise<unknown> {
     const { node } = this.#handle;
     const tracer = node.platform.tracing?.send;
     if (!tracer?.hasSubscribers || !isTraced(name))
-      return this.#send(member, name, content, options);
+      return this.#send(member, name, content, options, nextReceiver);
     const to = typeof member === 'string' ? member : (member?.name ?? '');
     return tracer.trace({ node: node.name, name, to, payload: content }, ({ payload }) =>
-      this.#send(member, name, payload, options),
+      this.#send(member, name, payload, options, nextReceiver),
     );
   }
 
@@ -107,38 +110,22 @@ export class SendApi {
     name: string,
     content: unknown,
     options: SendOptions,
+    nextReceiver?: NextReceiver,
   ): Promise<unknown> {
-    const to = receiverOf('send', member);
+    let to = receiverOf('send', member);
     const timeoutMs = checkedTimeout('send', name, options);
     const payload = encodePayload('send', content, LIMIT);
-    const { outcome, value } = await this.#calls.start((feature, env, id) =>
-      feature.send(env, { id, to, name, payload, timeoutMs }),
-    );
-    if (outcome === 'answered') return decodePayload(value);
-    if (outcome === 'failed') {
-      const { code, text } = decodeError(value);
-      const cause = { message: text, ...(code !== undefined && { code }) };
-      const message = `send "${name}" to ${to}: the handler failed: ${text}`;
-      throw new HearsayError('HANDLER_FAILED', message, { cause });
+    const { platform } = this.#handle.node;
+    const deadlineMs = nextReceiver === undefined ? 0 : platform.now() + timeoutMs;
+    for (let leftMs = timeoutMs; ; leftMs = Math.max(1, deadlineMs - platform.now())) {
+      const { outcome, value } = await this.#calls.start((feature, env, id) =>
+        feature.send(env, { id, to, name, payload, timeoutMs: leftMs }),
+      );
+      if (outcome === 'answered') return decodePayload(value);
+      const error = callError({ name, timeoutMs, to }, outcome, value);
+      if (error.code !== 'MEMBER_LEAVING' || nextReceiver === undefined) throw error;
+      to = await nextReceiver(deadlineMs - platform.now());
     }
-    if (outcome === 'busy' && equalBytes(value, FINAL_REFUSAL)) {
-      const text = `send "${name}" to ${to}: the member is leaving, so the handler did not run`;
-      throw new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
-    }
-    if (outcome === 'no-handler' && equalBytes(value, FORBIDDEN)) {
-      const text = `send "${name}" to ${to}: the receiver forbids it for this node's role`;
-      throw new HearsayError('NOT_PERMITTED', `${text}: check that the trust files match`);
-    }
-    const unknown = 'the handler may have run';
-    const errors = {
-      'too-large': ['MESSAGE_TOO_LARGE', "the handler's result exceeds 1 MiB"],
-      'no-handler': ['NO_HANDLER', 'no handler is registered: call receive() on that member'],
-      busy: ['QUEUE_FULL', 'the member has too many unanswered messages: try again later'],
-      unreachable: ['MEMBER_UNREACHABLE', `the member failed, left or restarted; ${unknown}`],
-      timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms; ${unknown}`],
-    } as const;
-    const [code, text] = errors[outcome];
-    throw new HearsayError(code, `send "${name}" to ${to}: ${text}`);
   }
 
   /** See `Cluster.notify`. */
@@ -228,8 +215,31 @@ export class SendApi {
     } catch (error) {
       return fail(error);
     }
-    if (isObject(result) && 'then' in result) Promise.resolve(result).then(answer, fail);
-    else answer(result);
+    if (!isObject(result) || !('then' in result)) return answer(result);
+    const promise = Promise.resolve(result);
+    if (number !== NO_REPLY_ID && isTraced(name)) this.#countUntilSettled(name, promise);
+    promise.then(answer, fail);
+  }
+
+  #countUntilSettled(name: string, promise: Promise<unknown>): void {
+    const running = this.#running;
+    const end = (): void => {
+      if (hasLeft(this.#handle.node)) return; // Too late: its keys have moved.
+      const count = running.get(name)! - 1;
+      if (count === 0) running.delete(name);
+      else running.set(name, count);
+    };
+    running.set(name, (running.get(name) ?? 0) + 1);
+    promise.then(end, end);
+  }
+
+  #warnOfRunning(): void {
+    const [name] = this.#running.keys();
+    if (name === undefined) return;
+    this.#handle.node.warn(
+      `this node left while a handler for ${JSON.stringify(name)} was still running: ` +
+        "`leaveTimeoutMs` and the caller's `timeoutMs` must both cover your slowest handler",
+    );
   }
 
   #call(handler: MessageHandler<unknown>, message: ReceivedMessage<unknown>): unknown {
@@ -257,7 +267,10 @@ export class SendApi {
 function receiverOf(what: string, member: Receiver | undefined): string {
   const name = typeof member === 'string' ? member : member?.name;
   if (typeof name === 'string') return name;
-  const advice = 'pass a member or its name; `ownerOf` returns undefined while its ring is empty';
+  const advice =
+    isObject(member) && 'member' in member
+      ? 'to call a service instance, pass `instance.member`'
+      : 'pass a member or its name; `ownerOf` returns undefined while its ring is empty';
   throw new UsageError('NO_SUCH_MEMBER', `${what}: no receiver: ${advice}`);
 }
 

@@ -1,5 +1,5 @@
 /** Finds the instances whose health has changed. */
-import { UNCHECKED, type ServiceInstance } from './instance.ts';
+import { idOf, UNCHECKED, type ServiceInstance } from './instance.ts';
 
 export const SERVICE_EVENTS = ['service-failed', 'service-healthy'] as const;
 
@@ -45,8 +45,4 @@ export function healthChanges(
 
 function isChecked({ why }: ServiceInstance): boolean {
   return why !== UNCHECKED;
-}
-
-function idOf({ address, member }: ServiceInstance): string {
-  return `${address} ${member}`;
 }

@@ -67,6 +67,10 @@ export function instancesIn(
   );
 }
 
+export function idOf({ address, member }: Pick<ServiceInstance, 'address' | 'member'>): string {
+  return `${address} ${member}`;
+}
+
 /** True if two values, as JSON, differ only in valid loads. It's much cheaper than decoding. */
 export function isLoadReport(before?: string, after?: string): boolean {
   return before !== undefined && before.replace(LOADS, NO_LOAD) === after?.replace(LOADS, NO_LOAD);
@@ -95,7 +99,7 @@ export function pickInstance(
 export function entryProblem(entry: unknown): string | undefined {
   const { host, port, tags, weight, load, why = '' } = Object(entry) as Record<string, unknown>;
   if (!Number.isInteger(port) || !isBetween(port, 1, 65_535)) {
-    const hint = typeof port === 'string' ? ', not a string' : '';
+    const hint = typeof port === 'string' ? ', not a string' : ", or 0 for this member's own";
     return `port: expected a number from 1 to 65535${hint}`;
   }
   if (

@@ -58,6 +58,8 @@ export class SimulatedProcess implements Process {
   readonly #role: Role | undefined;
   readonly #context: ProcessContext;
   #run: ProgramRun | undefined;
+  /** The nodes that have joined in this run. */
+  #clusters: Cluster[] = [];
   #isPaused = false;
   #runs = 0;
 
@@ -102,10 +104,20 @@ export class SimulatedProcess implements Process {
     });
   }
 
+  /** Lets its nodes leave, and then calls `exit`, unless the run has ended by then. */
+  leave(exit: () => void): void {
+    const run = this.#run;
+    run?.after(0, () => {
+      const left = Promise.all(this.#clusters.map((cluster) => cluster.leave()));
+      void left.then(() => run.after(0, exit));
+    });
+  }
+
   /** Ends the run. The nodes of the process have ended before. */
   end(why: string): void {
     const run = this.#run;
     this.#run = undefined;
+    this.#clusters = [];
     this.#isPaused = false;
     this.machine.handleCrash();
     run?.end(`process "${this.name}" ${why}`);
@@ -169,6 +181,7 @@ export class SimulatedProcess implements Process {
     };
     const cluster = new Cluster(platform, { ...options, logger, onListenerError: listenerThrew });
     await cluster.join({ signal: given.signal });
+    if (run.isAlive) this.#clusters.push(cluster);
     return cluster;
   }
 }

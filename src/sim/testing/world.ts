@@ -224,6 +224,30 @@ export class World extends FaultMethods {
     throw this.#worldError(`the promise did not settle within ${maxMs / 1000} s`);
   }
 
+  /**
+   * Stops processes gracefully, as a deploy does: their nodes `leave()`, and then they exit. Runs
+   * until they have exited. Use `restart` to start them again.
+   *
+   * @example
+   * await world.stop('a');
+   * world.restart('a');
+   */
+  async stop(...names: [string, ...string[]]): Promise<void> {
+    const stopping = names.map((name) => this.#process(name));
+    const paused = stopping.find(({ state }) => state === 'paused');
+    if (paused !== undefined) throwBadOption(`stop: "${paused.name}" is paused: resume it first`);
+    const runs = stopping.map((process) => process.runs);
+    for (const process of stopping) {
+      process.leave(() => {
+        this.#forwardFault({ type: 'crash', node: process.name });
+        process.end('has stopped');
+      });
+    }
+    await this.until(() =>
+      stopping.every((each, i) => each.state === 'down' || each.runs > runs[i]!),
+    );
+  }
+
   /** Calls a function `atMs` milliseconds into the simulation. */
   at(atMs: number, run: () => void): void {
     this.#simulation.at(atMs, () => {

@@ -1,9 +1,9 @@
 /** The instances that this node offers. Like tags, they are kept when the node joins again. */
 import { badArgument, checkName, checkOptionNames } from '../../../core/arguments.ts';
 import { definedOnly } from '../../../core/defined-only.ts';
-import { ReportLimit, UsageError } from '../../../core/index.ts';
+import { portOf, ReportLimit, UsageError, withoutStream } from '../../../core/index.ts';
 import { printable } from '../../../core/printable.ts';
-import { withContext, type NodeHandle } from '../../../membership/api/node-handle.ts';
+import { hasLeft, withContext, type NodeHandle } from '../../../membership/api/node-handle.ts';
 import type { Tags } from '../../../membership/members/member-info.ts';
 import {
   entryProblem,
@@ -21,7 +21,10 @@ import {
 
 /** Options for `cluster.services.offer`. */
 export interface OfferOptions extends CheckOptions {
-  /** Port on which the instance listens. A member can offer one service on several ports. */
+  /**
+   * Port on which the instance listens. A member can offer one service on several ports. Pass 0 for
+   * a service that is called with `cluster.send`: it's then listed with this member's own port.
+   */
   readonly port: number;
   /**
    * Host that others use to reach the instance. Defaults to this member's IP address, which is also
@@ -77,6 +80,7 @@ export class Offers {
   readonly #delayed = new Map<string, () => void>();
   /** Undefined unless the node has joined. */
   #nodeId: string | undefined;
+  #cancelWithdrawal: (() => void) | undefined;
 
   constructor(node: NodeHandle, store: Store, now: () => number, runCheck?: CheckRunner) {
     this.#runCheck = runCheck;
@@ -145,19 +149,44 @@ export class Offers {
     if (this.#instancesOf(service).length > 0) this.#publishAfter(LOAD_DELAY_MS, service);
   }
 
+  /**
+   * Call when `leave()` begins. Withdraws the offers if it takes long, because this node refuses
+   * new calls meanwhile. They return with the next join.
+   *
+   * @param deleteKey works while the node is leaving, unlike the store
+   */
+  handleLeave(deleteKey: (key: string) => void): void {
+    if (this.#nodeId === undefined || this.#instances.size === 0) return;
+    this.#cancelWithdrawal ??= this.#node.platform.after(QUICK_LEAVE_MS, () => {
+      this.#pause();
+      if (hasLeft(this.#node)) return;
+      try {
+        for (const [key] of Array.from(this.#store.entries(SERVICE_PREFIX))) deleteKey(key);
+      } catch (error) {
+        this.#node.warn(`leave: cannot withdraw the services: ${(error as Error).message}`);
+      }
+    });
+  }
+
+  #portOf({ port }: ServiceEntry): number {
+    return port || portOf(withoutStream(this.#node.last!.self.address));
+  }
+
   #instancesOf(service: string): OwnInstance[] {
     return [...this.#instances].filter((instance) => instance.service === service);
   }
 
   #pause(): void {
     this.#nodeId = undefined;
+    this.#cancelWithdrawal?.();
+    this.#cancelWithdrawal = undefined;
     for (const { health } of this.#instances) health.stop();
     for (const cancel of this.#delayed.values()) cancel();
     this.#delayed.clear();
   }
 
   #handleHealth({ service, entry, health: { why }, warnings }: OwnInstance): void {
-    const what = `the service ${JSON.stringify(service)} on port ${entry.port}`;
+    const what = `the service ${JSON.stringify(service)} on port ${this.#portOf(entry)}`;
     const text = printable(why === undefined ? `${what} is healthy` : `${what} fails: ${why}`);
     if (why !== undefined && warnings.add(this.#now()) > 0) this.#node.warn(text);
     else this.#node.logger.info(text);
@@ -187,7 +216,7 @@ export class Offers {
   #write(service: string): void {
     if (this.#nodeId === undefined || this.#node.phase !== 'running') return;
     const entries = this.#instancesOf(service).map(({ entry, health }) =>
-      definedOnly({ ...entry, why: health.why }),
+      definedOnly({ ...entry, port: this.#portOf(entry), why: health.why }),
     );
     const [key, value] = [SERVICE_PREFIX + service, { nodeId: this.#nodeId, entries }];
     if (entries.length === 0) this.#store.delete(key);
@@ -236,7 +265,8 @@ export function checkServiceName(service: string): void {
 }
 
 function checked(what: string, entry: ServiceEntry): ServiceEntry {
-  const problem = entryProblem(entry);
+  // Port 0 is only valid here, because `#write` replaces it.
+  const problem = entryProblem(entry.port === 0 ? { ...entry, port: 1 } : entry);
   if (problem !== undefined) throw badArgument(what, problem);
   return { ...entry, tags: { ...entry.tags } };
 }
@@ -246,6 +276,8 @@ const OPTIONS = 'port host tags weight check intervalMs timeoutMs failures succe
 const NAME_BYTES_MAX = 128;
 /** A program may report with each request, but each write goes to all members. */
 const LOAD_DELAY_MS = 50;
+/** Most leaves are announced by then, which also removes the offers. */
+const QUICK_LEAVE_MS = 150;
 /** A full state or an expired certificate takes a while to mend. */
 const RETRY_MS = 1000;
 /** A check that flaps fills no log. */

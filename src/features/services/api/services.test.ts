@@ -191,7 +191,7 @@ test('values that are malformed, or of another nodeId, are left out', async () =
 test('wrong offers are refused, and so are more than 256', async () => {
   const { services } = (await worldCluster(['a'])).nodes.a;
   const wrong = {
-    port: 0,
+    port: -1,
     weight: NaN,
     host: 'a:80',
     tags: ['x'],

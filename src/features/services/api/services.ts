@@ -1,11 +1,11 @@
-import { badArgument, checkFunction, checkOptionNames } from '../../../core/arguments.ts';
+import { badArgument, checkFunction, checkOptionNames, isObject } from '../../../core/arguments.ts';
 import { notRunningError, Xoshiro128 } from '../../../core/index.ts';
 import type { NodeHandle } from '../../../membership/api/node-handle.ts';
 import { checkTags } from '../../../membership/contract/config.ts';
 import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import { healthChanges, SERVICE_EVENTS, type ServiceEvent } from '../health-changes.ts';
-import { pickInstance, type ServiceInstance } from '../instance.ts';
+import { idOf, pickInstance, type ServiceInstance } from '../instance.ts';
 import { equalApartFromLoads } from '../service-table.ts';
 import { Catalog, type Defer, type States } from './catalog.ts';
 import { checkServiceName, type Offer, type OfferOptions, type Offers } from './offers.ts';
@@ -23,6 +23,12 @@ import {
 export interface ServiceFilter {
   /** Matches only instances that have all of these tags. */
   readonly where?: Tags | undefined;
+}
+
+/** Options for `cluster.services.pick`. */
+export interface PickOptions extends ServiceFilter {
+  /** Instances to skip, such as those that a request has already tried. */
+  readonly exclude?: Iterable<Pick<ServiceInstance, 'member' | 'address'>> | undefined;
 }
 
 type WatchFilter = ServiceFilter & SubscribeOptions;
@@ -78,12 +84,20 @@ export class Services {
 
   /**
    * Picks a healthy instance for load balancing, or returns undefined if there is none. It samples
-   * two instances at random, by weight, and returns the one with less load.
+   * two instances at random, by weight, and returns the one with less load. An instance on a
+   * suspected member is picked only if there is no other.
    */
-  pick(name: string, filter: ServiceFilter = {}): ServiceInstance | undefined {
+  pick(name: string, options: PickOptions = {}): ServiceInstance | undefined {
+    checkOptionNames('services', options, ['where', 'exclude']);
+    const instances = without(this.list(name, { where: options.where }), options.exclude);
     const { last, name: own } = this.#node;
     this.#random ??= new Xoshiro128(0, last?.member(own)?.nodeId ?? own);
-    return pickInstance(this.list(name, filter), this.#random);
+    const isAlive = ({ member }: ServiceInstance): boolean =>
+      last?.member(member)?.status === 'alive';
+    // Suspects are rare, so usually only one member has to be looked up.
+    const picked = pickInstance(instances, this.#random);
+    if (picked === undefined || isAlive(picked)) return picked;
+    return pickInstance(instances.filter(isAlive), this.#random) ?? picked;
   }
 
   /**
@@ -157,6 +171,15 @@ export class Services {
   all(): ServiceInstance[] {
     return this.#catalog.all();
   }
+}
+
+function without(instances: ServiceInstance[], exclude: PickOptions['exclude']): ServiceInstance[] {
+  if (exclude === undefined) return instances;
+  const excluded = isObject(exclude) && Symbol.iterator in exclude ? [...exclude] : undefined;
+  if (!excluded?.every((each) => typeof each?.member === 'string'))
+    throw badArgument('services.pick: exclude', 'expected a list of instances from `pick`');
+  const ids = new Set(excluded.map(idOf));
+  return ids.size === 0 ? instances : instances.filter((each) => !ids.has(idOf(each)));
 }
 
 function select(

@@ -1,0 +1,37 @@
+import { equalBytes, HearsayError } from '../../core/index.ts';
+import { decodeError } from '../kit/handlers.ts';
+import type { DirectOutcome } from './env.ts';
+import { FINAL_REFUSAL, FORBIDDEN } from './messages.ts';
+import type { DirectRequest } from './protocol.ts';
+
+/** Returns the error for a call that has ended without a result. */
+export function callError(
+  { name, timeoutMs, to }: Pick<DirectRequest, 'name' | 'timeoutMs' | 'to'>,
+  outcome: Exclude<DirectOutcome, 'answered'>,
+  value: Uint8Array,
+): HearsayError {
+  if (outcome === 'failed') {
+    const { code, text } = decodeError(value);
+    const cause = { message: text, ...(code !== undefined && { code }) };
+    const message = `send "${name}" to ${to}: the handler failed: ${text}`;
+    return new HearsayError('HANDLER_FAILED', message, { cause });
+  }
+  if (outcome === 'busy' && equalBytes(value, FINAL_REFUSAL)) {
+    const text = `send "${name}" to ${to}: the member is leaving, so the handler did not run`;
+    return new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
+  }
+  if (outcome === 'no-handler' && equalBytes(value, FORBIDDEN)) {
+    const text = `send "${name}" to ${to}: the receiver forbids it for this node's role`;
+    return new HearsayError('NOT_PERMITTED', `${text}: check that the trust files match`);
+  }
+  const unknown = 'the handler may have run';
+  const errors = {
+    'too-large': ['MESSAGE_TOO_LARGE', "the handler's result exceeds 1 MiB"],
+    'no-handler': ['NO_HANDLER', 'no handler is registered: call receive() on that member'],
+    busy: ['QUEUE_FULL', 'the member has too many unanswered messages: try again later'],
+    unreachable: ['MEMBER_UNREACHABLE', `the member failed, left or restarted; ${unknown}`],
+    timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms; ${unknown}`],
+  } as const;
+  const [code, text] = errors[outcome];
+  return new HearsayError(code, `send "${name}" to ${to}: ${text}`);
+}
