@@ -25,28 +25,29 @@ const BOTH = new Set([...COMMANDS].filter((file) => LIBRARY.has(file)));
  * Other modules share a chunk if the same programs load them.
  */
 const CHUNKS = {
-  'core/errors': [LIBRARY, 'core/errors'], // All that `hearsay/client` needs of the core.
-  core: [LIBRARY, 'core'],
-  shared: [BOTH, 'membership', 'features', 'cluster'],
-  'live/files': [BOTH, 'live', 'systems'],
-  membership: [LIBRARY, 'membership'],
-  cluster: [LIBRARY, 'features', 'cluster'],
-  'live/net': [LIBRARY, 'live/net'],
-  live: [LIBRARY, 'live', 'systems'],
-  'agent/client': [CLIENT, 'agent/client'],
-  'agent/control': [CLIENT, 'agent'],
-  cli: [CLIENT, 'cli'],
+  'core/errors': within(LIBRARY, 'core/errors'), // All that `hearsay/client` needs of the core.
+  core: within(LIBRARY, 'core'),
+  shared: within(BOTH, 'membership', 'features', 'cluster'),
+  'live/files': within(BOTH, 'live', 'systems'),
+  membership: within(LIBRARY, 'membership'),
+  cluster: within(LIBRARY, 'features', 'cluster'),
+  'live/net': within(LIBRARY, 'live/net'),
+  live: within(LIBRARY, 'live', 'systems'),
+  'agent/client': within(CLIENT, 'agent/client'),
+  'agent/control': within(CLIENT, 'agent'),
+  cli: within(CLIENT, 'cli'),
 };
 
 export const chunkGroups = [
   { name: 'commander', test: /node_modules.commander/ },
   { name: 'zod', test: /node_modules.zod/ },
-  ...Object.entries(CHUNKS).map(([name, [modules, ...folders]]) => {
-    const isIn = (file) =>
-      folders.some((folder) => `${pathOf(file)}/`.startsWith(`${String(folder)}/`));
-    return { name, test: (file) => modules.has(file) && isIn(file) };
-  }),
+  ...Object.entries(CHUNKS).map(([name, test]) => ({ name, test })),
 ];
+
+function within(modules, ...folders) {
+  return (file) =>
+    modules.has(file) && folders.some((folder) => `${pathOf(file)}/`.startsWith(`${folder}/`));
+}
 
 /** Names another chunk after the module that is imported by its path, or after its main folder. */
 export function chunkName({ facadeModuleId, moduleIds, name }) {

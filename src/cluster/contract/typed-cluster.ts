@@ -112,7 +112,7 @@ type Rest<F, Options> =
 /** A {@link Ring} whose `send` accepts only the messages in the contract. */
 interface TypedRing<S> extends Ring {
   /** @internal */
-  send(this: never): never;
+  send(this: never, key: never, name: never): Promise<unknown>;
   send<N extends NameIn<S>>(
     key: string,
     name: N,
