@@ -124,6 +124,8 @@ export class EventHooks {
       });
     } else {
       checkQueryName(name);
+      const meant = spellingFor(name);
+      if (meant) logger.warn(`on: ${name} only answers queries with that exact name: use ${meant}`);
       hook.remove = cluster.answer(name, async (query) => this.#answerQuery(hook.command, query));
     }
     return hook;
@@ -200,7 +202,6 @@ export class EventHooks {
         input: call.input,
         environment: { HEARSAY_EVENT: name, ...call.environment },
         timeoutMs: EVENT_MS_MAX,
-        outputBytesMax: EVENT_OUTPUT_BYTES_MAX,
       });
       hook.hangs = false;
     } catch (error) {
@@ -285,6 +286,12 @@ function topicCall(
   return { subject: `topic ${topic}`, input: commandInput(value), environment };
 }
 
+/** Returns our spelling of a Serf event. These are valid query names, so they only warn. */
+function spellingFor(name: string): string | undefined {
+  const [, kind, rest] = /^(user|query):(.+)/s.exec(name) ?? [];
+  return kind === 'user' ? TOPIC_PREFIX + rest : rest;
+}
+
 /** Refuses a misspelt event, because its command would wait for a query that never comes. */
 function checkQueryName(name: string): void {
   if (!name.startsWith('member-') && !Object.hasOwn(EVENT_LEVELS, name)) return;
@@ -328,8 +335,6 @@ const RESERVED_MS_MAX = 1000;
 const TOPIC_LIMITS: HookLimits = { countMax: 256, bytesMax: 16 * 2 ** 20 };
 /** A join or a partition causes an event for every member, and a node tracks up to this many. */
 const MEMBER_LIMITS: HookLimits = { countMax: 65_536, bytesMax: 64 * 2 ** 20 };
-/** The output is ignored, but a command that writes without end is killed. */
-const EVENT_OUTPUT_BYTES_MAX = 64 * 1024;
 /** Longer work can continue in the background. */
 const EVENT_MS_MAX = 60_000;
 const HANG_ADVICE =

@@ -101,3 +101,13 @@ test('without free file descriptors a command fails, and can be stopped', async 
   const child = spawn('sh', ['-c', node, script], { detached: true });
   expect(await text(child.stdout)).toContain('EMFILE');
 }, 300_000);
+
+test('a command whose output is discarded may print a lot, and leave a job behind', async () => {
+  const [go, done] = [join(folder, 'go'), join(folder, 'done')];
+  const job = `until test -e ${go}; do sleep 0.1; done; seq 99999 >&2 && touch ${done}`;
+  const command = `seq 999999 && { (${job}) & }`;
+  await new ShellCommand({ command, input: '', environment: {}, timeoutMs: 60_000 }).output;
+  expect(existsSync(done)).toBe(false);
+  await run(`touch ${go}`).output;
+  await vi.waitUntil(() => existsSync(done), 20_000);
+});

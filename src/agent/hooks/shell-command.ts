@@ -6,6 +6,7 @@
  * or by {@link ShellCommand.stop}.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
+import type { Socket } from 'node:net';
 import { withoutNamedSecrets } from '../../core/without-secrets.ts';
 import { HAS_GROUPS, signalGroup } from './process-group.ts';
 
@@ -16,8 +17,11 @@ export interface CommandOptions {
   /** Added to the environment of the agent. */
   readonly environment: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
-  /** Maximum size of standard output. */
-  readonly outputBytesMax: number;
+  /**
+   * Maximum size of standard output. Without it, the output is discarded, the command is done when
+   * its shell exits, and its background jobs keep running.
+   */
+  readonly outputBytesMax?: number;
   /**
    * A check gives its reason on either output. It has its result when the shell exits, even if a
    * process in the background keeps an output open until the timeout.
@@ -58,7 +62,7 @@ export class ShellCommand {
       detached: HAS_GROUPS,
       windowsHide: true,
       env: { ...environmentWithoutSecrets(), ...withoutNulCharacters(options.environment) },
-      stdio: 'pipe',
+      stdio: ['pipe', options.outputBytesMax === undefined ? 'ignore' : 'pipe', 'pipe'],
     });
     this.output = this.#run();
   }
@@ -75,7 +79,7 @@ export class ShellCommand {
     }, timeoutMs);
     const collect = (chunk: Uint8Array): void => {
       this.#bytes += chunk.length;
-      if (this.#bytes <= outputBytesMax) this.#chunks.push(chunk);
+      if (this.#bytes <= outputBytesMax!) this.#chunks.push(chunk);
       else this.#kill('flooded', `killed: it wrote more than ${outputBytesMax} bytes`);
     };
     const keepTail = (chunk: Uint8Array): void => {
@@ -99,8 +103,12 @@ export class ShellCommand {
         else reject(failure);
       };
       child.on('close', end);
-      if (!this.#options.isCheck) return;
+      if (!this.#options.isCheck && outputBytesMax !== undefined) return;
       child.on('exit', (code, signal) => {
+        if (outputBytesMax === undefined) {
+          clearTimeout(timer);
+          drainInBackground(child.stderr as Socket);
+        }
         if (code === 0) end(code, signal);
         else setTimeout(end, LAST_OUTPUT_MS, code, signal).unref();
       });
@@ -129,6 +137,18 @@ export class ShellCommand {
     this.#child.stderr?.destroy();
   }
 }
+
+/** A closed pipe would kill a job that writes, but an open one must not keep the agent up. */
+function drainInBackground(pipe: Socket): void {
+  if (pipe.destroyed) return;
+  draining.add(pipe.unref().once('close', () => draining.delete(pipe)));
+  const [oldest] = draining;
+  if (draining.size > DRAINING_MAX && draining.delete(oldest!)) oldest!.destroy();
+}
+
+const draining = new Set<Socket>();
+/** Jobs that never end must not use up the agent's file descriptors. */
+const DRAINING_MAX = 256;
 
 /** Environment of the agent without its secrets and the ways to other agents. */
 function environmentWithoutSecrets(): NodeJS.ProcessEnv {

@@ -33,3 +33,16 @@ test('an agent reports to systemd when it has joined, and its commands cannot', 
   await vi.waitFor(() => expect(readFileSync(calls, 'utf8')).toBe('--ready\n'), 20_000);
   expect(program.run(['query', 'socket', '--name', 'a']).out).toMatch(/^a +socket:$/m);
 });
+
+test('the manual puts the key where the unit lets the agent rotate it', async () => {
+  const manual = readFileSync(join(root, 'docs/reference/deploy.md'), 'utf8');
+  const unit = readFileSync(join(root, 'examples/deploy/hearsay.service'), 'utf8');
+  const state = join(folder, 'var/lib', /^StateDirectory=(.*)/m.exec(unit)![1]!);
+  const file = join(folder, /`secretFile: (\S+)`/.exec(manual)![1]!);
+  const key = program.run(['keygen']).out;
+  mkdirSync(state, { recursive: true, mode: 0o700 });
+  writeFileSync(file, key, { mode: 0o600 });
+  await program.agent('a', ['--data-dir', state, '--secret-file', file]);
+  expect(program.run(['keys', 'rotate', '--name', 'a'])).toMatchObject({ code: 0 });
+  expect(readFileSync(file, 'utf8')).not.toContain(key);
+});

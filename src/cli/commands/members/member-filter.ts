@@ -40,7 +40,7 @@ export function parseStatuses(
   before: readonly WantedStatus[] = [],
 ): readonly WantedStatus[] {
   const given = splitList(text).map((word) => {
-    const status = STATUSES.find((one) => one === word);
+    const status = STATUSES.find((one) => one === (word === 'failed' ? 'dead' : word));
     if (status !== undefined) return status;
     throw new InvalidArgumentError(`Expected one of ${STATUSES.join(', ')}.`);
   });
