@@ -5,6 +5,7 @@
 import type { Content } from '../features/kit/content.ts';
 import { printable } from '../core/printable.ts';
 import { span, type StyledLine, paint, paletteOf } from './text/paint.ts';
+import { COLUMNS_DEFAULT } from './text/screen.ts';
 
 export type Line = string | StyledLine;
 
@@ -61,12 +62,12 @@ export function canRedraw(): boolean {
 
 /** Width of standard output; 80 if it is not a terminal. */
 export function terminalColumns(): number {
-  return process.stdout.isTTY ? process.stdout.columns : 80;
+  return process.stdout.isTTY ? process.stdout.columns || COLUMNS_DEFAULT : COLUMNS_DEFAULT;
 }
 
 /** Width at which the rows of a table are cut. A pipe gets whole rows. */
 export function tableColumns(): number {
-  return process.stdout.isTTY ? process.stdout.columns : Infinity;
+  return process.stdout.isTTY ? process.stdout.columns || COLUMNS_DEFAULT : Infinity;
 }
 
 /** The lines for standard output: with colours if it is a terminal that has them. */

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
-import { terminalColumns } from '../output.ts';
+import { terminalColumns, writeError } from '../output.ts';
 
 export function registerInfo(program: Command): void {
   addClusterOptions(program.command('info'))
@@ -22,8 +22,12 @@ Examples:
   hearsay info --json | jq .counters.rejected`,
     )
     .action(async (flags: ControlFlags) => {
-      const { infoLines, messageTable } = await import('../text/info-text.ts');
+      const { applicationLines, infoLines, messageTable } = await import('../text/info-text.ts');
       const info = await withCluster(flags, async (client) => client.info());
+      if (info.isGuest === true) {
+        if (flags.json === true) writeError("this describes the command's own guest node");
+        return print(flags, info, applicationLines(info, terminalColumns()));
+      }
       const table = messageTable(info.counters).trimEnd().split('\n');
       print(flags, info, [...infoLines(info, terminalColumns()), '', ...table]);
     });

@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import { parseValue } from '../../agent/client/parse-value.ts';
 import { UsageError } from '../../core/index.ts';
 import { parseTags } from '../../core/setting-text.ts';
-import { addControlOptions, print, withAgent } from '../control/control-options.ts';
+import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { integerBetween, parseSeconds } from '../flags.ts';
@@ -19,10 +19,10 @@ interface QueryFlags extends ControlFlags, Pick<ValueFlags, 'as'> {
 }
 
 export function registerQueries(program: Command): void {
-  addValueType(addControlOptions(program.command('query')))
+  addValueType(addClusterOptions(program.command('query')))
     .description('send a query to all or some members and print their answers')
     .usage('<query> [payload] [options]')
-    .argument('[query]', '`info`, or a query that members handle (see `hearsay agent --on`)')
+    .argument('[query]', '`info`, or a query for `hearsay agent --on` or `cluster.answer`')
     .argument('[payload]', 'query payload: text or JSON, at most 64 kB')
     .addOption(
       new Option('--tag <key=value...>', 'only members with all these tags').default([], 'any'),
@@ -45,7 +45,7 @@ Examples:
     .action(async (given: string | undefined, payload: string | undefined, all: QueryFlags) => {
       const { name, flags } =
         given === undefined ? nameAmongFlags(all) : { name: given, flags: all };
-      await withAgent(flags, async (client) => {
+      await withCluster(flags, async (client) => {
         const members = (await client.members()).map((member) => member.name);
         const missing = flags.node.filter((member) => !members.includes(member));
         if (missing.length > 0) {

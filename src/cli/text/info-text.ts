@@ -26,6 +26,19 @@ export function infoLines(info: AgentInfo, columns: number): StyledLine[] {
   return fields.flatMap(([name, text]) => paragraph(name.padEnd(width), text, columns));
 }
 
+/** Leaves out the guest's own name, uptime and counters, which aren't the application's. */
+export function applicationLines({ cluster, members }: AgentInfo, columns: number): StyledLine[] {
+  const advice =
+    'This is an application, not an agent. For its processes, run `hearsay status` or ' +
+    '`hearsay members`. Each process has its own counters, in `cluster.counters()`.';
+  return [
+    ...paragraph('cluster  ', cluster, columns),
+    ...paragraph('members  ', `${members}`, columns),
+    [],
+    ...paragraph('', advice, columns),
+  ];
+}
+
 function nodeFields(info: AgentInfo): Field[] {
   const { dataDir, impairments, load, nodeId, start } = info;
   const commands = countsText(info.handlers);

@@ -37,6 +37,7 @@ export class Screen {
     this.#open = true;
     this.#terminal.write(`${ALTERNATE_ON}${CURSOR_OFF}`);
     this.#terminal.on('resize', this.#resized);
+    process.on('SIGTSTP', this.#suspend);
     this.#resized();
   }
 
@@ -46,6 +47,7 @@ export class Screen {
     this.#open = false;
     clearTimeout(this.#nextFrame);
     this.#nextFrame = undefined;
+    process.off('SIGTSTP', this.#suspend);
     this.#terminal.off('resize', this.#resized);
     this.#terminal.write(`${CURSOR_ON}${ALTERNATE_OFF}`);
   }
@@ -60,7 +62,8 @@ export class Screen {
 
   draw(): void {
     if (!this.#open) return;
-    const { rows, columns } = this.#terminal;
+    const rows = this.#terminal.rows || ROWS_DEFAULT;
+    const columns = this.#terminal.columns || COLUMNS_DEFAULT;
     const lines = this.#render(rows, columns).slice(0, rows);
     let output = '';
     for (let row = 0; row < rows; row++) {
@@ -72,6 +75,13 @@ export class Screen {
     if (output !== '') this.#terminal.write(output);
   }
 
+  /** Gives the shell its terminal back after Ctrl-Z. */
+  readonly #suspend = (): void => {
+    this.close();
+    process.kill(process.pid, 'SIGTSTP'); // Returns when the process continues.
+    this.open();
+  };
+
   readonly #resized = (): void => {
     this.#shown = [];
     this.#terminal.write(CLEAR_ALL);
@@ -79,6 +89,9 @@ export class Screen {
   };
 }
 
+/** Terminals in some containers and CI jobs report a size of zero. */
+export const COLUMNS_DEFAULT = 80;
+const ROWS_DEFAULT = 24;
 /** Still looks immediate. */
 const FRAME_MS = 100;
 const ALTERNATE_ON = '\u001B[?1049h';
