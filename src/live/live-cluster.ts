@@ -295,6 +295,14 @@ export class LiveCluster implements Platform {
     return all.flatMap(({ address, name = null, sign }) => (sign ? { address, name, sign } : []));
   }
 
+  /** The `seeds` option, as addresses if possible, if this node has met none of them. */
+  get unreachableSeeds(): readonly string[] {
+    const { seeds } = this.options;
+    const addresses = this.#host?.protocol.unreachableSeeds;
+    if (addresses === undefined || seeds.length === 0) return [];
+    return addresses.length > 0 ? addresses : seeds;
+  }
+
   watch(
     names: () => readonly string[],
     onChange: (addresses: readonly Address[]) => void,

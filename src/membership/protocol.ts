@@ -258,6 +258,12 @@ export abstract class MembershipProtocol<M extends Message> {
     return isPermitted(this.view, member, right, name);
   }
 
+  /** The resolved seeds, if this node is alone and has met none of them. */
+  get unreachableSeeds(): Address[] | undefined {
+    const { joinClient } = this.#parts;
+    return this.liveWithoutGuests === 1 && joinClient.lacksSeed ? [...joinClient.seeds] : undefined;
+  }
+
   get isLeaving(): boolean {
     return this.#parts.lifecycle.isLeaving;
   }

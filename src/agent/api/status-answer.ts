@@ -4,6 +4,7 @@ import type { ClusterStatus } from '../client/status/cluster-status.ts';
 
 const count = z.int().nonnegative();
 const counts = { alive: count, suspect: count, dead: count, left: count, evicted: count };
+const addresses = z.object({ count, addresses: z.array(z.string()) });
 const group = z
   .object({
     count,
@@ -13,6 +14,8 @@ const group = z
     common: z
       .array(z.object({ key: z.string(), value: z.string(), count, total: count }))
       .describe('Tags that are overrepresented in the group'),
+    equivalent: z.array(z.object({ key: z.string(), value: z.string() })).exactOptional(),
+    hosts: z.array(z.object({ host: z.string(), count })).exactOptional(),
   })
   .meta({ id: 'MemberGroup' });
 
@@ -23,6 +26,14 @@ export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
   isComplete: z.boolean(),
   members: z.object(counts),
   failed: group,
+  lost: group,
+  repeating: group,
+  repeatingNames: z.array(z.string()),
+  replaced: count,
+  ownOutages: count,
+  unreachableSeeds: addresses,
+  missing: addresses,
+  locksBlocked: z.string().nullable(),
   suspect: group,
   unsound: group,
   recovered: group,

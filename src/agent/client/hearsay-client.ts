@@ -25,7 +25,6 @@ import { RemoteLock, type LockOptions } from './remote-lock.ts';
 import type { Disconnected, HearsayClientOptions } from './agent-connection.ts';
 import type { JsonLike } from '../../features/kit/sendable.ts';
 import type { ClusterStatus } from './status/cluster-status.ts';
-import { RECENT_MS } from './status/facts.ts';
 import { ignoreUnknownRoute, olderAgentStatus } from './status/older-agent.ts';
 
 /**
@@ -70,11 +69,11 @@ export class HearsayClient {
    * older than `recentMs` (default: 15 minutes) are counted, but don't affect the verdict.
    */
   async status(options: { readonly recentMs?: number | undefined } = {}): Promise<ClusterStatus> {
-    const { recentMs = RECENT_MS } = options;
-    if (!(recentMs > 0 && Number.isFinite(recentMs)))
+    const { recentMs } = options;
+    if (recentMs !== undefined && !(recentMs > 0 && Number.isFinite(recentMs)))
       throw new UsageError('BAD_OPTION', 'recentMs: expected a positive number of milliseconds');
-    const route = `/v1/status?recent=${encodeURIComponent(recentMs)}ms`;
-    const status = this.#connection.request<ClusterStatus>('GET', route);
+    const query = recentMs === undefined ? '' : `?recent=${encodeURIComponent(recentMs)}ms`;
+    const status = this.#connection.request<ClusterStatus>('GET', `/v1/status${query}`);
     return (await status.catch(ignoreUnknownRoute)) ?? olderAgentStatus(this, recentMs);
   }
 

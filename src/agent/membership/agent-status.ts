@@ -6,13 +6,14 @@ import type { MemberHistory } from '../../live/history/member-history.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { ClusterStatus } from '../client/status/cluster-status.ts';
-import { RECENT_MS } from '../client/status/facts.ts';
+import { RECENT_MS, type Obstacles } from '../client/status/facts.ts';
 import { summarize } from '../client/status/summarize.ts';
 
 export function agentStatus(
   cluster: Cluster,
   history: MemberHistory,
-  recentMs = RECENT_MS,
+  recentMs?: number,
+  obstacles = ownObstacles(cluster),
 ): ClusterStatus {
   const now = Date.now();
   const members = cluster.members.all();
@@ -20,7 +21,11 @@ export function agentStatus(
   const dead = members.filter(({ status }) => status === 'dead');
   return summarize({
     now,
-    recentMs,
+    recentMs: recentMs ?? RECENT_MS,
+    keepsLostGroups: recentMs === undefined,
+    ...obstacles,
+    lives: history.lives,
+    ownOutages: history.failures.ownOutages,
     isJoined: cluster.phase !== 'joining',
     isComplete: true,
     members,
@@ -29,6 +34,12 @@ export function agentStatus(
     historyFrom: history.failures.completeFrom,
     instances: [...cluster.services.all(), ...dead.flatMap((one) => lastOffers(cluster, one))],
   });
+}
+
+function ownObstacles(cluster: Cluster): Obstacles {
+  const { missing, unreachableSeeds } = liveClusterOf('status', cluster);
+  const { state, why } = cluster.lockStatus;
+  return { missing, unreachableSeeds, locksBlocked: state === 'blocked' ? why : undefined };
 }
 
 /** A dead member's state stays readable, including the services that it offered. */

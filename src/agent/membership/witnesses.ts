@@ -9,10 +9,12 @@ import {
 } from '../../live/history/history-answers.ts';
 import { MEMBER_TIMES, type MemberHistory } from '../../live/history/member-history.ts';
 import { liveClusterOf, MISSING_QUERY } from '../../live/live-cluster.ts';
+import { LOCK_STATE_QUERY, REFEREE_BLOCK_QUERY } from '../../live/live-cluster.ts';
 import { isLive } from '../../membership/api/member.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import { missingProcess } from '../api/answers.ts';
 import type { MemberDetails, MissingProcess } from '../client/messages.ts';
+import type { Obstacles } from '../client/status/facts.ts';
 import { parseEntries } from './parse-entries.ts';
 
 /** Resolves to undefined if no witness has a record of the member. */
@@ -67,6 +69,24 @@ export async function missingProcesses(cluster: Cluster): Promise<MissingProcess
   return [...new Map(valid.map((one) => [one.address, one])).values()];
 }
 
+/** A guest takes no part in locks, so it asks the members whether theirs are blocked. */
+export async function witnessedObstacles(cluster: Cluster): Promise<Obstacles> {
+  const ask = async (query: string): Promise<unknown[]> =>
+    (await askWitnesses(cluster, query, undefined)).flatMap(({ items }) => items);
+  const [missing, states, reasons] = await Promise.all([
+    missingProcesses(cluster),
+    ask(LOCK_STATE_QUERY),
+    ask(REFEREE_BLOCK_QUERY),
+  ]);
+  // A member that has just started is blocked until it has found the leader.
+  const isBlocked = states.includes('blocked') && !states.includes('ready');
+  const why = reasons.find((each) => typeof each === 'string');
+  return {
+    missing,
+    locksBlocked: why ?? (isBlocked ? 'run `hearsay locks` to see why' : undefined),
+  };
+}
+
 function isAge(ms: unknown): ms is number {
   return typeof ms === 'number' && ms > 0 && ms < Date.now();
 }
@@ -87,7 +107,7 @@ async function askWitnesses(cluster: Cluster, query: string, payload: unknown): 
   const reports: Report[] = [];
   const answers = cluster.query(query, payload, { names, timeoutMs: TIMEOUT_MS });
   for await (const { from, value } of answers) {
-    if (Array.isArray(value)) reports.push({ from, items: value });
+    if (value !== undefined) reports.push({ from, items: Array.isArray(value) ? value : [value] });
   }
   return reports.sort((a, b) => names.indexOf(a.from) - names.indexOf(b.from));
 }

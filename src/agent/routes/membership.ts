@@ -10,7 +10,7 @@ import { clusterStatus } from '../api/status-answer.ts';
 import { agentStatus } from '../membership/agent-status.ts';
 import { collectViews } from '../membership/member-views.ts';
 import { askForPauses } from '../membership/own-pauses.ts';
-import { missingProcesses, witnessedHistory } from '../membership/witnesses.ts';
+import { missingProcesses, witnessedHistory, witnessedObstacles } from '../membership/witnesses.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import * as answers from '../api/answers.ts';
 import { dottedMember, flag } from '../api/fields.ts';
@@ -21,14 +21,16 @@ export const memberRoutes = [
     role: 'read',
     summary: 'Summarize failures by tag and service',
     query: {
-      recent: z
-        .string()
-        .refine(isDurationOrEmpty, 'expected a duration such as 15m')
-        .default('15m'),
+      recent: z.string().refine(isDurationOrEmpty, 'expected a duration such as 15m').optional(),
     },
     answer: clusterStatus,
-    handle: ({ agent, query }) =>
-      agentStatus(agent.cluster, agent.history, parseDuration(query.recent, 's')),
+    async handle({ agent: { cluster, history }, query }) {
+      const obstacles =
+        cluster.phase === 'running' && isGuest(cluster.self)
+          ? await witnessedObstacles(cluster)
+          : undefined;
+      return agentStatus(cluster, history, parseDuration(query.recent ?? '', 's'), obstacles);
+    },
   }),
   route('GET', '/v1/members', {
     role: 'read',

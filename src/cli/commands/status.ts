@@ -39,7 +39,7 @@ export function registerStatus(program: Command): void {
         const status = await readStatus(client, flags).finally(() => clearTimeout(deadline));
         if (flags.watch === true) return watchStatus(client, flags, status);
         printStatus(status, flags);
-        await reportMissing(client);
+        if (flags.json === true || status.missing === undefined) await reportMissing(client);
       });
     });
 }
@@ -142,8 +142,9 @@ const PROMPT_ROWS = 2;
 
 const HELP = `
 Shows which members failed and which tags they have in common, which services
-lost instances, and which members keep failing. Older failures are only counted,
-and members that left cleanly don't affect the verdict.
+lost instances, and which members keep failing. It also reports unreachable
+seeds, missing processes and blocked locks. Older failures are only counted.
+Without --recent, they stay a warning if most members with some tag are down.
 
 Exits with 0 whenever it gets an answer. In scripts, check "verdict" in the
 JSON: ok, warning, failing, cut-off or not-joined.

@@ -86,6 +86,17 @@ export interface Failure {
   readonly isTimeout: boolean;
 }
 
+/** What a member was before it restarted or changed its tags, which the member list forgets. */
+export interface PastLife {
+  readonly name: string;
+  readonly address: string;
+  readonly tags: Tags;
+  readonly start: number;
+  readonly end: number;
+  /** False if only the tags changed. */
+  readonly hasEnded: boolean;
+}
+
 /** False if the member's machine reported that the process is gone. */
 export function isTimeout({
   accusers = [],

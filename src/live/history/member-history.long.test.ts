@@ -24,7 +24,7 @@ function createHistory(more: object = {}) {
 }
 
 const member = (name: string, nodeId = 'x1', status = 'alive') => {
-  return { name, nodeId, status, address: '10.0.0.2:1' };
+  return { name, nodeId, status, address: '10.0.0.2:1', tags: {} };
 };
 
 test('each event is recorded with its time, instance and reason', () => {
@@ -37,7 +37,7 @@ test('each event is recorded with its time, instance and reason', () => {
   emit({ type: 'member-failed', member: member('x'), accusers, own: true, afterMs: 20 });
   const before = member('x', 'x1', 'dead');
   emit({ type: 'member-rejoined', member: member('x', 'x2'), before, why: 'restarted' });
-  emit({ type: 'member-updated', member: member('x', 'x2'), changed: ['tags'] });
+  emit({ type: 'member-updated', member: member('x', 'x2'), before, changed: ['tags'] });
   expect(history.entriesOf('x')).toEqual([
     { at: 1010, life: 'x1', type: 'joined', address: '10.0.0.2:1' },
     { at: 1020, life: 'x1', type: 'suspected', ...suspicion, suspects: 3, members: 9, health: 2 },

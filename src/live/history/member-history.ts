@@ -18,6 +18,7 @@ import type {
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
 import { FailureLog } from './failure-log.ts';
+import { PastLives } from './past-lives.ts';
 
 /** Direct access to the protocol. `Cluster.load` is too slow to read for every suspicion. */
 type ProtocolOf = () => Pick<HearsayProtocol, 'grantOf' | 'suspectCount'> | undefined;
@@ -27,6 +28,7 @@ type MemberTime = (typeof MEMBER_TIMES)[number];
 
 export class MemberHistory {
   readonly failures: FailureLog;
+  readonly lives: PastLives;
   readonly #cluster: Cluster;
   readonly #clock: () => number;
   readonly #protocol: ProtocolOf | undefined;
@@ -51,7 +53,11 @@ export class MemberHistory {
   constructor(cluster: Cluster, clock: () => number = Date.now, protocol?: ProtocolOf) {
     this.#cluster = cluster;
     this.#clock = clock;
-    this.failures = new FailureLog(clock());
+    this.failures = new FailureLog(clock(), () => ({
+      live: cluster.members.size,
+      suspects: this.#suspects,
+    }));
+    this.lives = new PastLives(clock());
     this.#protocol = protocol;
     for (const type of RECORDED_EVENTS) cluster.on(type, (event) => this.#handleEvent(event));
     cluster.on('rejected', ({ reason, source }) => {
@@ -129,9 +135,14 @@ export class MemberHistory {
     ]);
   }
 
+  get #suspects(): number {
+    return this.#protocol?.()?.suspectCount ?? this.#cluster.load.suspicions;
+  }
+
   #handleEvent(event: ClusterEvent): void {
     const { name, nodeId } = 'member' in event ? event.member : this.#cluster.self;
     this.failures.handleEvent(event, this.#clock());
+    this.lives.handleEvent(event, this.#clock(), this.#members.get(name)?.since);
     const historyEvent = this.#historyEvent(event);
     if (historyEvent !== undefined)
       this.#add(name, { at: this.#clock(), life: nodeId, ...historyEvent });
@@ -151,8 +162,7 @@ export class MemberHistory {
       case 'member-suspected': {
         const { accuser, accusers, path, again } = event;
         const { health, members } = this.#cluster;
-        const suspects = this.#protocol?.()?.suspectCount ?? this.#cluster.load.suspicions;
-        const here = { suspects, members: members.size, health };
+        const here = { suspects: this.#suspects, members: members.size, health };
         const key = this.#keyProblem(event.member);
         const refusing = this.#refusing.size - Number(this.#refusing.has(event.member.name));
         const signs = {

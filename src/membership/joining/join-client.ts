@@ -94,6 +94,14 @@ export class JoinClient {
     this.seeds = this.#withoutOwn(env, [...this.seeds]);
   }
 
+  /** True if this node has seeds, resolved or not, and knows of no member at any of them. */
+  get lacksSeed(): boolean {
+    const { book, roster } = this.#view;
+    const isSeed = (slot: number): boolean =>
+      this.seeds.has(book.addressOf(roster.info(slot)!.peer));
+    return (this.seeds.size > 0 || this.#awaitsSeeds) && ![...roster.slots()].some(isSeed);
+  }
+
   /** Addresses at which a live member should be; the reconnector tries the missing ones. */
   expectedAddresses(now: number): Set<Address> {
     return now < this.#previousUntilMs ? this.#allAddresses() : new Set(this.seeds);

@@ -20,9 +20,21 @@ const TEXTS = {
   },
 };
 
-export function Headline({ summary }: { summary: PolledAnswer<ClusterStatus> }): JSX.Element {
+export function Headline({
+  lockProblem,
+  summary,
+}: {
+  summary: PolledAnswer<ClusterStatus>;
+  lockProblem: string | undefined;
+}): JSX.Element {
   const { isStale, problem, value } = summary;
-  const [first, ...rest] = value === undefined || isStale ? [] : findings(value, language.value);
+  const [first, ...rest] =
+    value === undefined || isStale
+      ? []
+      : findings(
+          { ...value, locksBlocked: value.locksBlocked ?? lockProblem ?? null },
+          language.value,
+        );
   const [shown, more] = useBounded(rest, FINDINGS_SHOWN);
   const level = first?.level ?? 'unknown';
   return (

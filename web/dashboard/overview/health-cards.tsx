@@ -63,9 +63,25 @@ interface Verdict {
   readonly count?: number;
 }
 
-export function HealthCards({ summary }: { summary: PolledAnswer<ClusterStatus> }): JSX.Element {
+export function useLocks(): PolledAnswer<LockReport> {
+  return usePolledAnswer(async () => client.locks(), LOCKS_MS);
+}
+
+/** Why the locks card is red. It asks other members, so it can know more than the summary. */
+export function lockProblem(locks: PolledAnswer<LockReport>): string | undefined {
+  const { level, links, text } = judged(locks, judgeLocks);
+  if (level !== 'failing') return undefined;
+  return locks.value?.state === 'blocked' ? (locks.value.why ?? text) : links?.[0]?.text;
+}
+
+export function HealthCards({
+  locks,
+  summary,
+}: {
+  summary: PolledAnswer<ClusterStatus>;
+  locks: PolledAnswer<LockReport>;
+}): JSX.Element {
   const texts = textsOf(TEXTS);
-  const locks = usePolledAnswer(async () => client.locks(), LOCKS_MS);
   return (
     <div class="health">
       <Card title={texts.members} verdict={judged(summary, judgeMembers)} />
@@ -84,23 +100,31 @@ function judgeMembers(status: ClusterStatus): Verdict {
   const texts = textsOf(TEXTS);
   const { failed, members: counts, suspect, unsound, verdict } = status;
   if (verdict === 'not-joined') return { level: 'unknown', text: texts.unknown };
-  const flapping = stillFlapping(status)
-    .map(({ name }) => name)
-    .filter((name) => !failed.names.includes(name));
+  const flapping = (
+    status.repeatingNames?.length
+      ? status.repeatingNames
+      : stillFlapping(status).map(({ name }) => name)
+  ).filter((name) => !failed.names.includes(name));
   const groups = [
     ['dead', failed],
     ['unsound', unsound],
     ['suspect', suspect],
-    [
-      'flapping',
-      { names: flapping, count: flapping.length && flapping.length + status.flappingOmitted },
-    ],
+    ['flapping', { names: flapping, count: flapping.length }],
   ] as const;
   const count = groups.reduce((sum, [, group]) => sum + group.count, 0);
-  const all = counts.alive + counts.suspect + failed.count;
-  const earlier = counts.dead - failed.count;
+  const down = failed.count + (status.lost?.count ?? 0);
+  const all = counts.alive + counts.suspect + down;
+  const earlier = counts.dead - down;
+  const isIncomplete = [status.lost, status.missing, status.unreachableSeeds].some(
+    (each) => each?.count,
+  );
   return {
-    level: failed.count > 0 || verdict === 'cut-off' ? 'failing' : count > 0 ? 'warning' : 'ok',
+    level:
+      failed.count > 0 || verdict === 'cut-off'
+        ? 'failing'
+        : count > 0 || isIncomplete
+          ? 'warning'
+          : 'ok',
     text:
       texts.alive(numberText(counts.alive), numberText(all)) +
       (earlier > 0 ? texts.earlier(numberText(earlier)) : ''),

@@ -54,7 +54,9 @@ export function looksIn(
   summary: ClusterStatus,
   now: number,
 ): (member: ListedMember) => Look {
-  const repeaters = new Set(stillFlapping(summary).map(({ name }) => name));
+  const repeaters = new Set(
+    summary.repeatingNames ?? stillFlapping(summary).map(({ name }) => name),
+  );
   const isRecent = ({ since }: ListedMember): boolean =>
     since !== null && now - since <= summary.recentMs;
   // Failures from before the agent joined have no time. They are old if the summary has no others.
@@ -65,7 +67,15 @@ export function looksIn(
     const status = shownStatus(member);
     if (status === 'alive') return repeaters.has(name) ? 'flapping' : status;
     if (status === 'suspect' || status === 'unsound') return status;
-    return isRecent(member) || (since === null && hasUnwitnessed) ? 'dead' : 'long-dead';
+    const { failed, lost } = summary;
+    if (lost?.common.some(({ key, value }) => tagValue(member, key) === value)) return 'dead';
+    const isReplaced =
+      Boolean(summary.replaced) &&
+      failed.count === failed.names.length &&
+      !failed.names.includes(name);
+    return !isReplaced && (isRecent(member) || (since === null && hasUnwitnessed))
+      ? 'dead'
+      : 'long-dead';
   };
 }
 

@@ -16,7 +16,7 @@ import { SearchField } from '../search-field.tsx';
 import { ClusterPicture } from './cluster-picture.tsx';
 import { FleetTiles, groupName } from './fleet-tiles.tsx';
 import { Headline } from './headline.tsx';
-import { HealthCards } from './health-cards.tsx';
+import { HealthCards, lockProblem, useLocks } from './health-cards.tsx';
 import { MemberTable } from './member-table.tsx';
 import './overview.css';
 import { selectMembers, type Column, type Selection } from './select-members.ts';
@@ -64,6 +64,7 @@ const present = computed(() => [...members.value.values()].filter((each) => !has
 
 export function OverviewPage(): JSX.Element {
   const summary = useSummary();
+  const locks = useLocks();
   const status = summary.value;
   const counts = (status ? stillFlapping(status) : []).map(
     ({ name, failures }) => [name, failures] as const,
@@ -73,8 +74,8 @@ export function OverviewPage(): JSX.Element {
   return (
     <main tabIndex={-1} class={summary.isStale ? 'overview stale' : 'overview'}>
       {access.value.isDemo === true && <DemoPanel />}
-      <Headline summary={summary} />
-      <HealthCards summary={summary} />
+      <Headline lockProblem={lockProblem(locks)} summary={summary} />
+      <HealthCards locks={locks} summary={summary} />
       {present.value.length <= RING_MAX ? (
         <section class="panel ring">
           <h2>{textsOf(TEXTS).picture}</h2>

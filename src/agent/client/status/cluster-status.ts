@@ -1,9 +1,14 @@
-/** A summary of the cluster's health, as one agent sees it. Its size is bounded. */
+/**
+ * A summary of the cluster's health, as one agent sees it. Its size is bounded. An agent running
+ * 0.6 omits the optional fields.
+ */
 export interface ClusterStatus {
   /**
    * - `ok`: nothing needs attention.
-   * - `warning`: members are suspect, unsound or keep failing, or a service is degraded.
-   * - `failing`: members failed recently and are still dead, or a service is down.
+   * - `warning`: members are suspect, unsound, missing, lost or keep failing, no seed answers, or
+   *   a service is degraded.
+   * - `failing`: members failed recently and are still dead, a service is down, or locks are
+   *   blocked.
    * - `cut-off`: the agent itself may be cut off, so the rest may be wrong.
    * - `not-joined`: the agent isn't in a cluster.
    */
@@ -18,8 +23,24 @@ export interface ClusterStatus {
   readonly members: StatusCounts;
   /** Members that failed recently and are still dead. */
   readonly failed: MemberGroup;
-  /** Members that failed recently and are back. */
+  /** Members that failed recently and are back, or were replaced. */
   readonly recovered: MemberGroup;
+  /** Members that failed earlier, weren't replaced, and were most of those with some tag. */
+  readonly lost?: MemberGroup;
+  /** Members that keep failing, and last did so recently. */
+  readonly repeating?: MemberGroup;
+  /** The current names of all members in `repeating`. */
+  readonly repeatingNames?: readonly string[];
+  /** Number of dead members with generated names that a new process has replaced. */
+  readonly replaced?: number;
+  /** How often the agent itself lost contact with most members in the last hour. */
+  readonly ownOutages?: number;
+  /** The agent's seeds, if it's alone and none has answered. Lists up to three. */
+  readonly unreachableSeeds?: { readonly count: number; readonly addresses: readonly string[] };
+  /** Processes that are running, but aren't members. Lists up to three. */
+  readonly missing?: { readonly count: number; readonly addresses: readonly string[] };
+  /** Why locks can't be granted; null if nothing blocks them. */
+  readonly locksBlocked?: string | null;
   /** Members that are currently suspect. */
   readonly suspect: MemberGroup;
   /** Live members that are degraded. */
@@ -62,6 +83,10 @@ export interface MemberGroup {
   readonly lastAgoMs: number | null;
   /** Up to three tags that are overrepresented in the group, most significant first. */
   readonly common: readonly CommonTag[];
+  /** Up to two other tags that select the same members as the first of `common`. */
+  readonly equivalent?: readonly { readonly key: string; readonly value: string }[];
+  /** Up to three IP addresses whose members are all in the group, and make up most of it. */
+  readonly hosts?: readonly { readonly host: string; readonly count: number }[];
 }
 
 /** A tag that is overrepresented in a group of members. */
@@ -70,7 +95,7 @@ export interface CommonTag {
   readonly value: string;
   /** Members of the group that have this tag. */
   readonly count: number;
-  /** Total members with this tag, in the group or among the other live members. */
+  /** Total members with this tag: in the group, or running when the group failed. */
   readonly total: number;
 }
 

@@ -3,10 +3,15 @@
  *
  * Each tag value gets a one-sided Fisher's exact test, with a Bonferroni correction for the number
  * of values. The strongest one's members are then set aside, and the search repeats for the rest.
- * That finds two lost zones, but doesn't also blame each rack in them.
+ * That finds two lost zones, but doesn't also blame each rack in them. A tag must also stand out
+ * against the fleet as it was when its own members were affected.
  */
 import type { Tags } from '../../../membership/members/member-info.ts';
 import type { CommonTag } from './cluster-status.ts';
+import type { Bystanders, Subject } from './past-fleet.ts';
+import { isZone } from './tag-kinds.ts';
+
+type Tag = Pick<CommonTag, 'key' | 'value'>;
 
 interface Tagged {
   readonly tags: Tags;
@@ -28,47 +33,88 @@ export function groupingKeys(members: readonly Tagged[]): string[] {
 }
 
 export function commonTags(
-  group: readonly Tagged[],
-  others: readonly Tagged[],
+  group: readonly Subject[],
+  bystanders: Bystanders,
   keys: readonly string[],
 ): CommonTag[] {
   const found: CommonTag[] = [];
-  let [unexplained, rest] = [group, others];
-  while (found.length < COMMON_MAX) {
-    const best = strongestTag(unexplained, rest, keys);
+  const isUnexplained = (member: Tagged): boolean => !found.some((tag) => has(tag)(member));
+  let unexplained = group;
+  for (
+    let tries = 0;
+    tries < 2 * COMMON_MAX && found.length < COMMON_MAX && unexplained.length > 1;
+    tries++
+  ) {
+    const [best] = significantTags(
+      unexplained,
+      bystanders(unexplained).filter(isUnexplained),
+      keys,
+    );
     if (best === undefined) break;
-    const has = ({ tags }: Tagged): boolean => tags[best.key] === best.value;
-    const count = group.filter(has).length;
-    found.push({ ...best, count, total: count + others.filter(has).length });
-    unexplained = unexplained.filter((member) => !has(member));
-    rest = rest.filter((member) => !has(member));
+    const holders = group.filter(has(best));
+    const others = bystanders(holders);
+    const confirmed = significantTags(unexplained, others.filter(isUnexplained), keys);
+    if (confirmed.some(({ key, value }) => key === best.key && value === best.value))
+      found.push({
+        ...best,
+        count: holders.length,
+        total: holders.length + others.filter(has(best)).length,
+      });
+    unexplained = unexplained.filter((member) => !has(best)(member));
   }
   return found;
 }
 
-function strongestTag(
-  group: readonly Tagged[],
-  others: readonly Tagged[],
+export function has({ key, value }: Tag): (member: Tagged) => boolean {
+  return ({ tags }) => tags[key] === value;
+}
+
+/** Other tags that select exactly the same members. */
+export function equivalentTags(
+  tag: Tag,
+  members: readonly Subject[],
   keys: readonly string[],
-): Pick<CommonTag, 'key' | 'value'> | undefined {
-  if (group.length < 2 || others.length === 0) return undefined;
+): Tag[] {
+  const { tags } = members.find(has(tag))!;
+  const isUncertain = members.some((member) => member.isUncertain);
+  return keys
+    .filter((key) => key !== tag.key && Object.hasOwn(tags, key) && (!isUncertain || isZone(key)))
+    .map((key) => ({ key, value: tags[key]! }))
+    .filter((other) => members.every((member) => has(other)(member) === has(tag)(member)))
+    .slice(0, COMMON_MAX - 1);
+}
+
+/** Most significant first. */
+function significantTags(
+  group: readonly Tagged[],
+  others: readonly Subject[],
+  keys: readonly string[],
+): Tag[] {
   const size = group.length + others.length;
+  const uncertain = others.filter(({ isUncertain }) => isUncertain);
   const tallies = keys.map((key) => {
     const inGroup = tally(group, key);
-    return { key, inGroup, overall: tally(others, key, new Map(inGroup)) };
+    return {
+      key,
+      inGroup,
+      overall: tally(others, key, new Map(inGroup)),
+      inDoubt: tally(uncertain, key),
+    };
   });
   const tests = tallies.reduce((sum, { overall }) => sum + overall.size, 0);
   const logChance = hypergeometricTail(size, group.length);
-  let [best, least] = [undefined as ReturnType<typeof strongestTag>, Math.log(CHANCE_MAX / tests)];
-  for (const { key, inGroup, overall } of tallies) {
+  const found: (readonly [chance: number, Tag])[] = [];
+  for (const { key, inDoubt, inGroup, overall } of tallies) {
     for (const [value, count] of inGroup) {
-      const total = overall.get(value)!;
+      let total = overall.get(value)!;
+      // Members whose tags are uncertain may all have had this one. Only a lost zone is safe.
+      if (!isZone(key) || count <= total / 2) total += uncertain.length - (inDoubt.get(value) ?? 0);
       if (count * (size - total) < RISK_RATIO_MIN * (group.length - count) * total) continue;
       const chance = logChance(total, count);
-      if (chance < least) [best, least] = [{ key, value }, chance];
+      if (chance < Math.log(CHANCE_MAX / tests)) found.push([chance, { key, value }]);
     }
   }
-  return best;
+  return found.sort(([a], [b]) => a - b).map(([, tag]) => tag);
 }
 
 /** The log of the probability that `drawn` of `size` members include `count` or more of `total`. */
@@ -89,7 +135,7 @@ function hypergeometricTail(size: number, drawn: number): (total: number, count:
 }
 
 /** Adds the number of members with each value to `counts`. */
-function tally(
+export function tally(
   members: readonly Tagged[],
   key: string,
   counts = new Map<string, number>(),
@@ -109,4 +155,4 @@ const CHANCE_MAX = 0.005;
 /** Among thousands of members, even a difference too small to matter is significant. */
 const RISK_RATIO_MIN = 2;
 /** As many as fit in a sentence. */
-const COMMON_MAX = 3;
+export const COMMON_MAX = 3;

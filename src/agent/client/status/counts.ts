@@ -31,7 +31,10 @@ export function tagCounts(
 }
 
 /** Least healthy first. */
-export function serviceCounts(facts: Facts, failed: readonly KnownMember[]): ServiceCounts[] {
+export function serviceCounts(
+  facts: Facts,
+  failed: readonly Pick<KnownMember, 'name'>[],
+): ServiceCounts[] {
   const dead = new Set(facts.members.filter(({ status }) => status === 'dead').map(nameOf));
   const recent = new Set(failed.map(nameOf));
   return [...groupBy(facts.instances, ({ service }) => service)]
@@ -60,7 +63,7 @@ function healthyShare({ healthy, unhealthy, recentlyLost }: ServiceCounts): numb
   return healthy && healthy / (healthy + unhealthy + recentlyLost);
 }
 
-function nameOf({ name }: KnownMember): string {
+function nameOf({ name }: Pick<KnownMember, 'name'>): string {
   return name;
 }
 

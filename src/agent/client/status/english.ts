@@ -1,6 +1,7 @@
 import type { FlappingMember, MemberGroup, ServiceCounts } from './cluster-status.ts';
 import { isPattern } from './flapping.ts';
-import { countText, isExact, isOneEvent, nameText, tagText, timeText } from './phrases.ts';
+import { countText, isExact, isOneEvent, nameText, timeText } from './phrases.ts';
+import { addressesText, commonText, reasonText, type Addresses } from './phrases.ts';
 
 export type StatusTexts = typeof english;
 
@@ -13,6 +14,23 @@ export const english = {
     `${dead === 0 && alive > 1 ? 'All ' : ''}${counted(alive, 'member')} ${is(alive)} alive.`,
   failed: (group: MemberGroup, total: number): string =>
     `${share(group, total)} failed${when(group)}${which(group)}.`,
+  lost: (group: MemberGroup): string =>
+    `${counted(group.count, 'member')} failed${when(group)} and are still down${which(group)}.`,
+  repeating: (group: MemberGroup): string =>
+    `${counted(group.count, 'member')} keep${group.count === 1 ? 's' : ''} failing${which(group)}.`,
+  locksBlocked: (why: string): string => `Locks are blocked: ${reasonText(why)}.`,
+  unreachableSeeds: (seeds: Addresses): string =>
+    `This agent is alone, because no seed has accepted it (${addressesText(seeds)}). ` +
+    'Check its log, and that their port is open for TCP and UDP.',
+  missing: (all: Addresses): string =>
+    `${all.count === 1 ? 'A process is' : `${countText(all.count)} processes are`} running, but ` +
+    `not in the cluster (${addressesText(all)}). Run \`hearsay members\` to see why.`,
+  ownOutages: (count: number): string =>
+    `This agent lost contact with most members ${count === 1 ? 'once' : `${count} times`} ` +
+    'in the last hour, while they kept running.',
+  replaced: (count: number): string =>
+    `${counted(count, 'dead member')} ${count === 1 ? 'has' : 'have'} been replaced.`,
+  noObstacles: 'Upgrade this agent to see unreachable seeds, blocked locks and long outages.',
   suspect: (group: MemberGroup, total: number): string =>
     `${share(group, total)} ${is(group.count)} not responding${which(group)}.`,
   unsound: (group: MemberGroup, total: number): string =>
@@ -43,13 +61,22 @@ export const english = {
 };
 
 function which(group: MemberGroup): string {
+  const { common, count, hosts } = group;
+  if (hosts === undefined) return byTags(group);
+  const all = `all members on ${hosts.map(({ host }) => nameText(host)).join(' and ')}`;
+  if (common.length > 0) return `${byTags(group)}, including ${all}`;
+  return `${count > hosts.reduce((sum, each) => sum + each.count, 0) ? ', including' : ':'} ${all}`;
+}
+
+function byTags(group: MemberGroup): string {
   const { common, count, names } = group;
   if (common.length === 0)
     return `${count > names.length ? ', including' : ':'} ${names.map(nameText).join(', ')}`;
-  if (isExact(group)) return `: all members with ${common.map(tagText).join(' or ')}`;
+  if (isExact(group))
+    return `: all members with ${common.map((tag) => commonText(group, tag)).join(' or ')}`;
   const parts = common.map((tag) => {
     const some = tag.count === tag.total ? 'all' : `${countText(tag.count)} of the`;
-    return `${some} ${countText(tag.total)} with ${tagText(tag)}`;
+    return `${some} ${countText(tag.total)} with ${commonText(group, tag)}`;
   });
   return `${common[0]!.count === count ? ':' : ', including'} ${parts.join(' and ')}`;
 }

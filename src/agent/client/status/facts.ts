@@ -1,11 +1,14 @@
 /** The input of the summary. Times are in ms since 1970, on the agent's clock. */
 import type { ServiceInstance } from '../../../features/services/instance.ts';
 import type { Member } from '../../../membership/api/member.ts';
-import type { Failure } from '../../../cluster/events/history-entry.ts';
+import type { Failure, PastLife } from '../../../cluster/events/history-entry.ts';
+import type { MissingProcess } from '../messages.ts';
 
-export interface Facts {
+export interface Facts extends Obstacles {
   readonly now: number;
   readonly recentMs: number;
+  /** True unless the caller chose `recentMs`, which then also ends the warning of a lost group. */
+  readonly keepsLostGroups?: boolean;
   readonly isJoined: boolean;
   readonly isComplete: boolean;
   /** All known members, including departed ones. */
@@ -15,11 +18,25 @@ export interface Facts {
   /** The failures that the agent saw since `historyFrom`, by member, oldest first. */
   readonly failures: ReadonlyMap<string, readonly Failure[]>;
   readonly historyFrom: number;
+  /** The restarts and tag changes that the agent saw, oldest first. Default: none. */
+  readonly lives?: { readonly all: readonly PastLife[]; readonly completeFrom: number };
+  /** When the agent itself lost contact with most members. */
+  readonly ownOutages?: readonly number[];
   /** Service instances on live and dead members. */
   readonly instances: readonly Pick<ServiceInstance, 'service' | 'member' | 'isHealthy'>[];
 }
 
-export type KnownMember = Pick<Member, 'name' | 'status' | 'quality' | 'tags' | 'start' | 'probe'>;
+/** What keeps a cluster from working, although no member may have failed. */
+export interface Obstacles {
+  /** The agent's seeds, if it's alone and none has answered. */
+  readonly unreachableSeeds?: readonly string[];
+  readonly missing?: readonly MissingProcess[];
+  /** Why locks can't be granted. */
+  readonly locksBlocked?: string | undefined;
+}
+
+export type KnownMember = Pick<Member, 'name' | 'status' | 'quality' | 'tags' | 'start' | 'probe'> &
+  Partial<Pick<Member, 'address' | 'counter'>>;
 
 /** Long enough to be paged and take a look. */
 export const RECENT_MS = 15 * 60_000;

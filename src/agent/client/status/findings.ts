@@ -26,6 +26,7 @@ export function findings(
   if (status.verdict === 'not-joined') return [{ level: 'warning', text: texts.notJoined }];
   return [
     ...aboutMembers(status, texts),
+    ...aboutObstacles(status, texts),
     ...aboutFlapping(status, texts),
     ...aboutServices(status, texts),
     ...background(status, texts),
@@ -33,16 +34,31 @@ export function findings(
 }
 
 function* aboutMembers(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
-  const { failed, members, suspect, unsound, verdict } = status;
+  const { failed, lost, members, suspect, unsound, verdict } = status;
   const total = members.alive + members.suspect + failed.count;
   if (verdict === 'cut-off') yield { level: 'failing', text: texts.cutOff };
-  if (verdict === 'ok') yield { level: 'ok', text: texts.ok(total, members.dead) };
+  if (verdict === 'ok')
+    yield { level: 'ok', text: texts.ok(total, members.dead - (status.replaced ?? 0)) };
   yield* about(failed, isOneCrashLoop(status) ? 'info' : 'failing', texts.failed(failed, total));
+  if (lost?.count) yield { level: 'warning', text: texts.lost(lost) };
   yield* about(suspect, 'warning', texts.suspect(suspect, total));
   yield* about(unsound, 'warning', texts.unsound(unsound, total));
 }
 
+function* aboutObstacles(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
+  const { locksBlocked, missing, unreachableSeeds: seeds } = status;
+  if (typeof locksBlocked === 'string')
+    yield { level: 'failing', text: texts.locksBlocked(locksBlocked) };
+  if (seeds?.count) yield { level: 'warning', text: texts.unreachableSeeds(seeds) };
+  if (missing?.count) yield { level: 'warning', text: texts.missing(missing) };
+}
+
 function* aboutFlapping(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
+  const { flapping, repeating } = status;
+  if (repeating !== undefined && repeating.count > Math.min(1, flapping.length)) {
+    yield { level: 'warning', text: texts.repeating(repeating) };
+    return;
+  }
   const levelOf = (agoMs: number): Finding['level'] =>
     agoMs > status.recentMs ? 'info' : isOneCrashLoop(status) ? 'failing' : 'warning';
   for (const one of status.flapping.slice(0, LISTED_MAX)) {
@@ -55,7 +71,8 @@ function* aboutFlapping(status: ClusterStatus, texts: StatusTexts): Generator<Fi
 }
 
 /** True if the dead members are just the earlier lives of one process, which then comes first. */
-function isOneCrashLoop({ failed, flapping, recentMs }: ClusterStatus): boolean {
+function isOneCrashLoop({ failed, flapping, recentMs, repeating }: ClusterStatus): boolean {
+  if (failed.count === 0 || (repeating?.count ?? 0) > 1) return false;
   const [loop, other] = flapping;
   if (loop === undefined || other !== undefined || !isPattern(loop.name)) return false;
   const areItsLives = failed.names.every((name) => name.startsWith(loop.name.slice(0, -1)));
@@ -77,14 +94,20 @@ function* aboutServices({ services }: ClusterStatus, texts: StatusTexts): Genera
 
 function* background(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
   const { failed, flapping, historyMs, left, members, recentMs, recovered, started } = status;
-  const isRepeated = recovered.count === 1 && flapping[0]?.name === recovered.names[0];
+  const { lost, ownOutages = 0, repeating, replaced = 0 } = status;
+  if (ownOutages > 0) yield { level: 'info', text: texts.ownOutages(ownOutages) };
+  const isRepeated =
+    (failed.count === 0 && recovered.count === repeating?.count) ||
+    (recovered.count === 1 && flapping[0]?.name === recovered.names[0]);
   if (!isRepeated) yield* about(recovered, 'info', texts.recovered(recovered));
   if (started.count > 1 && failed.count === 0)
     yield* about(started, 'info', texts.started(started));
   yield* about(left, 'info', texts.left(left));
-  const earlier = members.dead - failed.count;
+  if (replaced > 0) yield { level: 'info', text: texts.replaced(replaced) };
+  const earlier = members.dead - failed.count - replaced - (lost?.count ?? 0);
   if (earlier > 0) yield { level: 'info', text: texts.earlier(earlier, recentMs) };
   if (!status.isComplete) yield { level: 'info', text: texts.oldAgent };
+  else if (status.missing === undefined) yield { level: 'info', text: texts.noObstacles };
   if (historyMs < FLAPPING_MS) yield { level: 'info', text: texts.shortHistory(historyMs) };
 }
 

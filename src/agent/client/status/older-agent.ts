@@ -4,7 +4,7 @@ import { groupBy } from '../../../core/group-by.ts';
 import type { AgentInfo } from '../agent-info.ts';
 import { HISTORY_MAX, type ListedMember } from '../messages.ts';
 import type { ClusterStatus } from './cluster-status.ts';
-import type { Facts } from './facts.ts';
+import { RECENT_MS, type Facts } from './facts.ts';
 import { summarize } from './summarize.ts';
 
 interface OlderAgent {
@@ -16,7 +16,7 @@ interface OlderAgent {
 
 export async function olderAgentStatus(
   agent: OlderAgent,
-  recentMs: number,
+  recentMs: number | undefined,
 ): Promise<ClusterStatus> {
   const [info, members, history, instances] = await Promise.all([
     agent.info(),
@@ -32,7 +32,10 @@ export async function olderAgentStatus(
     .map((entry) => ({ ...entry, tags: {}, isTimeout: isTimeout(entry) }));
   return summarize({
     now,
-    recentMs,
+    recentMs: recentMs ?? RECENT_MS,
+    keepsLostGroups: recentMs === undefined,
+    lives: { all: [], completeFrom: now },
+    locksBlocked: info.locks?.state === 'blocked' ? info.locks.why : undefined,
     isJoined: info.phase === 'running',
     isComplete: false,
     members,

@@ -1,6 +1,6 @@
 /** Formatting that both languages share. */
 import { printable } from '../../../core/printable.ts';
-import type { CommonTag, MemberGroup } from './cluster-status.ts';
+import type { ClusterStatus, CommonTag, MemberGroup } from './cluster-status.ts';
 
 export function countText(count: number): string {
   return String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
@@ -17,6 +17,23 @@ export function nameText(name: string): string {
 
 export function tagText({ key, value }: Pick<CommonTag, 'key' | 'value'>): string {
   return `${nameText(key)}=${nameText(value)}`;
+}
+
+/** Adds the tags that select the same members, as in `zone=c / rack=c1`. */
+export function commonText({ common, equivalent = [] }: MemberGroup, tag: CommonTag): string {
+  return [tag, ...(tag === common[0] ? equivalent : [])].map(tagText).join(' / ');
+}
+
+export type Addresses = NonNullable<ClusterStatus['missing']>;
+
+export function addressesText({ addresses, count }: Addresses): string {
+  return [...addresses.map(nameText), ...(count > addresses.length ? ['…'] : [])].join(', ');
+}
+
+/** Shortens a message from another part of the node, or from another member. */
+export function reasonText(why: string): string {
+  const text = printable(why).replace(/\.$/, '');
+  return text.length > REASON_LENGTH_MAX ? `${text.slice(0, REASON_LENGTH_MAX)}…` : text;
 }
 
 /** @param units for seconds, minutes and hours */
@@ -38,6 +55,8 @@ export function isExact({ common, count }: MemberGroup): boolean {
   return areWhole && common.reduce((sum, tag) => sum + tag.count, 0) === count;
 }
 
+/** Four lines. */
+const REASON_LENGTH_MAX = 280;
 /** Half a line. */
 const NAME_LENGTH_MAX = 40;
 /** Relative error up to which one age can stand for the whole group. */
