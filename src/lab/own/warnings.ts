@@ -1,4 +1,5 @@
 /** Weaknesses that a correct final state can hide. A simple protocol may accept them. */
+import { episodesOf, inForce } from '../../sim/scenario/episodes.ts';
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { happenedFaults } from '../scenario/lasting-faults.ts';
@@ -83,22 +84,19 @@ function wereInTouch(
   fromMs: number,
   toMs: number,
 ): boolean {
-  const active = new Set<string>();
-  const set = (key: string, isActive: boolean): unknown =>
-    isActive ? active.add(key) : active.delete(key);
   const separates = (group: readonly string[]): boolean =>
     group.includes(pair[0]) !== group.includes(pair[1]);
-  for (const fault of faults.filter(({ atMs }) => atMs <= toMs)) {
-    const { atMs, type } = fault;
-    if (atMs > fromMs && active.size > 0) return false;
-    if (type === 'loss') set(type, fault.loss > 0);
-    if (type === 'partition') set('cut', fault.groups.some(separates));
-    if (type === 'heal' || type.endsWith('-cut')) set('cut', type !== 'heal');
-    if (type === 'wall-jump' && pair.includes(fault.node)) set(type, true);
-    if ((type === 'pause' || type === 'resume') && pair.includes(fault.node))
-      set(`pause ${fault.node}`, type === 'pause');
-  }
-  return active.size === 0;
+  const episodes = inForce(episodesOf(faults, 'cut', 'udp-cut', 'pause'), fromMs, toMs);
+  const wereApart = episodes.some(({ start }) => {
+    if (start.type === 'partition') return start.groups.some(separates);
+    return start.type !== 'pause' || pair.includes(start.node);
+  });
+  const past = faults.filter(({ atMs }) => atMs <= toMs);
+  const hadLoss = past
+    .filter((fault) => fault.type === 'loss')
+    .some(({ loss }, i, all) => loss > 0 && (all[i + 1]?.atMs ?? Infinity) > fromMs);
+  const hadJump = past.some((fault) => fault.type === 'wall-jump' && pair.includes(fault.node));
+  return !wereApart && !hadLoss && !hadJump;
 }
 
 function memberWarning(type: MemberWarning['type'], changes: Entry<RowChange>[]): MemberWarning {

@@ -1,4 +1,5 @@
 /** Actions of people on a running cluster. */
+import { episodesOf, inForce } from '../../sim/scenario/episodes.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 
 /** An action on nodes, which are given by their index. */
@@ -66,13 +67,7 @@ export function outageAt(
   node: number,
   atMs: number,
 ): 'down' | 'paused' | undefined {
-  let outage: 'down' | 'paused' | undefined;
-  for (const click of clicks.toSorted((a, b) => a.atMs - b.atMs)) {
-    if (click.atMs > atMs || click.type === 'heal' || !click.nodes.includes(node)) continue;
-    if (click.type === 'pause') outage ??= 'paused';
-    if (click.type === 'restart' || (click.type === 'resume' && outage === 'paused'))
-      outage = undefined;
-    if (isCrash(click)) outage = 'down';
-  }
-  return outage;
+  const episodes = inForce(episodesOf(clicks.flatMap(faultsOf), 'outage', 'pause'), atMs);
+  const fault = episodes.find(({ start }) => start.node === `n${node}`)?.start;
+  return fault && (fault.type === 'pause' ? 'paused' : 'down');
 }

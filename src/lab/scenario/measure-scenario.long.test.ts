@@ -187,3 +187,22 @@ test('only an ended instance that was listed as dead before can be resurrected',
   report(1, 7, 'alive', false);
   expect(resurrections.count).toBe(1);
 });
+
+test('a link that heals during a partition or its merge ends neither measurement', () => {
+  const partition = [
+    { atMs: 20_000, type: 'partition', name: 'zone', groups: ['n0..n3'] },
+    { atMs: 80_000, type: 'heal', name: 'zone' },
+  ];
+  const withLink = (healsMs) =>
+    measure({ atMs: 15_000, type: 'pair-cut', name: 'link', pairs: [['n1', 'n2']] }, ...partition, {
+      atMs: healsMs,
+      type: 'heal',
+      name: 'link',
+    });
+  const early = withLink(22_000);
+  expect(early.separatedMs).toBeGreaterThan(2_000);
+  expect(early.healedMs).toBeLessThan(30_000);
+  const { healedMs } = withLink(150_000);
+  expect(healedMs).toBeGreaterThan(100);
+  expect(withLink(80_000 + healedMs - 20).healedMs).toBeGreaterThanOrEqual(healedMs - 20);
+});

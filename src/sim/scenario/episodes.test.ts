@@ -1,0 +1,70 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { scriptedDesign, send } from '../../../test/sim/scripted-design.ts';
+import { Simulation } from '../simulation.ts';
+import { episodesOf, inForce } from './episodes.ts';
+
+const NAMES = ['a', 'b', 'c'];
+const STEP_MS = 100;
+
+/** Injects the faults, some at the same time, and calls `check` after each step. */
+function checkTimelines(fault, check) {
+  const steps = fc.array(fc.array(fault, { maxLength: 2 }), { maxLength: 30, size: 'max' });
+  const property = fc.property(steps, (batches) => {
+    const network = { latency: { type: 'constant', ms: 1 }, loss: 0 };
+    const simulation = new Simulation({ design: scriptedDesign, seed: 1, network });
+    const hosts = NAMES.map((name) => simulation.add(name, {}));
+    simulation.run(1);
+    const faults = batches.flatMap((all, i) => all.map((one) => ({ ...one, atMs: i * STEP_MS })));
+    for (const [i, batch] of batches.entries()) {
+      for (const one of batch) simulation.apply(one);
+      const active = (...kinds) =>
+        inForce(episodesOf(faults, ...kinds), i * STEP_MS).map(({ start }) => start);
+      check(active, hosts, simulation);
+    }
+  });
+  fc.assert(property, { numRuns: 300, seed: 1 });
+}
+
+test('a node is down, paused or starved exactly when the injector says so', () => {
+  const type = fc.constantFrom(
+    'crash',
+    'power-off',
+    'restart',
+    'pause',
+    'resume',
+    'starve',
+    'feed',
+  );
+  checkTimelines(fc.record({ type, node: fc.constantFrom('a', 'b') }), (active, hosts) => {
+    for (const { isFaultFree, isRunning, isUp, name } of hosts) {
+      const has = (kind) => active(kind).some(({ node }) => node === name);
+      expect(has('outage')).toBe(!isUp);
+      expect(has('pause')).toBe(isUp && !isRunning);
+      expect(has('starvation') && !has('pause')).toBe(isRunning && !isFaultFree);
+    }
+  });
+});
+
+test('a packet is lost exactly when a cut on its path is in force', () => {
+  const fault = fc
+    .tuple(fc.shuffledSubarray(NAMES, { minLength: 2 }), fc.constantFrom(undefined, 'x', 'y'))
+    .chain(([[a, b], name]) =>
+      fc.constantFrom(
+        { name, type: 'partition', groups: [[a]] },
+        { name, type: 'pair-cut', pairs: [[a, b]] },
+        { name, type: 'one-way-cut', from: [a], to: [b] },
+        { name, type: 'udp-cut', from: [a], to: [b] },
+        { name, type: 'heal' },
+      ),
+    );
+  const blocksAToB = ({ from, groups, pairs, to }) =>
+    from ? from[0] === 'a' && to[0] === 'b' : !(groups ?? pairs)[0].includes('c');
+  checkTimelines(fault, (active, [a, b], simulation) => {
+    const before = b.protocol.texts('receive').length;
+    send(a, b.self, 'hello');
+    simulation.run(10);
+    const isLost = b.protocol.texts('receive').length === before;
+    expect(active('cut', 'udp-cut').some(blocksAToB)).toBe(isLost);
+  });
+});
