@@ -23,7 +23,7 @@ const STARTED = [
   'lab/cli/live/agent-program',
   'lab/cli/own/demo-process',
   'lab/cli/own/worker',
-  'lab/membership/detect',
+  'lab/studies/membership/detect',
   'lab/pool/worker',
   'lab/pool/run-all',
 ];

@@ -1,7 +1,7 @@
 /** An ordinary application with steady, modest and mixed traffic, on hearsay and on Redis. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { quantile, sorted } from '../../src/lab/statistics.ts';
+import { quantile, sorted } from '../../src/lab/basics/statistics.ts';
 import { installOtherCaches } from '../../test/adapters/other-caches.ts';
 import { compared, inTurn, rounded, usableSystems, type Figures } from '../load/rounds.ts';
 import type { SystemName } from '../load/systems/client.ts';

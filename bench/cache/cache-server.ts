@@ -5,7 +5,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 
 import { Xoshiro128 } from '../../src/core/index.ts';
 import type { Cluster } from '../../src/entries/hearsay.ts';
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { runServer } from '../adapters/server-processes.ts';
 import { heldBytes } from '../support/held-bytes.ts';
 import { CLIENTS, type Client, type ClientName, type Row } from './clients.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { installOtherCaches } from '../../test/adapters/other-caches.ts';
 import { startRedis } from '../../test/adapters/redis-server.ts';
 import { ServerProcesses } from '../adapters/server-processes.ts';

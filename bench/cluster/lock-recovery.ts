@@ -1,7 +1,7 @@
 /** For how long starts, crashes and deploys stop new locks, in real processes with each referee. */
 import { cpSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { ELECTION } from '../../test/kernel/lock-faults.ts';
 import type { Application, Site, SiteName } from '../../test/kernel/lock-sites.ts';
 import type { Replicas, Slot } from '../../test/kernel/replicas.ts';

@@ -7,7 +7,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { startRedis } from '../../test/adapters/redis-server.ts';
 import { AppProcess } from '../../test/support/app-process.ts';
 import { rounded, usableSystems } from '../load/rounds.ts';

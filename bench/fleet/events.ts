@@ -1,5 +1,5 @@
 /** The traffic that topics cause in a fleet, compared with earlier releases. */
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { RELEASE_WITH_LOCKS } from '../../test/released/build.ts';
 import { inTurn, rangeText, rounded } from '../load/rounds.ts';
 import { obstacleOf, packageFolderOf, SYSTEMS } from '../load/systems/systems.ts';

@@ -1,5 +1,5 @@
 /** The phases that a fleet goes through. Real and simulated fleets run this same script. */
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { sideOf, type Views } from './views.ts';
 
 export interface Fleet {

@@ -1,8 +1,8 @@
 import { SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
 import { parseScenario } from '../../src/entries/sim.ts';
-import { statusChangeOf, type DesignEvent } from '../../src/lab/membership/status-change.ts';
+import { statusChangeOf, type DesignEvent } from '../../src/lab/designs/status-change.ts';
 import { withAgentConditions } from '../../src/lab/cli/live/agent-conditions.ts';
-import { deliveredKey, type NodeEvent } from '../../src/lab/scenario/event-keys.ts';
+import { deliveredKey, type NodeEvent } from '../../src/lab/designs/event-keys.ts';
 import type { Member } from '../../src/membership/contract/events.ts';
 import type { ObservedRun, SteeredRun } from '../../src/sim/scenario/scenario-design.ts';
 import type { Agents, Fleet } from './phases.ts';

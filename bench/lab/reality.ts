@@ -3,9 +3,9 @@ import { loadavg } from 'node:os';
 import { withAgentConditions } from '../../src/lab/cli/live/agent-conditions.ts';
 import { runLive } from '../../src/lab/cli/live/live-run.ts';
 import { median, SCENARIO_DESIGNS, sorted } from '../../src/entries/lab.ts';
-import { HealingTime } from '../../src/lab/scenario/healing-time.ts';
-import { SpreadTracker } from '../../src/lab/scenario/spread-tracker.ts';
-import { statusChangeOf, type DesignEvent } from '../../src/lab/membership/status-change.ts';
+import { HealingTime } from '../../src/lab/measures/healing-time.ts';
+import { SpreadTracker } from '../../src/lab/measures/spread-tracker.ts';
+import { statusChangeOf, type DesignEvent } from '../../src/lab/designs/status-change.ts';
 import { parseScenario, runScenario, type ObservedRun } from '../../src/entries/sim.ts';
 import {
   count,

@@ -1,6 +1,6 @@
 /** hearsay beside Redis and NATS: four application processes do the same work with each. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { median, quantile, sorted } from '../../src/lab/statistics.ts';
+import { median, quantile, sorted } from '../../src/lab/basics/statistics.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { LoadCluster, type Round } from './load-cluster.ts';
 import { inTurn, medianOf, rounded, usableSystems } from './rounds.ts';

@@ -1,7 +1,7 @@
 /** Application processes on loopback that do one work with one system, and their broker. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { median, quantile, sorted } from '../../src/lab/statistics.ts';
+import { median, quantile, sorted } from '../../src/lab/basics/statistics.ts';
 import { StepProcess } from '../../test/support/step-process.ts';
 import type { RealProgram } from '../../test/systems/live/program-process.ts';
 import { cpuMsOf } from '../support/process-costs.ts';

@@ -1,5 +1,5 @@
 /** Choice of systems, and medians that the load tests share. */
-import { median, sorted } from '../../src/lab/statistics.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import type { Round } from './load-cluster.ts';
 import type { SystemName } from './systems/client.ts';

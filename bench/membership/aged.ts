@@ -1,5 +1,5 @@
 /** What its age costs a simulated cluster: a new one beside one that has had a busy day. */
-import { BUSY_DAY, type History } from '../../src/lab/systems/hearsay-history.ts';
+import { BUSY_DAY, type History } from '../../src/lab/designs/hearsay/hearsay-history.ts';
 import { agedCluster } from '../../test/membership/aged-cluster.ts';
 import { rounded } from '../load/rounds.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';

@@ -1,6 +1,6 @@
 /** Large simulated clusters in which many members change at once, and one crashes meanwhile. */
-import type { ChangeName } from '../../src/lab/burst/burst-setting.ts';
-import { burst } from '../../src/lab/burst/burst.ts';
+import type { ChangeName } from '../../src/lab/studies/burst/burst-setting.ts';
+import { burst } from '../../src/lab/studies/burst/burst.ts';
 import { count, seconds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 
 interface Case {

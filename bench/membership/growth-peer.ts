@@ -4,8 +4,8 @@ import { MemberTable } from '../../src/membership/members/member-table.ts';
 import { RouteBook } from '../../src/core/transport/route-book.ts';
 import { hearsay } from '../../src/entries/designs/hearsay.ts';
 import { internMemberInfo } from '../../src/membership/wire/member-codec.ts';
-import { hearsayAdapter } from '../../src/lab/systems/hearsay.ts';
-import type { HearsaySimulation } from '../../src/lab/systems/hearsay-simulation.ts';
+import { hearsayAdapter } from '../../src/lab/designs/hearsay.ts';
+import type { HearsaySimulation } from '../../src/lab/designs/hearsay/hearsay-simulation.ts';
 import { addressOf, LATENCY_DEFAULT, Simulation } from '../../src/entries/sim.ts';
 import { heldBytes } from '../support/held-bytes.ts';
 

@@ -1,5 +1,5 @@
 /** Half-broken minorities of many sizes, with each defect. */
-import { DEFECTS, type Defect } from '../../src/lab/search/half-broken.ts';
+import { DEFECTS, type Defect } from '../../src/lab/verify/search/half-broken.ts';
 import { breakGroup } from '../../test/membership/broken-group.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 

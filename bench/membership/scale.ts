@@ -1,6 +1,6 @@
 /** Hard situations of large clusters, simulated, beside the best known results of others. */
 import { detect, joinStorm, spreadEvents } from '../../src/entries/lab.ts';
-import type { Defect } from '../../src/lab/search/half-broken.ts';
+import type { Defect } from '../../src/lab/verify/search/half-broken.ts';
 import { isLive } from '../../src/membership/api/member.ts';
 import { LargeCluster } from '../../test/membership/large-cluster.ts';
 import { worldCluster } from '../../test/support/world-cluster.ts';

@@ -1,7 +1,7 @@
 /** The recorded crashes, joins and idle minutes, with the designs in the simulator. */
-import { statusChangeOf, type DesignEvent } from '../../src/lab/membership/status-change.ts';
+import { statusChangeOf, type DesignEvent } from '../../src/lab/designs/status-change.ts';
 import { SCENARIO_DESIGNS } from '../../src/entries/lab.ts';
-import { SpreadTracker } from '../../src/lab/scenario/spread-tracker.ts';
+import { SpreadTracker } from '../../src/lab/measures/spread-tracker.ts';
 import { parseScenario, runScenario } from '../../src/entries/sim.ts';
 import type { ObservedRun, Scenario } from '../../src/entries/sim.ts';
 import type { Sample } from './real-cluster.ts';

@@ -22,8 +22,8 @@ const ASSUMPTIONS = {
 
 /** Mean rounds of 100 agents, with one assumption changed in each row. */
 export async function assumptionsTable() {
-  const { convergeRounds } = await compiled('lab/membership/converge-rounds.js');
-  const { mean } = await compiled('lab/statistics.js');
+  const { convergeRounds } = await compiled('lab/studies/membership/converge-rounds.js');
+  const { mean } = await compiled('lab/basics/statistics.js');
   const classic = { mode: 'push', nodes: 100, fanout: 3, loss: 0, peers: 2 };
   const rounds = (change) =>
     mean(

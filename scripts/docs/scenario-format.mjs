@@ -25,8 +25,8 @@ export async function scenarioNetworkFields() {
 
 /** The options of all models. Those of hearsay are in the reference of its protocol. */
 export async function designOptions() {
-  const { DESIGN_OPTIONS } = await compiled('lab/systems/design-options.js');
-  const { SYSTEM_NAMES } = await compiled('lab/systems/system-names.js');
+  const { DESIGN_OPTIONS } = await compiled('lab/designs/design-options.js');
+  const { SYSTEM_NAMES } = await compiled('lab/designs/system-names.js');
   const code = (value = '') => (value === '' ? '–' : `\`${value}\``);
   const models = Object.entries(SYSTEM_NAMES).filter(([key]) => key !== 'hearsay');
   const head = ['option', 'default', 'native name', 'meaning'];

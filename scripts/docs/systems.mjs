@@ -11,7 +11,7 @@ let results;
 async function compare() {
   const lab = await compiled('entries/lab.js');
   const { runAll } = await compiled('lab/pool/run-all.js');
-  const { scenarioWork } = await compiled('lab/scenario/scenario-work.js');
+  const { scenarioWork } = await compiled('lab/runner/scenario-work.js');
   const plan = lab.planComparison({
     designs: lab.COMPARED_DESIGNS,
     sizes: [10, 30, 100],
@@ -26,7 +26,7 @@ async function compare() {
 export async function systemsTable() {
   const { medianOf, systemSamples } = await compiled('lab/sweep/system-results.js');
   const { COUNT, sampleText, SECONDS } = await compiled('lab/cli/text/sample-text.js');
-  const { systemTitle } = await compiled('lab/systems/system-names.js');
+  const { systemTitle } = await compiled('lab/designs/system-names.js');
   const rows = systemSamples(await (results ??= compare())).map((system) => {
     const stopped = medianOf(system.stoppedNodes);
     return [

@@ -1,19 +1,19 @@
 /** Building blocks: simulated experiments. */
-import type { StatusChange } from '../lab/membership/status-change.ts';
-import { queryRun } from '../lab/queries/query-run.ts';
-import { falseAlarmRun } from '../lab/membership/false-alarm-run.ts';
-import { joinStorm } from '../lab/membership/join-storm.ts';
+import type { StatusChange } from '../lab/designs/status-change.ts';
+import { queryRun } from '../lab/studies/queries/query-run.ts';
+import { falseAlarmRun } from '../lab/studies/membership/false-alarm-run.ts';
+import { joinStorm } from '../lab/studies/membership/join-storm.ts';
 
-export type { Tuning } from '../lab/systems/adapter.ts';
-export type { StatusChange, Verdict } from '../lab/membership/status-change.ts';
-export { type AskOptions, type AskResult, queryRun } from '../lab/queries/query-run.ts';
-export { advise, searchSettings, ADVICE_RUNS_MAX } from '../lab/advice/advise.ts';
+export type { Tuning } from '../lab/designs/adapter.ts';
+export type { StatusChange, Verdict } from '../lab/designs/status-change.ts';
+export { type AskOptions, type AskResult, queryRun } from '../lab/studies/queries/query-run.ts';
+export { advise, searchSettings, ADVICE_RUNS_MAX } from '../lab/studies/advice/advise.ts';
 export type {
   AdviceOptions,
   MeasuredSettings,
   Advice,
   AdviceSearch,
-} from '../lab/advice/advise.ts';
+} from '../lab/studies/advice/advise.ts';
 export { recordTimeline } from '../lab/scenario/timeline.ts';
 export type { Opinion, OpinionSpan, Timeline, Alarm } from '../lab/scenario/timeline.ts';
 export {
@@ -28,7 +28,7 @@ export type { SystemValue, SystemResult } from '../lab/sweep/system-results.ts';
 export { headOf, sweepRow, csvRow } from '../lab/sweep/sweep-results.ts';
 export type { SweepHead, SweepResults, SweepRow } from '../lab/sweep/sweep-results.ts';
 export { type SettingSummary, summarize, mainMeasure } from '../lab/sweep/sweep-summary.ts';
-export { combinations } from '../lab/combinations.ts';
+export { combinations } from '../lab/basics/combinations.ts';
 export { UsageError } from '../core/index.ts';
 export { groupBy } from '../core/group-by.ts';
 export { planSweep } from '../lab/sweep/sweep-plan.ts';
@@ -54,62 +54,101 @@ export type {
   ConvergeOptions,
   ConvergeResult,
   ObservedConvergeResult,
-} from '../lab/membership/converge.ts';
-export type { ConvergeRoundsOptions } from '../lab/membership/converge-rounds.ts';
-export { dataHealing } from '../lab/state/data-healing.ts';
-export type { DataHealingOptions, DataHealingResult } from '../lab/state/data-healing.ts';
+} from '../lab/studies/membership/converge.ts';
+export type { ConvergeRoundsOptions } from '../lab/studies/membership/converge-rounds.ts';
+export { dataHealing } from '../lab/studies/state/data-healing.ts';
+export type { DataHealingOptions, DataHealingResult } from '../lab/studies/state/data-healing.ts';
 export type {
   DetectOptions,
   DetectResult,
   ObservedDetectResult,
-} from '../lab/membership/detect.ts';
-export { type EventsOptions, type EventsResult, spreadEvents } from '../lab/topics/event-spread.ts';
-export { eventsHealing } from '../lab/topics/event-healing.ts';
-export type { EventsHealingOptions, EventsHealingResult } from '../lab/topics/event-healing.ts';
-export type { FalseAlarmCounts } from '../lab/membership/false-alarms.ts';
-export type { EventBytes } from '../lab/topics/event-bytes.ts';
-export { type FlappingOptions, type FlappingResult, flapping } from '../lab/membership/flapping.ts';
-export { largeValue } from '../lab/state/large-value.ts';
-export type { LargeValueOptions, LargeValueResult } from '../lab/state/large-value.ts';
-export { massRestart } from '../lab/membership/mass-restart.ts';
-export type { MassRestartOptions, MassRestartResult } from '../lab/membership/mass-restart.ts';
-export { falseAlarmRun } from '../lab/membership/false-alarm-run.ts';
-export type { QuietOptions, ShutPorts, QuietResult } from '../lab/membership/false-alarm-run.ts';
+} from '../lab/studies/membership/detect.ts';
+export {
+  type EventsOptions,
+  type EventsResult,
+  spreadEvents,
+} from '../lab/studies/topics/event-spread.ts';
+export { eventsHealing } from '../lab/studies/topics/event-healing.ts';
+export type {
+  EventsHealingOptions,
+  EventsHealingResult,
+} from '../lab/studies/topics/event-healing.ts';
+export type { FalseAlarmCounts } from '../lab/measures/false-alarms.ts';
+export type { EventBytes } from '../lab/studies/topics/event-bytes.ts';
+export {
+  type FlappingOptions,
+  type FlappingResult,
+  flapping,
+} from '../lab/studies/membership/flapping.ts';
+export { largeValue } from '../lab/studies/state/large-value.ts';
+export type { LargeValueOptions, LargeValueResult } from '../lab/studies/state/large-value.ts';
+export { massRestart } from '../lab/studies/membership/mass-restart.ts';
+export type {
+  MassRestartOptions,
+  MassRestartResult,
+} from '../lab/studies/membership/mass-restart.ts';
+export { falseAlarmRun } from '../lab/studies/membership/false-alarm-run.ts';
+export type {
+  QuietOptions,
+  ShutPorts,
+  QuietResult,
+} from '../lab/studies/membership/false-alarm-run.ts';
 export { STOP_RULES, type StopRuleName } from '../systems/rumor/stop-rule.ts';
 export { RUMOR_MODES, type RumorMode } from '../systems/rumor/config.ts';
-export type { RumorRun } from '../lab/rumor/rumor-simulation.ts';
-export type { LatencyRange } from '../lab/rumor/latency-simulation.ts';
-export { rumorBytes } from '../lab/rumor/rumor.ts';
-export { REFERENCES, compare, runsFor } from '../lab/rumor/references.ts';
-export type { ReferenceValue, Reference, Comparison } from '../lab/rumor/references.ts';
-export { LATENCY_MAX, RUMOR_NODES_MAX, spreadRumors } from '../lab/rumor/rumor.ts';
-export type { RumorOptions, RumorResult, RumorMeasure, RumorSample } from '../lab/rumor/rumor.ts';
+export type { RumorRun } from '../lab/studies/rumor/rumor-simulation.ts';
+export type { LatencyRange } from '../lab/studies/rumor/latency-simulation.ts';
+export { rumorBytes } from '../lab/studies/rumor/rumor.ts';
+export { REFERENCES, compare, runsFor } from '../lab/studies/rumor/references.ts';
+export type { ReferenceValue, Reference, Comparison } from '../lab/studies/rumor/references.ts';
+export { LATENCY_MAX, RUMOR_NODES_MAX, spreadRumors } from '../lab/studies/rumor/rumor.ts';
+export type {
+  RumorOptions,
+  RumorResult,
+  RumorMeasure,
+  RumorSample,
+} from '../lab/studies/rumor/rumor.ts';
 export {
   roundsInTheory,
   residueInTheory,
   infectAndDieMessages,
   fixedPoint,
-} from '../lab/rumor/theory.ts';
-export type { Prediction } from '../lab/rumor/theory.ts';
+} from '../lab/studies/rumor/theory.ts';
+export type { Prediction } from '../lab/studies/rumor/theory.ts';
 export { recordEventRoute } from '../lab/scenario/event-route.ts';
 export type { EventRoute, EventReceipt } from '../lab/scenario/event-route.ts';
 export { expectedMeasures, isUnexpected } from '../lab/scenario/theory.ts';
 export type { Expectation, Formula, Expectations } from '../lab/scenario/theory.ts';
-export { SCENARIO_DESIGNS } from '../lab/scenario/scenario-designs.ts';
+export { SCENARIO_DESIGNS } from '../lab/designs/scenario-designs.ts';
 export { measureScenario, startMeasures } from '../lab/scenario/measure-scenario.ts';
 export type { Measures, Measurements, MeasuredRun } from '../lab/scenario/measure-scenario.ts';
-export { SPREAD_PERCENTS, type SpreadTimes } from '../lab/scenario/change-spread.ts';
-export { hasMemberLists } from '../lab/scenario/spread-tracker.ts';
-export type { ChangeKind, ChangeTimes } from '../lab/scenario/spread-tracker.ts';
-export type { MessageTotal } from '../lab/scenario/traffic-measures.ts';
-export { SearchCoverage, type Reached } from '../lab/search/search-coverage.ts';
-export { randomScenario, type RandomScenarioOptions } from '../lab/search/random-scenario.ts';
-export { EXCEPTION, firstViolation, searchSeed, type SeedResult } from '../lab/search/search.ts';
-export { shrink, type Shrunk, type ShrinkOptions } from '../lab/search/shrink.ts';
-export { SUBJECT_NAMES } from '../lab/search/search-targets.ts';
-export { type SpeedOptions, type SpeedPhase, SimulatorBenchmark } from '../lab/membership/speed.ts';
-export { type StarveOptions, type StarveResult, starve } from '../lab/membership/starve.ts';
-export { type StormOptions, type StormResult, joinStorm } from '../lab/membership/join-storm.ts';
+export { SPREAD_PERCENTS, type SpreadTimes } from '../lab/measures/change-spread.ts';
+export { hasMemberLists } from '../lab/measures/spread-tracker.ts';
+export type { ChangeKind, ChangeTimes } from '../lab/measures/spread-tracker.ts';
+export type { MessageTotal } from '../lab/measures/traffic-measures.ts';
+export { SearchCoverage, type Reached } from '../lab/verify/search/search-coverage.ts';
+export {
+  randomScenario,
+  type RandomScenarioOptions,
+} from '../lab/verify/search/random-scenario.ts';
+export {
+  EXCEPTION,
+  firstViolation,
+  searchSeed,
+  type SeedResult,
+} from '../lab/verify/search/search.ts';
+export { shrink, type Shrunk, type ShrinkOptions } from '../lab/verify/search/shrink.ts';
+export { SUBJECT_NAMES } from '../lab/verify/search/search-targets.ts';
+export {
+  type SpeedOptions,
+  type SpeedPhase,
+  SimulatorBenchmark,
+} from '../lab/studies/membership/speed.ts';
+export { type StarveOptions, type StarveResult, starve } from '../lab/studies/membership/starve.ts';
+export {
+  type StormOptions,
+  type StormResult,
+  joinStorm,
+} from '../lab/studies/membership/join-storm.ts';
 export {
   sorted,
   quantile,
@@ -118,15 +157,15 @@ export {
   deviation,
   confidence95,
   milliseconds,
-} from '../lab/statistics.ts';
-export type { SyncMode } from '../lab/state/strategies/strategy.ts';
-export { SYNC_STRATEGIES, SYNC_FACT_BYTES, SyncTrial } from '../lab/state/sync.ts';
-export type { SyncStrategy, SyncLoad, SyncWay, SyncResult } from '../lab/state/sync.ts';
-export { differenceGrid, sweepSync, cheapestFrom } from '../lab/state/sync-sweep.ts';
-export type { CheapestFrom } from '../lab/state/sync-sweep.ts';
+} from '../lab/basics/statistics.ts';
+export type { SyncMode } from '../lab/studies/state/strategies/strategy.ts';
+export { SYNC_STRATEGIES, SYNC_FACT_BYTES, SyncTrial } from '../lab/studies/state/sync.ts';
+export type { SyncStrategy, SyncLoad, SyncWay, SyncResult } from '../lab/studies/state/sync.ts';
+export { differenceGrid, sweepSync, cheapestFrom } from '../lab/studies/state/sync-sweep.ts';
+export type { CheapestFrom } from '../lab/studies/state/sync-sweep.ts';
 export { type Cell, type Row, csv, textTable } from '../core/table.ts';
-export { DESIGN_NAMES, LATENCY, openTrial } from '../lab/membership/trial.ts';
-export type { DesignName, TrialOptions, Trial } from '../lab/membership/trial.ts';
+export { DESIGN_NAMES, LATENCY, openTrial } from '../lab/designs/trial.ts';
+export type { DesignName, TrialOptions, Trial } from '../lab/designs/trial.ts';
 
 /** @deprecated Use `StatusChange`. */
 export type Belief = StatusChange;
@@ -137,9 +176,9 @@ export const quiet = falseAlarmRun;
 /** @deprecated Use `joinStorm`. */
 export const storm = joinStorm;
 /** @deprecated Use `SearchCoverage`. */
-export { SearchCoverage as Coverage } from '../lab/search/search-coverage.ts';
+export { SearchCoverage as Coverage } from '../lab/verify/search/search-coverage.ts';
 /** @deprecated Use `SimulatorBenchmark`. */
-export { SimulatorBenchmark as SpeedRun } from '../lab/membership/speed.ts';
+export { SimulatorBenchmark as SpeedRun } from '../lab/studies/membership/speed.ts';
 export type {
   GossipAgent,
   GossipDone,

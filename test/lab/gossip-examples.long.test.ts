@@ -1,7 +1,7 @@
 /** The examples reproduce published results, pass the search, and have checks that can fail. */
 import { expect, test } from 'vitest';
 import { search, simulate } from '../../src/lab/api/own-protocols.ts';
-import { mean } from '../../src/lab/statistics.ts';
+import { mean } from '../../src/lab/basics/statistics.ts';
 import { example } from './edited-example.ts';
 
 function expectNear(actual: number | null | undefined, published: number): void {

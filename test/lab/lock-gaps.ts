@@ -1,13 +1,13 @@
 /** Measures for how long an ordinary operation interrupts a singleton, new locks and jobs. */
 import { WALL_START_MS } from '../../src/sim/engine/sim-env.ts';
 import { RunError } from '../../src/sim/run-error.ts';
-import type { Release } from '../../src/lab/locks/lock-process.ts';
-import { tickKey } from '../../src/lab/locks/lock-program.ts';
+import type { Release } from '../../src/lab/verify/locks/lock-process.ts';
+import { tickKey } from '../../src/lab/verify/locks/lock-program.ts';
 import {
   LockWorld,
   type LockWorldOptions,
   type SourceName,
-} from '../../src/lab/locks/lock-world.ts';
+} from '../../src/lab/verify/locks/lock-world.ts';
 
 export interface Operation {
   /** Default: DNS. */

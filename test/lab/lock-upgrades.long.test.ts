@@ -1,10 +1,10 @@
 /** Simulated deploys from the last release, with its real locks, and from voters to a referee. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { measureLockGaps } from './lock-gaps.ts';
-import type { Release } from '../../src/lab/locks/lock-process.ts';
-import { runLockSeed, type LockRunKind } from '../../src/lab/locks/lock-search.ts';
-import type { LockWorld, SourceName } from '../../src/lab/locks/lock-world.ts';
-import { UPGRADE_SEQUENCES } from '../../src/lab/locks/upgrade-sequences.ts';
+import type { Release } from '../../src/lab/verify/locks/lock-process.ts';
+import { runLockSeed, type LockRunKind } from '../../src/lab/verify/locks/lock-search.ts';
+import type { LockWorld, SourceName } from '../../src/lab/verify/locks/lock-world.ts';
+import { UPGRADE_SEQUENCES } from '../../src/lab/verify/locks/upgrade-sequences.ts';
 import { LAST_RELEASE, RELEASE_0_3 } from '../released/build.ts';
 import { oldLocks, skipWithoutOldLocks } from '../released/old-locks.ts';
 import { requireRelease } from '../released/required-release.ts';

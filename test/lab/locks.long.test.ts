@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runLockSeed } from '../../src/lab/locks/lock-search.ts';
+import { runLockSeed } from '../../src/lab/verify/locks/lock-search.ts';
 
 /** Forty times what it takes alone. */
 const MS_MAX = 1_200_000;

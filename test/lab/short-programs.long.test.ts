@@ -1,14 +1,14 @@
 /** The programs and the exercises of examples/gossip. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { converge } from '../../src/lab/membership/converge.ts';
+import { converge } from '../../src/lab/studies/membership/converge.ts';
 import { designOf } from '../../src/lab/api/options.ts';
 import type { OwnDesign } from '../../src/lab/own/own-design.ts';
 import { usualScenario } from '../../src/lab/own/own-scenarios.ts';
 import { OwnSearch } from '../../src/lab/own/own-search.ts';
 import { storyOf } from '../../src/lab/own/story.ts';
 import { measureScenario } from '../../src/lab/scenario/measure-scenario.ts';
-import { mean } from '../../src/lab/statistics.ts';
+import { mean } from '../../src/lab/basics/statistics.ts';
 import { parseScenario } from '../../src/sim/scenario/parse-scenario.ts';
 import { nodesOf } from '../../src/sim/scenario/scenario-nodes.ts';
 

@@ -1,6 +1,6 @@
 /** A simulated cluster with a past, in which every member shares state and listens to events. */
 import { hearsay } from '../../src/cluster/protocol/index.ts';
-import { remember, type History } from '../../src/lab/systems/hearsay-history.ts';
+import { remember, type History } from '../../src/lab/designs/hearsay/hearsay-history.ts';
 import { hearsayConfig } from '../../src/membership/contract/config.ts';
 import { addressOf, Simulation } from '../../src/sim/simulation.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { SCENARIO_DESIGNS } from '../../src/lab/scenario/scenario-designs.ts';
-import { randomScenario } from '../../src/lab/search/random-scenario.ts';
+import { SCENARIO_DESIGNS } from '../../src/lab/designs/scenario-designs.ts';
+import { randomScenario } from '../../src/lab/verify/search/random-scenario.ts';
 import { runScenario } from '../../src/sim/scenario/run-scenario.ts';
 import { agedCluster } from './aged-cluster.ts';
 

@@ -1,5 +1,5 @@
 /** One half-broken group in a healthy cluster, for tests and benchmarks. */
-import { halfBrokenFaults, type HalfBrokenGroup } from '../../src/lab/search/half-broken.ts';
+import { halfBrokenFaults, type HalfBrokenGroup } from '../../src/lab/verify/search/half-broken.ts';
 import { LargeCluster } from './large-cluster.ts';
 
 export interface BrokenGroupOptions extends Pick<HalfBrokenGroup, 'defect' | 'rhythm'> {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DEFECTS } from '../../src/lab/search/half-broken.ts';
+import { DEFECTS } from '../../src/lab/verify/search/half-broken.ts';
 import { breakGroup } from './broken-group.ts';
 import { LargeCluster } from './large-cluster.ts';
 

@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import type { HearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { addressOf, runScenario } from '../../src/entries/sim.ts';
-import { burst } from '../../src/lab/burst/burst.ts';
-import { SCENARIO_DESIGNS } from '../../src/lab/scenario/scenario-designs.ts';
-import { randomScenario } from '../../src/lab/search/random-scenario.ts';
-import { firstViolation } from '../../src/lab/search/search.ts';
-import { hearsayAdapter } from '../../src/lab/systems/hearsay.ts';
+import { burst } from '../../src/lab/studies/burst/burst.ts';
+import { SCENARIO_DESIGNS } from '../../src/lab/designs/scenario-designs.ts';
+import { randomScenario } from '../../src/lab/verify/search/random-scenario.ts';
+import { firstViolation } from '../../src/lab/verify/search/search.ts';
+import { hearsayAdapter } from '../../src/lab/designs/hearsay.ts';
 import { LargeCluster } from './large-cluster.ts';
 
 test.for([

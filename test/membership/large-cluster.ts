@@ -1,8 +1,8 @@
 /** A simulated cluster that starts with full member lists, for tests and benchmarks of scale. */
 import type { HearsayConfig, HearsayEvent } from '../../src/entries/designs/hearsay.ts';
-import { halfBrokenFaults, type Defect } from '../../src/lab/search/half-broken.ts';
-import { hearsayAdapter } from '../../src/lab/systems/hearsay.ts';
-import type { HearsaySimulation } from '../../src/lab/systems/hearsay-simulation.ts';
+import { halfBrokenFaults, type Defect } from '../../src/lab/verify/search/half-broken.ts';
+import { hearsayAdapter } from '../../src/lab/designs/hearsay.ts';
+import type { HearsaySimulation } from '../../src/lab/designs/hearsay/hearsay-simulation.ts';
 import { addressOf, LATENCY_DEFAULT, Simulation } from '../../src/entries/sim.ts';
 
 interface LargeClusterOptions {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { LockRunKind } from '../../src/lab/locks/lock-search.ts';
+import type { LockRunKind } from '../../src/lab/verify/locks/lock-search.ts';
 
 export interface Mutation {
   readonly id: string;

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { Xoshiro128 } from '../../src/core/index.ts';
 import type { parseReplay, recordReplay, runScenario } from '../../src/entries/sim.ts';
 import type { Scenario, Violation } from '../../src/entries/sim.ts';
-import type { applicationScenario } from '../../src/lab/application/application-scenario.ts';
-import type { runApplication } from '../../src/lab/application/run-application.ts';
-import type { shrinkApplication } from '../../src/lab/application/run-application.ts';
-import type { runLockSeed } from '../../src/lab/locks/lock-search.ts';
-import type { SCENARIO_DESIGNS } from '../../src/lab/scenario/scenario-designs.ts';
-import type { randomScenario } from '../../src/lab/search/random-scenario.ts';
-import type { firstViolation } from '../../src/lab/search/search.ts';
-import type { shrink } from '../../src/lab/search/shrink.ts';
+import type { applicationScenario } from '../../src/lab/verify/application/application-scenario.ts';
+import type { runApplication } from '../../src/lab/verify/application/run-application.ts';
+import type { shrinkApplication } from '../../src/lab/verify/application/run-application.ts';
+import type { runLockSeed } from '../../src/lab/verify/locks/lock-search.ts';
+import type { SCENARIO_DESIGNS } from '../../src/lab/designs/scenario-designs.ts';
+import type { randomScenario } from '../../src/lab/verify/search/random-scenario.ts';
+import type { firstViolation } from '../../src/lab/verify/search/search.ts';
+import type { shrink } from '../../src/lab/verify/search/shrink.ts';
 import { load, type Mutation } from './mutate.ts';
 
 /** The search for one bug. A `Run` is what repeats a run: a scenario, or a seed. */
@@ -184,10 +184,10 @@ interface ScenarioLab {
 }
 
 const SCENARIO_MODULES = [
-  'lab/scenario/scenario-designs.ts',
-  'lab/search/random-scenario.ts',
-  'lab/search/search.ts',
-  'lab/search/shrink.ts',
+  'lab/designs/scenario-designs.ts',
+  'lab/verify/search/random-scenario.ts',
+  'lab/verify/search/search.ts',
+  'lab/verify/search/shrink.ts',
   'sim/scenario/replay.ts',
   'sim/scenario/run-scenario.ts',
 ];
@@ -195,15 +195,15 @@ const SCENARIO_MODULES = [
 /** Only bugs of an application load these, because each bug copies all modules that import it. */
 const APPLICATION_MODULES = [
   ...SCENARIO_MODULES,
-  'lab/application/application-scenario.ts',
-  'lab/application/run-application.ts',
+  'lab/verify/application/application-scenario.ts',
+  'lab/verify/application/run-application.ts',
 ];
 
 interface LockLab {
   readonly runLockSeed: typeof runLockSeed;
 }
 
-const LOCK_MODULES = ['lab/locks/lock-search.ts'];
+const LOCK_MODULES = ['lab/verify/locks/lock-search.ts'];
 /** A bug in locks must break safety, unless it names another checker. */
 const UNSAFE = new Set(['two-holders', 'token-fell', 'job-twice']);
 

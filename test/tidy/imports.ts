@@ -36,8 +36,8 @@ export const importTable: Readonly<Record<string, readonly string[]>> = {
   lab,
   'lab/pool': lab,
   'lab/api': [...lab, 'lab/pool'],
-  'lab/application': [...lab, 'sim/testing'],
-  'lab/cli': [...cli, ...lab, 'lab/pool', 'lab/application'],
+  'lab/verify/application': [...lab, 'sim/testing'],
+  'lab/cli': [...cli, ...lab, 'lab/pool', 'lab/verify/application'],
   entries: [...cli, ...lab, 'sim/testing', 'adapters', 'lab/api', 'lab/cli'],
   web: [...lab, 'agent/client'],
 };
@@ -61,13 +61,13 @@ const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
   [/^features\/(?!(kit|channel)\/)/, 'features/*'],
   [/^systems\/(observe|[^/]+\/live)\//, 'systems/*/live'],
   [/^(features\/(kit|channel)|sim\/testing|live\/net|agent\/client)\//, '$1'],
-  [/^(lab\/(api|pool|cli|application))\//, '$1'],
+  [/^(lab\/(api|pool|cli|verify\/application))\//, '$1'],
 ];
 
 const PORTABLE = [
   /^src\/(membership|features\/[^/]+)\/api[/.]/,
   /^src\/features\/kit\/(event-stream|pending-calls)\.ts$/,
-  /^src\/(cluster\/(?!protocol\/)|sim\/testing\/|lab\/application\/)/,
+  /^src\/(cluster\/(?!protocol\/)|sim\/testing\/|lab\/verify\/application\/)/,
 ];
 const PURE_PARTS = new Set([...cluster, 'sim', 'systems', 'lab']);
 /** Packages without input or output, which also work in a simulation. */

@@ -7,7 +7,7 @@ const QUICK_COMMANDS = [
   'src/lab/cli/runner/experiment-command.ts',
   'src/lab/cli/experiments/rumor.ts',
 ];
-const SLOW_MODULE = 'src/lab/scenario/scenario-designs.ts';
+const SLOW_MODULE = 'src/lab/designs/scenario-designs.ts';
 
 /** Quick commands that load the lab, directly or through others. */
 export function slowStarts(sources: readonly Source[]): Problem[] {

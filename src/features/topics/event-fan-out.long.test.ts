@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EventCluster } from '../../lab/topics/event-cluster.ts';
+import { EventCluster } from '../../lab/studies/topics/event-cluster.ts';
 import { spreadEvents } from '../../entries/lab.ts';
 
 const large = { nodes: 130, seed: 1, wire: true };

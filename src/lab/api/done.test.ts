@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { EXAMPLES } from '../own/examples.ts';
 import type { GossipModule, GossipWorld, LabProgram } from '../own/gossip-program.ts';
-import { systemKey } from '../systems/system-names.ts';
+import { systemKey } from '../designs/system-names.ts';
 import { experiment } from './experiment.ts';
 import { simulate } from './own-protocols.ts';
 

@@ -17,11 +17,11 @@ import {
   SEED,
   whole,
   type Parameter,
-} from '../runner/parameter.ts';
+} from '../basics/parameter.ts';
 import { planExperiment, seedsOf } from '../runner/plan.ts';
 import { experimentWork, type Work } from '../runner/work.ts';
-import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
-import { scenarioWork } from '../scenario/scenario-work.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
+import { scenarioWork } from '../runner/scenario-work.ts';
 import { COMPARED_DESIGNS, COMPARISON_DEFAULTS, planComparison } from '../sweep/compare-systems.ts';
 import type { SweepValue } from '../sweep/sweep-plan.ts';
 import { sweepRow, type SweepRow } from '../sweep/sweep-results.ts';
@@ -29,7 +29,7 @@ import {
   ignoredSettings,
   SCENARIO_PARAMETERS,
   type CommonSetting,
-} from '../systems/common-settings.ts';
+} from '../runner/common-settings.ts';
 import { designOf, unknownOptions, warnOnce } from './options.ts';
 
 type All = typeof EXPERIMENTS & {

@@ -5,8 +5,8 @@ import type { GossipModule, LabProgram } from '../own/gossip-program.ts';
 import { OwnDesign } from '../own/own-design.ts';
 import { FileError, ResultError, thrownText, type OwnFile } from '../own/own-file.ts';
 import { KEEP_STATE_INSIDE } from '../own/own-node.ts';
-import { refuse } from '../runner/parameter.ts';
-import { systemKey } from '../systems/system-names.ts';
+import { refuse } from '../basics/parameter.ts';
+import { systemKey } from '../designs/system-names.ts';
 import type { Topology } from '../../sim/scenario/topology.ts';
 import type { OwnOptions } from '../own/own-config.ts';
 

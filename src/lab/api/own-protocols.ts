@@ -28,7 +28,7 @@ import {
   time,
   toggle,
   type Parameter,
-} from '../runner/parameter.ts';
+} from '../basics/parameter.ts';
 import { startMeasures, type Measures } from '../scenario/measure-scenario.ts';
 import { designOf, unknownOptions, warnOnce } from './options.ts';
 

@@ -2,15 +2,15 @@
 import { definedOnly } from '../../core/defined-only.ts';
 import { RUMOR_MODES } from '../../systems/rumor/config.ts';
 import { STOP_RULES } from '../../systems/rumor/stop-rule.ts';
-import * as convergence from '../membership/converge.ts';
-import * as detection from '../membership/detect.ts';
-import type { DesignName } from '../membership/trial.ts';
+import * as convergence from '../studies/membership/converge.ts';
+import * as detection from '../studies/membership/detect.ts';
+import type { DesignName } from '../designs/trial.ts';
 import { isExample } from '../own/examples.ts';
 import type { LabProgram } from '../own/gossip-program.ts';
-import * as rumors from '../rumor/rumor.ts';
-import { choice, LOSS, readOption, refuse, time, whole } from '../runner/parameter.ts';
-import type { Parameter } from '../runner/parameter.ts';
-import { DESIGN } from '../systems/common-settings.ts';
+import * as rumors from '../studies/rumor/rumor.ts';
+import { choice, LOSS, readOption, refuse, time, whole } from '../basics/parameter.ts';
+import type { Parameter } from '../basics/parameter.ts';
+import { DESIGN } from '../runner/common-settings.ts';
 import { designOf, unknownOptions, warnOnce } from './options.ts';
 
 type Optional<O> = Partial<Omit<O, 'design'>> & { readonly design?: DesignName | LabProgram };

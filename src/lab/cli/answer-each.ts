@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { writeJson } from '../../cli/output.ts';
 import type { Row } from '../../core/table.ts';
-import { combinations } from '../combinations.ts';
+import { combinations } from '../basics/combinations.ts';
 import type { ResultReport } from './html-report.ts';
 import { printText, writeResultFiles, type OutputFlags } from './result-files.ts';
 import { alignedTable } from './text/results.ts';

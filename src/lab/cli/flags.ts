@@ -8,9 +8,9 @@ import { wantsChinese } from '../../cli/text/language.ts';
 import { nearestName } from '../../core/setting-text.ts';
 import { EXAMPLES_ADVICE } from '../own/examples.ts';
 import { usableCores } from '../pool/cgroup.ts';
-import { NODES_MAX, readList, readValue, refuse, RUNS, SEED, sizes } from '../runner/parameter.ts';
-import type { Parameter } from '../runner/parameter.ts';
-import { systemKey } from '../systems/system-names.ts';
+import { NODES_MAX, readList, readValue, refuse, RUNS, SEED, sizes } from '../basics/parameter.ts';
+import type { Parameter } from '../basics/parameter.ts';
+import { systemKey } from '../designs/system-names.ts';
 import { isDesignPath, splitDesigns } from './own/design-path.ts';
 import { chineseError } from './text/chinese-errors.ts';
 

@@ -10,7 +10,7 @@ import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { exitWithUsageError } from '../../cli/flags.ts';
 import { usualScenario } from '../own/own-scenarios.ts';
 import { knownDesigns, ownDesign } from './own/loaded-design.ts';
-import { systemKey } from '../systems/system-names.ts';
+import { systemKey } from '../designs/system-names.ts';
 
 /** Enough for 10,000 nodes with names and addresses. */
 const FILE_BYTES_MAX = 4 * 2 ** 20;

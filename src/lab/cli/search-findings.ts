@@ -6,8 +6,8 @@ import { exitWithUsageError } from '../../cli/flags.ts';
 import type { Violation } from '../../sim/checkers/checker.ts';
 import { recordReplay } from '../../sim/scenario/replay.ts';
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
-import type { SearchCoverage } from '../search/search-coverage.ts';
-import type { ShrinkOptions, Shrunk } from '../search/shrink.ts';
+import type { SearchCoverage } from '../verify/search/search-coverage.ts';
+import type { ShrinkOptions, Shrunk } from '../verify/search/shrink.ts';
 import type { Progress } from './progress.ts';
 import type { OutputFlags } from './result-files.ts';
 

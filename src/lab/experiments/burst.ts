@@ -1,14 +1,19 @@
 /** Time and traffic until all lists agree again after many members have changed. */
 import { parseNumber } from '../../core/setting-text.ts';
 import { PRESETS } from '../../membership/contract/config.ts';
-import { BURST_DEFAULTS, CHANGE_NAMES, completeBurst, RATES } from '../burst/burst-setting.ts';
-import { SEEDS, type BurstSetting } from '../burst/burst-setting.ts';
-import { burst as simulate, type BurstResult } from '../burst/burst.ts';
+import {
+  BURST_DEFAULTS,
+  CHANGE_NAMES,
+  completeBurst,
+  RATES,
+} from '../studies/burst/burst-setting.ts';
+import { SEEDS, type BurstSetting } from '../studies/burst/burst-setting.ts';
+import { burst as simulate, type BurstResult } from '../studies/burst/burst.ts';
 import { ANY_SCALE, pick, type Experiment } from '../runner/experiment.ts';
-import { choice, LOSS, NODES_MAX, refuse, sizes, time, whole } from '../runner/parameter.ts';
-import type { Parameter } from '../runner/parameter.ts';
+import { choice, LOSS, NODES_MAX, refuse, sizes, time, whole } from '../basics/parameter.ts';
+import type { Parameter } from '../basics/parameter.ts';
 import { burstCost } from '../runner/run-cost.ts';
-import { systemKey } from '../systems/system-names.ts';
+import { systemKey } from '../designs/system-names.ts';
 
 const DESIGN = choice('protocol', ['hearsay', 'serf'], [BURST_DEFAULTS.design]);
 const RATE_MIN = 0.01;

@@ -1,9 +1,9 @@
 /** What a node sends and keeps if the same nodes form one cluster or several equal ones. */
-import { mean } from '../statistics.ts';
-import { hearsayAdapter } from '../systems/hearsay.ts';
+import { mean } from '../basics/statistics.ts';
+import { hearsayAdapter } from '../designs/hearsay.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { LOSS, sizes, whole } from '../runner/parameter.ts';
+import { LOSS, sizes, whole } from '../basics/parameter.ts';
 
 /** Means of all nodes. */
 export type ClusterCost = {

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { ENVELOPE_BYTES } from '../../core/index.ts';
 import { experiment } from '../api/experiment.ts';
-import { ProtocolTrial } from '../membership/trial.ts';
+import { ProtocolTrial } from '../designs/trial.ts';
 import type { GossipWorld, LabProgram } from '../own/gossip-program.ts';
-import { heartbeatAdapter } from '../systems/heartbeat.ts';
+import { heartbeatAdapter } from '../designs/heartbeat.ts';
 
 interface Sent {
   readonly node: number;

@@ -1,6 +1,6 @@
 import { Simulation } from '../../sim/simulation.ts';
-import { LATENCY } from '../membership/trial.ts';
-import type { DesignAdapter, MemberProtocol, Tuning } from '../systems/adapter.ts';
+import { LATENCY } from '../designs/trial.ts';
+import type { DesignAdapter, MemberProtocol, Tuning } from '../designs/adapter.ts';
 
 export interface ClusterSetting {
   readonly nodes: number;

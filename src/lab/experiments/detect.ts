@@ -4,19 +4,14 @@ import {
   detect as simulate,
   WAIT_MS,
   type ObservedDetectResult,
-} from '../membership/detect.ts';
+} from '../studies/membership/detect.ts';
 import { ANY_SCALE, type Experiment } from '../runner/experiment.ts';
-import { LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../runner/parameter.ts';
+import { LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../basics/parameter.ts';
 import { detectCost } from '../runner/run-cost.ts';
-import { checkSetting, DESIGN, designConfig, heartbeatTimes } from '../systems/common-settings.ts';
-import { checkLimit, LATENCY, latencyOf, limitMsOf } from '../systems/common-settings.ts';
-import { ignoredSettings, isOwn, MAX_ROUNDS, roundMsOf } from '../systems/common-settings.ts';
-import {
-  TUNING,
-  UNTIL,
-  type CommonSetting,
-  type LimitSetting,
-} from '../systems/common-settings.ts';
+import { checkSetting, DESIGN, designConfig, heartbeatTimes } from '../runner/common-settings.ts';
+import { checkLimit, LATENCY, latencyOf, limitMsOf } from '../runner/common-settings.ts';
+import { ignoredSettings, isOwn, MAX_ROUNDS, roundMsOf } from '../runner/common-settings.ts';
+import { TUNING, UNTIL, type CommonSetting, type LimitSetting } from '../runner/common-settings.ts';
 
 export interface DetectSetting extends CommonSetting, LimitSetting {
   readonly nodes: number;

@@ -4,16 +4,20 @@
  * Push-pull adds a third message with what the other node lacks.
  */
 import { Xoshiro128 } from '../../core/index.ts';
-import { fullState } from '../state/strategies/full-state.ts';
-import { Replica } from '../state/strategies/replica.ts';
-import type { ReconcileStrategy, SyncMessage, SyncMode } from '../state/strategies/strategy.ts';
-import { threeWay } from '../state/strategies/three-way.ts';
-import { CASSANDRA_COSTS, factMaker, SYNC_FACT_BYTES } from '../state/sync.ts';
+import { fullState } from '../studies/state/strategies/full-state.ts';
+import { Replica } from '../studies/state/strategies/replica.ts';
+import type {
+  ReconcileStrategy,
+  SyncMessage,
+  SyncMode,
+} from '../studies/state/strategies/strategy.ts';
+import { threeWay } from '../studies/state/strategies/three-way.ts';
+import { CASSANDRA_COSTS, factMaker, SYNC_FACT_BYTES } from '../studies/state/sync.ts';
 import type { ClusterOptions } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { choice, fanouts, LOSS, sizes } from '../runner/parameter.ts';
+import { choice, fanouts, LOSS, sizes } from '../basics/parameter.ts';
 import { RUMOR_MODES } from '../../systems/rumor/config.ts';
-import { roundsInTheory } from '../rumor/theory.ts';
+import { roundsInTheory } from '../studies/rumor/theory.ts';
 
 export interface ExchangeOptions extends ClusterOptions {
   readonly mode: SyncMode;

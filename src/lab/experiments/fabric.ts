@@ -1,10 +1,10 @@
 /** Hyperledger Fabric: which peers get a block by push, and which have to pull it? */
 import type { FabricMessage } from '../../systems/fabric/messages.ts';
-import { median, milliseconds, sorted } from '../statistics.ts';
-import { fabricAdapter } from '../systems/fabric.ts';
+import { median, milliseconds, sorted } from '../basics/statistics.ts';
+import { fabricAdapter } from '../designs/fabric.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { fanouts, LOSS, sizes } from '../runner/parameter.ts';
+import { fanouts, LOSS, sizes } from '../basics/parameter.ts';
 import { groupBy } from '../../core/group-by.ts';
 
 export type BlockArrival = {

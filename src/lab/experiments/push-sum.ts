@@ -5,7 +5,7 @@
  */
 import { Xoshiro128 } from '../../core/index.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { LOSS, sizes, whole } from '../runner/parameter.ts';
+import { LOSS, sizes, whole } from '../basics/parameter.ts';
 
 export interface PushSumOptions {
   /** At least 2. */

@@ -2,14 +2,17 @@
  * Gossip against a quorum, in one partition. Each second, a node of each side writes to the shared
  * map and asks for a free lock. A write is done when all nodes in reach have it.
  */
-import { runningProcesses, withLocks } from '../audits/lock-audit.ts';
-import { mean, median, milliseconds, sorted } from '../statistics.ts';
-import type { HearsaySimulation, HearsaySimulationHost } from '../systems/hearsay-simulation.ts';
-import { hearsayAdapter } from '../systems/hearsay.ts';
+import { runningProcesses, withLocks } from '../designs/hearsay/audits/lock-audit.ts';
+import { mean, median, milliseconds, sorted } from '../basics/statistics.ts';
+import type {
+  HearsaySimulation,
+  HearsaySimulationHost,
+} from '../designs/hearsay/hearsay-simulation.ts';
+import { hearsayAdapter } from '../designs/hearsay.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { LOSS, sizes } from '../runner/parameter.ts';
+import { LOSS, sizes } from '../basics/parameter.ts';
 
 /** The second at which each phase ends. */
 export const QUORUM_PHASES = { before: 10, apart: 40, after: 60 } as const;

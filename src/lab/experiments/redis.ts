@@ -1,11 +1,11 @@
 /** Redis Cluster with a replica for each master: a slot moves, and then a master loses power. */
 import { keySlot } from '../../systems/redis-cluster/slots.ts';
-import { milliseconds } from '../statistics.ts';
-import { redisClusterAdapter } from '../systems/redis-cluster.ts';
-import { redisRole } from '../systems/redis-role.ts';
+import { milliseconds } from '../basics/statistics.ts';
+import { redisClusterAdapter } from '../designs/redis-cluster.ts';
+import { redisRole } from '../designs/redis-role.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { LOSS, refuse, sizes, time } from '../runner/parameter.ts';
+import { LOSS, refuse, sizes, time } from '../basics/parameter.ts';
 import { REDIS_CLUSTER_DEFAULTS } from '../../systems/redis-cluster/config.ts';
 
 export const REDIS_STEPS = [

@@ -1,13 +1,13 @@
 /** The spread of one rumor in synchronous rounds. */
 import { RUMOR_MODES, type RumorMode } from '../../systems/rumor/config.ts';
 import { STOP_RULES, type StopRuleName } from '../../systems/rumor/stop-rule.ts';
-import type { LatencyRange } from '../rumor/latency-simulation.ts';
-import { LATENCY_MAX, RUMOR_NODES_MAX, rumorBytes, rumorResult } from '../rumor/rumor.ts';
-import { spreadRumors, type RumorMeasure, type RumorOptions } from '../rumor/rumor.ts';
-import type { RumorResult } from '../rumor/rumor.ts';
-import { residueInTheory, roundsInTheory } from '../rumor/theory.ts';
+import type { LatencyRange } from '../studies/rumor/latency-simulation.ts';
+import { LATENCY_MAX, RUMOR_NODES_MAX, rumorBytes, rumorResult } from '../studies/rumor/rumor.ts';
+import { spreadRumors, type RumorMeasure, type RumorOptions } from '../studies/rumor/rumor.ts';
+import type { RumorResult } from '../studies/rumor/rumor.ts';
+import { residueInTheory, roundsInTheory } from '../studies/rumor/theory.ts';
 import { bySetting, pick, type Experiment } from '../runner/experiment.ts';
-import { choice, fanouts, LOSS, refuse, sizes, whole } from '../runner/parameter.ts';
+import { choice, fanouts, LOSS, refuse, sizes, whole } from '../basics/parameter.ts';
 
 export interface RumorSetting {
   readonly mode: RumorMode;

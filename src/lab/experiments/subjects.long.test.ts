@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mean } from '../statistics.ts';
+import { mean } from '../basics/statistics.ts';
 import { measureClusters } from './clusters.ts';
 import { exchangeRounds } from './exchange.ts';
 import { spreadBlock } from './fabric.ts';

@@ -1,10 +1,10 @@
 /** What it costs two nodes to find and exchange their differences, by strategy. */
 import type { Experiment, ExperimentHost } from '../runner/experiment.ts';
-import { choice, refuse, toggle, whole } from '../runner/parameter.ts';
-import type { SyncMode } from '../state/strategies/strategy.ts';
-import { SYNC_STRATEGIES, SyncTrial } from '../state/sync.ts';
-import type { SyncResult, SyncStrategy, SyncWay } from '../state/sync.ts';
-import { median, sorted } from '../statistics.ts';
+import { choice, refuse, toggle, whole } from '../basics/parameter.ts';
+import type { SyncMode } from '../studies/state/strategies/strategy.ts';
+import { SYNC_STRATEGIES, SyncTrial } from '../studies/state/sync.ts';
+import type { SyncResult, SyncStrategy, SyncWay } from '../studies/state/sync.ts';
+import { median, sorted } from '../basics/statistics.ts';
 
 export interface SyncSetting {
   readonly facts: number;

@@ -1,7 +1,7 @@
 /** `node.peers`, `node.pickPeers` and `node.pick`. Only the first takes memory for each peer. */
 import type { Random } from '../../core/index.ts';
 import { randomSample } from '../../systems/random-sample.ts';
-import { sampleBelow } from '../membership/draw-peers.ts';
+import { sampleBelow } from '../designs/draw-peers.ts';
 import type { OwnConfig } from './own-config.ts';
 
 /** 800 MB: enough for 10,000 nodes that list each other. */

@@ -1,8 +1,8 @@
 /** What each node of a run is told at its start. It is plain data, for real processes too. */
 import { nodesOf, type GivenConfig } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { drawPeers } from '../membership/draw-peers.ts';
-import { refuse } from '../runner/parameter.ts';
+import { drawPeers } from '../designs/draw-peers.ts';
+import { refuse } from '../basics/parameter.ts';
 import { neighboursOf, separatedPair } from './topology.ts';
 
 export type OwnOptions = Readonly<Record<string, unknown>>;

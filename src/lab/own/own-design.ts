@@ -4,13 +4,17 @@ import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Outcome, RunObserver } from '../../sim/scenario/scenario-design.ts';
 import type { ScenarioDesign } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { converge, trafficOf } from '../membership/converge.ts';
-import type { ConvergeOptions, ObservedConvergeResult } from '../membership/converge.ts';
-import { detect, type DetectOptions, type ObservedDetectResult } from '../membership/detect.ts';
-import { ProtocolTrial, type Trial, type TrialOptions } from '../membership/trial.ts';
+import { converge, trafficOf } from '../studies/membership/converge.ts';
+import type { ConvergeOptions, ObservedConvergeResult } from '../studies/membership/converge.ts';
+import {
+  detect,
+  type DetectOptions,
+  type ObservedDetectResult,
+} from '../studies/membership/detect.ts';
+import { ProtocolTrial, type Trial, type TrialOptions } from '../designs/trial.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 import { TOPOLOGIES, type Topology } from '../../sim/scenario/topology.ts';
-import { milliseconds } from '../statistics.ts';
+import { milliseconds } from '../basics/statistics.ts';
 import { readFaults, type FaultName } from './fault-episodes.ts';
 import { readsWorld, type Goal } from './goal.ts';
 import type { GossipDone } from './gossip-program.ts';

@@ -4,7 +4,7 @@ import type { Design, Env, MemberView, Protocol, Random, Status } from '../../co
 import { WALL_START_MS } from '../../sim/engine/sim-env.ts';
 import type { ObservedHost } from '../../sim/scenario/scenario-design.ts';
 import { ListedMembers } from '../../systems/listed-members.ts';
-import type { DesignEvent } from '../membership/status-change.ts';
+import type { DesignEvent } from '../designs/status-change.ts';
 import type { OwnFile } from './own-file.ts';
 import { MESSAGE_BYTES_MAX, OwnNode, type OwnMessage, type Surroundings } from './own-node.ts';
 import type { OwnConfig, Roster } from './own-config.ts';

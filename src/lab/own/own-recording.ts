@@ -1,6 +1,6 @@
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
-import { happenedFaults } from '../scenario/lasting-faults.ts';
+import { happenedFaults } from '../measures/lasting-faults.ts';
 import type { CheckName, OwnDesign } from './own-design.ts';
 import type { OwnMessage } from './own-node.ts';
 import { isJudged, type RoundTasks } from './own-run.ts';

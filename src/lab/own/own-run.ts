@@ -6,7 +6,7 @@ import type { Outcome, RunObserver } from '../../sim/scenario/scenario-design.ts
 import type { ScenarioCommand, SteeredRun } from '../../sim/scenario/scenario-design.ts';
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
-import { happenedFaults, lastingFaults } from '../scenario/lasting-faults.ts';
+import { happenedFaults, lastingFaults } from '../measures/lasting-faults.ts';
 import type { FileError, OwnFile } from './own-file.ts';
 import { configsOf, type OwnOptions } from './own-config.ts';
 import type { OwnMessage } from './own-node.ts';

@@ -4,7 +4,7 @@ import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { Topology } from '../../sim/scenario/topology.ts';
-import { refuse, whole, type Parameter } from '../runner/parameter.ts';
+import { refuse, whole, type Parameter } from '../basics/parameter.ts';
 import type { OwnDesign } from './own-design.ts';
 import { sizeOf } from './topology.ts';
 

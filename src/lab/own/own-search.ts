@@ -1,6 +1,6 @@
 /** Searches a user's protocol for bugs, one seed at a time. The CLI and `search()` share it. */
-import { SearchCoverage } from '../search/search-coverage.ts';
-import type { ShrinkOptions, Shrunk } from '../search/shrink.ts';
+import { SearchCoverage } from '../verify/search/search-coverage.ts';
+import type { ShrinkOptions, Shrunk } from '../verify/search/shrink.ts';
 import { DEFAULT_FAULTS, FAULT_NAMES, type FaultName } from './fault-episodes.ts';
 import type { CheckName, OwnDesign } from './own-design.ts';
 import { FileError } from './own-file.ts';

@@ -1,6 +1,6 @@
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
-import { shrink, type ShrinkOptions, type Shrunk } from '../search/shrink.ts';
+import { shrink, type ShrinkOptions, type Shrunk } from '../verify/search/shrink.ts';
 import { endsConnected } from './fault-episodes.ts';
 import type { OwnDesign } from './own-design.ts';
 import { isJudged, lastFaultMs } from './own-run.ts';

@@ -1,7 +1,7 @@
 import type { Violation } from '../../sim/checkers/checker.ts';
 import type { Outcome } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { firstViolation } from '../search/search.ts';
+import { firstViolation } from '../verify/search/search.ts';
 import type { OwnDesign } from './own-design.ts';
 import { warningText } from './story.ts';
 import { watchWarnings, type Warning } from './warnings.ts';

@@ -1,6 +1,6 @@
 /** Which nodes are each other's peers. Nodes are numbered from 0, and links work both ways. */
 import type { Edge, Topology } from '../../sim/scenario/topology.ts';
-import { refuse } from '../runner/parameter.ts';
+import { refuse } from '../basics/parameter.ts';
 
 /** The neighbours of each node. Undefined if every node is linked to every other. */
 export type Neighbours = readonly (readonly number[])[] | undefined;

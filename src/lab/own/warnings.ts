@@ -2,7 +2,7 @@
 import { episodesOf, inForce } from '../../sim/scenario/episodes.ts';
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
-import { happenedFaults } from '../scenario/lasting-faults.ts';
+import { happenedFaults } from '../measures/lasting-faults.ts';
 import type { OwnDesign } from './own-design.ts';
 import { isJudged, lastFaultMs, type OwnRun } from './own-run.ts';
 import { neighboursOf, separatedPair } from './topology.ts';

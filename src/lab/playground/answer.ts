@@ -1,4 +1,4 @@
-import { median, sorted } from '../statistics.ts';
+import { median, sorted } from '../basics/statistics.ts';
 import { askedClicks } from './chosen-clicks.ts';
 import { advanceToEnd } from './run-end.ts';
 import { PlaygroundRun } from './run.ts';

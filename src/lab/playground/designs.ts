@@ -1,11 +1,11 @@
 import type { SteerableDesign } from '../../sim/scenario/scenario-design.ts';
-import { cassandraScenarios } from '../systems/cassandra.ts';
-import { fabricScenarios } from '../systems/fabric.ts';
-import { hearsayScenarios } from '../systems/hearsay.ts';
-import { heartbeatScenarios } from '../systems/heartbeat.ts';
-import { redisClusterScenarios } from '../systems/redis-cluster.ts';
-import { rumorScenarios } from '../systems/rumor.ts';
-import { serfScenarios } from '../systems/serf.ts';
+import { cassandraScenarios } from '../designs/cassandra.ts';
+import { fabricScenarios } from '../designs/fabric.ts';
+import { hearsayScenarios } from '../designs/hearsay.ts';
+import { heartbeatScenarios } from '../designs/heartbeat.ts';
+import { redisClusterScenarios } from '../designs/redis-cluster.ts';
+import { rumorScenarios } from '../designs/rumor.ts';
+import { serfScenarios } from '../designs/serf.ts';
 
 /** Only the designs of the presets, because a browser loads them. */
 export const PLAYGROUND_DESIGNS: Readonly<Record<string, SteerableDesign>> = {

@@ -1,7 +1,7 @@
 /** Who suspected whom, and who told whom. */
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.ts';
-import { statusChangeOf, type DesignEvent } from '../membership/status-change.ts';
+import { statusChangeOf, type DesignEvent } from '../designs/status-change.ts';
 import { countUntil } from './time-series.ts';
 
 /** Readings whose changes are entries of the log. */

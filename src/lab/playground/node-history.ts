@@ -1,6 +1,6 @@
 /** Changes of each node during a run, for drawing. */
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
-import { statusChangeOf, type DesignEvent } from '../membership/status-change.ts';
+import { statusChangeOf, type DesignEvent } from '../designs/status-change.ts';
 import { ChangeLog } from './change-log.ts';
 import type { Click } from './clicks.ts';
 import { ListedAs, Opinions } from './opinions.ts';

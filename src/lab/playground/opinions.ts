@@ -1,4 +1,4 @@
-import type { Verdict } from '../membership/status-change.ts';
+import type { Verdict } from '../designs/status-change.ts';
 
 /** Opinions of one node about another. */
 export const ListedAs = { Alive: 0, Suspect: 1, Dead: 2 } as const;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../entries/sim.ts';
-import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
 import type { Click } from './clicks.ts';
 import { advanceToEnd, wholeScenarioFile } from './run-end.ts';
 import { PlaygroundRun } from './run.ts';

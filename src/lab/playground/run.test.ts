@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseScenario, runScenario } from '../../entries/sim.ts';
-import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
 import { firstHalf } from './clicks.ts';
 import { NodeState } from './node-history.ts';
 import { ListedAs } from './opinions.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mean } from '../statistics.ts';
+import { mean } from '../basics/statistics.ts';
 import { PlaygroundRun } from './run.ts';
 import { completeSettings, roomOf, type PlaygroundSettings } from './settings.ts';
 import { theoryCurve } from './theory.ts';

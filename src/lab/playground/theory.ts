@@ -1,4 +1,4 @@
-import { expectedCurve } from '../rumor/expected-curve.ts';
+import { expectedCurve } from '../studies/rumor/expected-curve.ts';
 import { latencyOf, roomOf, spreadingRounds, type PlaygroundSettings } from './settings.ts';
 
 /** Number of nodes that know in theory, at the start and after each `stepMs`. */

@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-import { refuse } from '../runner/parameter.ts';
+import { refuse } from '../basics/parameter.ts';
 import type { RunCost } from '../runner/run-cost.ts';
 import { cgroupMemory } from './cgroup.ts';
 

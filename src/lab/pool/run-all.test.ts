@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseScenario } from '../../entries/sim.ts';
-import { scenarioWork } from '../scenario/scenario-work.ts';
+import { scenarioWork } from '../runner/scenario-work.ts';
 import { runAll } from './run-all.ts';
 
 test('a run that needs more memory than the container has is refused with the figure', async () => {

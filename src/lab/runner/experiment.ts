@@ -2,8 +2,8 @@
 import { groupBy } from '../../core/group-by.ts';
 import type { Row } from '../../core/table.ts';
 import type { OwnDesign } from '../own/own-design.ts';
-import type { Prediction } from '../rumor/theory.ts';
-import type { Parameter } from './parameter.ts';
+import type { Prediction } from '../studies/rumor/theory.ts';
+import type { Parameter } from '../basics/parameter.ts';
 import type { RunCost } from './run-cost.ts';
 
 /** `S` is a setting, with one value per parameter. `R` is a run's result, and `J` a JSON row. */

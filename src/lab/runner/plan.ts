@@ -1,9 +1,9 @@
 /** Turns a request into runs: every combination of its lists, with every seed. */
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Row } from '../../core/table.ts';
-import { combinations } from '../combinations.ts';
+import { combinations } from '../basics/combinations.ts';
 import type { Experiment, Request, Run } from './experiment.ts';
-import { refuse, type Parameter } from './parameter.ts';
+import { refuse, type Parameter } from '../basics/parameter.ts';
 
 export type PlannedRun = Omit<Run, 'result'> & { readonly name: string };
 

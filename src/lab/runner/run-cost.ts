@@ -1,7 +1,7 @@
 /** Predicts what a run costs. The constants are measured with 100 to 1,500 nodes. */
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { PRESETS } from '../../membership/contract/config.ts';
-import { callBytes, callCount } from '../scenario/command-arguments.ts';
+import { callBytes, callCount } from '../designs/hearsay/command-arguments.ts';
 import type { ScenarioDesign } from '../../sim/scenario/scenario-design.ts';
 
 /** For the start and the checks of a run. */

@@ -1,11 +1,11 @@
 /** How one published event reached all nodes. It shows which link or node made it late. */
 import { UsageError } from '../../core/index.ts';
-import type { NodeEvent } from './event-keys.ts';
+import type { NodeEvent } from '../designs/event-keys.ts';
 import { runScenario } from '../../sim/scenario/run-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { SCENARIO_DESIGNS } from './scenario-designs.ts';
-import { milliseconds } from '../statistics.ts';
-import { EventRecorder } from './event-receipts.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
+import { milliseconds } from '../basics/statistics.ts';
+import { EventRecorder } from '../measures/event-receipts.ts';
 
 export interface EventRoute {
   /** Number of the event in the run, from 1. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { parseScenario, runScenario } from '../../entries/sim.ts';
-import type { Verdict } from '../membership/status-change.ts';
-import { SCENARIO_DESIGNS } from './scenario-designs.ts';
+import type { Verdict } from '../designs/status-change.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
 import { measureScenario, type Measures, Resurrections } from './measure-scenario.ts';
 
 function measure(...timeline: readonly object[]): Measures {

@@ -1,8 +1,8 @@
 import { groupBy } from '../../core/group-by.ts';
 import type { JsonSchema } from '../../sim/scenario/json-shape.ts';
 import { scenarioSchema } from '../../sim/scenario/scenario-format.ts';
-import { DESIGN_OPTIONS } from '../systems/design-options.ts';
-import { SYSTEM_NAMES, systemTitle } from '../systems/system-names.ts';
+import { DESIGN_OPTIONS } from '../designs/design-options.ts';
+import { SYSTEM_NAMES, systemTitle } from '../designs/system-names.ts';
 
 /** The JSON schema of scenario files, with the names and options of all designs. */
 export function schemaWithDesigns(): JsonSchema {

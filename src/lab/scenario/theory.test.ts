@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseScenario } from '../../entries/sim.ts';
 import { measureScenario } from './measure-scenario.ts';
-import { SCENARIO_DESIGNS } from './scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
 import { expectedMeasures, isUnexpected } from './theory.ts';
 
 const CRASH = { atMs: '10s', type: 'crash', node: 'n3' };

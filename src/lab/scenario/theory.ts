@@ -8,7 +8,7 @@ import { STREAM_AFTER } from '../../membership/swim/ping-request-handler.ts';
 import { heartbeatConfig, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
-import { deviation, mean } from '../statistics.ts';
+import { deviation, mean } from '../basics/statistics.ts';
 
 /** Expected range of the mean over many runs. */
 export interface Expectation {

@@ -3,10 +3,10 @@ import { UsageError } from '../../core/index.ts';
 import type { ProbePath } from '../../membership/contract/events.ts';
 import { runScenario } from '../../sim/scenario/run-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { statusChangeOf, type DesignEvent, type Verdict } from '../membership/status-change.ts';
-import { SCENARIO_DESIGNS } from './scenario-designs.ts';
-import { milliseconds } from '../statistics.ts';
-import { hasMemberLists } from './spread-tracker.ts';
+import { statusChangeOf, type DesignEvent, type Verdict } from '../designs/status-change.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
+import { milliseconds } from '../basics/statistics.ts';
+import { hasMemberLists } from '../measures/spread-tracker.ts';
 import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 
 /**

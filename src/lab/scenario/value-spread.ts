@@ -4,11 +4,11 @@ import type {
   ObservedRun,
 } from '../../sim/scenario/scenario-design.ts';
 import type { OwnEvent, OwnProtocol } from '../own/own-protocol.ts';
-import { finite, type ChangeSpread } from './change-spread.ts';
-import type { SpreadTracker } from './spread-tracker.ts';
+import { finite, type ChangeSpread } from '../measures/change-spread.ts';
+import type { SpreadTracker } from '../measures/spread-tracker.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { keyAndValue } from '../own/own-run.ts';
-import { median, sorted } from '../statistics.ts';
+import { median, sorted } from '../basics/statistics.ts';
 
 interface Write {
   readonly writer: number;

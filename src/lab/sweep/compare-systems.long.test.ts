@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { runScenario, type Scenario } from '../../entries/sim.ts';
 import { measureScenario } from '../scenario/measure-scenario.ts';
-import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
 import { planComparison, type ComparisonOptions } from './compare-systems.ts';
 import { headOf, sweepRow } from './sweep-results.ts';
 import { systemResults } from './system-results.ts';

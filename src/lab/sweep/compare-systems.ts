@@ -1,7 +1,7 @@
 /** The standard comparison of the designs: each of the first questions as a scenario. */
 import { UsageError, Xoshiro128 } from '../../core/index.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { DESIGN_NAMES, type DesignName } from '../membership/trial.ts';
+import { DESIGN_NAMES, type DesignName } from '../designs/trial.ts';
 import { planSweep, withDesignKeys, type SweepPlan, type SweepValue } from './sweep-plan.ts';
 import type { SweepOptions } from './sweep-plan.ts';
 

@@ -1,6 +1,6 @@
 /** How long a run of the standard comparison observed, and whether it finished. */
 import type { MeasuredRun } from '../scenario/measure-scenario.ts';
-import { milliseconds } from '../statistics.ts';
+import { milliseconds } from '../basics/statistics.ts';
 import { OBSERVED_MS, SITUATION, type Situation } from './compare-systems.ts';
 import type { SweepRun } from './sweep-plan.ts';
 

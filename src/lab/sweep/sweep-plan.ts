@@ -1,17 +1,17 @@
 /** The runs of a sweep: a scenario with every combination of the varied parameters and seeds. */
 import { hashText, UsageError } from '../../core/index.ts';
-import { combinations } from '../combinations.ts';
+import { combinations } from '../basics/combinations.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
-import { systemKey } from '../systems/system-names.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
+import { systemKey } from '../designs/system-names.ts';
 import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 import type { OwnDesign } from '../own/own-design.ts';
 import { parseSweepValue } from './sweep-value.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Cell, Row } from '../../core/table.ts';
 import { checkSize } from '../runner/plan.ts';
-import { designConfig, TUNING, type CommonSetting } from '../systems/common-settings.ts';
+import { designConfig, TUNING, type CommonSetting } from '../runner/common-settings.ts';
 
 export type SweepValue = number | string | boolean;
 

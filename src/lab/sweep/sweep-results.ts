@@ -4,7 +4,7 @@ import { definedOnly } from '../../core/defined-only.ts';
 import type { Row } from '../../core/table.ts';
 import { comparisonEnding, type ComparisonEnding } from './comparison-ending.ts';
 import type { SweepParameter, SweepPlan, SweepRun, SweepValue } from './sweep-plan.ts';
-import { systemTitle } from '../systems/system-names.ts';
+import { systemTitle } from '../designs/system-names.ts';
 
 export interface SweepHead {
   readonly type: 'hearsay-sweep';

@@ -1,6 +1,6 @@
 import { bySetting } from '../runner/experiment.ts';
 import type { Measures } from '../scenario/measure-scenario.ts';
-import { confidenceOf, deviation, mean } from '../statistics.ts';
+import { confidenceOf, deviation, mean } from '../basics/statistics.ts';
 import type { SweepParameter, SweepValue } from './sweep-plan.ts';
 
 export interface SettingResult {

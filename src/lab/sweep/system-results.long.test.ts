@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { isLive, type Status } from '../../core/index.ts';
 import { parseScenario, runScenario, type ObservedRun, type Scenario } from '../../entries/sim.ts';
-import type { DesignEvent } from '../membership/status-change.ts';
-import type { DesignName } from '../membership/trial.ts';
+import type { DesignEvent } from '../designs/status-change.ts';
+import type { DesignName } from '../designs/trial.ts';
 import { measureScenario } from '../scenario/measure-scenario.ts';
-import { SCENARIO_DESIGNS } from '../scenario/scenario-designs.ts';
-import { mean } from '../statistics.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
+import { mean } from '../basics/statistics.ts';
 import { COMPARED_DESIGNS, planComparison, type Situation } from './compare-systems.ts';
 
 const NODES = 9;

@@ -1,6 +1,6 @@
 /** Summarizes the runs of a standard comparison for each design. */
 import { ln } from '../../core/logarithm.ts';
-import { confidence95, mean, median, quantile, sorted } from '../statistics.ts';
+import { confidence95, mean, median, quantile, sorted } from '../basics/statistics.ts';
 import { middleOf, OBSERVED_MS, PARTITION_MS, SITUATION, WARM_UP_MS } from './compare-systems.ts';
 import type { Situation } from './compare-systems.ts';
 import type { SweepResults } from './sweep-results.ts';

@@ -1,6 +1,6 @@
 /** Decides which trend a series of means supports, if any. */
 import { exp, ln } from '../../core/index.ts';
-import { mean } from '../statistics.ts';
+import { mean } from '../basics/statistics.ts';
 
 /** The mean of one setting. A series is ordered by `x`. */
 export interface TrendPoint {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LargeCluster } from '../../../test/membership/large-cluster.ts';
-import { hearsayAdapter } from '../../lab/systems/hearsay.ts';
+import { hearsayAdapter } from '../../lab/designs/hearsay.ts';
 import { addressOf } from '../../entries/sim.ts';
 
 /** Lets nodes join a running cluster within `overMs`, through its first members. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { seededCluster } from '../../../test/sim/seeded-cluster.ts';
-import { statusChangeOf } from '../../lab/membership/status-change.ts';
+import { statusChangeOf } from '../../lab/designs/status-change.ts';
 import { cassandra } from './protocol.ts';
 import { cassandraConfig, type CassandraConfig } from './config.ts';
 

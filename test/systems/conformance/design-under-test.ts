@@ -1,5 +1,5 @@
 import type { Address, Design, Env, Membership, Protocol } from '../../../src/core/index.ts';
-import type { DesignEvent } from '../../../src/lab/membership/status-change.ts';
+import type { DesignEvent } from '../../../src/lab/designs/status-change.ts';
 
 /** A design and what the suite needs in addition. */
 export interface DesignUnderTest<

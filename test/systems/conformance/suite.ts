@@ -14,7 +14,7 @@ import {
   statusChangeOf,
   type DesignEvent,
   type Verdict,
-} from '../../../src/lab/membership/status-change.ts';
+} from '../../../src/lab/designs/status-change.ts';
 import { Simulation } from '../../../src/entries/sim.ts';
 import type { Restart, SimHost, SimulationOptions } from '../../../src/entries/sim.ts';
 import type { DesignUnderTest } from './design-under-test.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { runningProcesses, withLocks } from '../../../lab/audits/lock-audit.ts';
+import { runningProcesses, withLocks } from '../../../lab/designs/hearsay/audits/lock-audit.ts';
 import { convergedCluster } from '../../../lab/experiments/converged-cluster.ts';
-import { hearsayAdapter } from '../../../lab/systems/hearsay.ts';
+import { hearsayAdapter } from '../../../lab/designs/hearsay.ts';
 
 test('a free lock waits for no tick, although some requests are overtaken by a renewal', () => {
   const run = convergedCluster(hearsayAdapter, { nodes: 3, loss: 0, seed: 1 });

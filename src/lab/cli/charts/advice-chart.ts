@@ -1,7 +1,7 @@
-import type { Advice, AdviceOptions, MeasuredSettings } from '../../advice/advise.ts';
+import type { Advice, AdviceOptions, MeasuredSettings } from '../../studies/advice/advise.ts';
 import type { SimTexts } from '../text/english.ts';
 import type { Chart } from './chart.ts';
-import { knobText, type AdvisedSettings, type Knob } from '../../advice/knobs.ts';
+import { knobText, type AdvisedSettings, type Knob } from '../../studies/advice/knobs.ts';
 
 /** Detection time against traffic, with the limits and the chosen settings. */
 export function adviceChart(

@@ -1,6 +1,6 @@
-import { median, sorted } from '../../statistics.ts';
-import { SPREAD_PERCENTS } from '../../scenario/change-spread.ts';
-import type { ChangeKind } from '../../scenario/spread-tracker.ts';
+import { median, sorted } from '../../basics/statistics.ts';
+import { SPREAD_PERCENTS } from '../../measures/change-spread.ts';
+import type { ChangeKind } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { SimTexts } from '../text/english.ts';
 import { panelsBy, type Chart } from './chart.ts';

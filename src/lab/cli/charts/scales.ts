@@ -1,5 +1,5 @@
 /** Chooses between linear and logarithmic axes, so that growth looks like what it is. */
-import { mean, median, sorted } from '../../statistics.ts';
+import { mean, median, sorted } from '../../basics/statistics.ts';
 
 export type Scale = 'linear' | 'log';
 

@@ -1,7 +1,7 @@
 /** The data of a chart that compares settings: one point for each of them. */
 import { groupBy } from '../../../core/group-by.ts';
 import { bySetting } from '../../runner/experiment.ts';
-import { mean as meanOf, sorted } from '../../statistics.ts';
+import { mean as meanOf, sorted } from '../../basics/statistics.ts';
 import { dimensionsOf, summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { panelsBy, type Chart } from './chart.ts';
 import { inUnit, valueText, type Units } from './setting-units.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { ADVICE_RUNS, runSearch, searchKnob } from '../../advice/advise.ts';
-import type { Advice, AdviceOptions } from '../../advice/advise.ts';
+import { ADVICE_RUNS, runSearch, searchKnob } from '../../studies/advice/advise.ts';
+import type { Advice, AdviceOptions } from '../../studies/advice/advise.ts';
 import { detectCost } from '../../runner/run-cost.ts';
 import { adviceChart } from '../charts/advice-chart.ts';
 import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
@@ -13,10 +13,10 @@ import { adviceSummary, adviceText } from '../text/advice-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { designOption, listOption, nodesOption, seedOption, workersOption } from '../flags.ts';
-import { LOSS } from '../../runner/parameter.ts';
+import { LOSS } from '../../basics/parameter.ts';
 import { fittingRuns } from '../../pool/memory.ts';
 import { Progress } from '../progress.ts';
-import { detect, type DetectResult } from '../../membership/detect.ts';
+import { detect, type DetectResult } from '../../studies/membership/detect.ts';
 import { IS_COMPILED, openPool } from '../../pool/open-pool.ts';
 import {
   ADVISED_DESIGNS,
@@ -25,7 +25,7 @@ import {
   type AdvisedDesign,
   type AdvisedSettings,
   type Knob,
-} from '../../advice/knobs.ts';
+} from '../../studies/advice/knobs.ts';
 import { announceTime } from '../check-cost.ts';
 import type { Language } from '../../../cli/text/language.ts';
 

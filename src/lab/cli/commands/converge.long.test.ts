@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { converge } from '../../../entries/lab.ts';
-import type { ConvergeResult } from '../../membership/converge.ts';
+import type { ConvergeResult } from '../../studies/membership/converge.ts';
 import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
 
 test('converge --json prints one object, with --runs an array', async () => {

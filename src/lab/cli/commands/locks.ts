@@ -6,8 +6,8 @@ import { addOutputFlags, checkOutputFlags, printText, writeResultFiles } from '.
 import type { OutputFlags } from '../result-files.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { findingText, searchReport } from '../text/search-text.ts';
-import { LOCK_RUN_KINDS, runLockSeed } from '../../locks/lock-search.ts';
-import type { LockRun, LockRunKind } from '../../locks/lock-search.ts';
+import { LOCK_RUN_KINDS, runLockSeed } from '../../verify/locks/lock-search.ts';
+import type { LockRun, LockRunKind } from '../../verify/locks/lock-search.ts';
 import { Progress } from '../progress.ts';
 
 interface LocksFlags extends OutputFlags {

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
-import { APPLICATION } from '../../application/application-scenario.ts';
-import { runApplication } from '../../application/run-application.ts';
+import { APPLICATION } from '../../verify/application/application-scenario.ts';
+import { runApplication } from '../../verify/application/run-application.ts';
 import { FieldError } from '../../../sim/scenario/field-error.ts';
 import {
   compareReplay,

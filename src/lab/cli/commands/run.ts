@@ -1,6 +1,6 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { Option, type Command } from 'commander';
-import { hasMemberLists } from '../../scenario/spread-tracker.ts';
+import { hasMemberLists } from '../../measures/spread-tracker.ts';
 import { recordTimeline } from '../../scenario/timeline.ts';
 import {
   ownMeasureNames,
@@ -37,7 +37,7 @@ import { addOwnDesign } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
 import { wrapped } from '../text/results.ts';
 import { pick } from '../../runner/experiment.ts';
-import { SEED_MAX } from '../../runner/parameter.ts';
+import { SEED_MAX } from '../../basics/parameter.ts';
 import { seedsOf } from '../../runner/plan.ts';
 import { settingsApplier, workloadOptions } from '../own/own-settings.ts';
 import { checkMeasureNames, meansOf, roundCharts, roundSamples } from '../own/round-report.ts';

@@ -14,7 +14,7 @@ import type { SimTexts } from '../text/english.ts';
 import { faultMarks } from '../text/replay-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { causesText, timelineText } from '../text/timeline-text.ts';
-import { SEED_MAX } from '../../runner/parameter.ts';
+import { SEED_MAX } from '../../basics/parameter.ts';
 import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
 import { alignedTable, wrapped } from '../text/results.ts';
 import { checkCost } from '../check-cost.ts';

@@ -3,8 +3,8 @@ import { Command } from 'commander';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { SCENARIO_DESIGNS } from '../../../entries/lab.ts';
 import { parseScenario, runScenario } from '../../../entries/sim.ts';
-import { DESIGN_OPTIONS } from '../../systems/design-options.ts';
-import { SYSTEM_NAMES, type SystemKey } from '../../systems/system-names.ts';
+import { DESIGN_OPTIONS } from '../../designs/design-options.ts';
+import { SYSTEM_NAMES, type SystemKey } from '../../designs/system-names.ts';
 import { hearsay, registerSim, scratch } from '../../../../test/support/sim-command.ts';
 
 test('--lang zh prints an aligned Chinese table, and the same JSON', async () => {

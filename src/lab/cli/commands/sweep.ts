@@ -5,7 +5,7 @@ import { writeError, writeJson } from '../../../cli/output.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { splitList } from '../../../core/setting-text.ts';
 import { pick } from '../../runner/experiment.ts';
-import { readList } from '../../runner/parameter.ts';
+import { readList } from '../../basics/parameter.ts';
 import { seedsOf } from '../../runner/plan.ts';
 import { planSweep, type SweepParameter, type SweepPlan } from '../../sweep/sweep-plan.ts';
 import { csvRows, headOf, sweepRow, withTitles } from '../../sweep/sweep-results.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hearsay } from '../../../../test/support/sim-command.ts';
 import { widthOf } from '../../../cli/text/width.ts';
-import { burst } from '../../burst/burst.ts';
+import { burst } from '../../studies/burst/burst.ts';
 
 const run = (flags: string) => hearsay(...`sim burst --nodes 8 --workers 1 ${flags}`.split(' '));
 

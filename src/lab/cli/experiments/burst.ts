@@ -1,11 +1,11 @@
 import type { Language } from '../../../cli/text/language.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
-import type { BurstSetting } from '../../burst/burst-setting.ts';
-import type { BurstResult } from '../../burst/burst.ts';
+import type { BurstSetting } from '../../studies/burst/burst-setting.ts';
+import type { BurstResult } from '../../studies/burst/burst.ts';
 import { burst } from '../../experiments/burst.ts';
 import { bySetting, pick, type Results } from '../../runner/experiment.ts';
-import { quantile, sorted } from '../../statistics.ts';
+import { quantile, sorted } from '../../basics/statistics.ts';
 import { barRows } from '../charts/row-charts.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { sections } from '../text/settings-table.ts';

@@ -11,7 +11,7 @@ import {
 import type { Goal } from '../../own/goal.ts';
 import { sizeOf } from '../../own/topology.ts';
 import { pick, type Run } from '../../runner/experiment.ts';
-import { isOwn } from '../../systems/common-settings.ts';
+import { isOwn } from '../../runner/common-settings.ts';
 import { ownPathOf, type OwnFlags } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
 import { whereText } from '../runner/endings.ts';

@@ -1,7 +1,7 @@
 import type { ViewOf } from '../runner/view.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { detect } from '../../experiments/detect.ts';
-import { isOwn } from '../../systems/common-settings.ts';
+import { isOwn } from '../../runner/common-settings.ts';
 import { detectReasons } from '../text/reasons.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 

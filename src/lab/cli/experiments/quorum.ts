@@ -1,7 +1,7 @@
 import { quorum, QUORUM_PHASES } from '../../experiments/quorum.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { mean } from '../../statistics.ts';
+import { mean } from '../../basics/statistics.ts';
 import { BAR_SHARE, ROW_HEIGHT } from '../charts/row-charts.ts';
 
 const { before, apart } = QUORUM_PHASES;

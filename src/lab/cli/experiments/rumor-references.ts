@@ -5,7 +5,7 @@ import { writeJson } from '../../../cli/output.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
-import { compare, REFERENCES, runsFor, type Comparison } from '../../rumor/references.ts';
+import { compare, REFERENCES, runsFor, type Comparison } from '../../studies/rumor/references.ts';
 import { pick } from '../../runner/experiment.ts';
 import { barRows } from '../charts/row-charts.ts';
 import type { ResultReport } from '../html-report.ts';

@@ -1,7 +1,7 @@
 import { sync } from '../../experiments/sync.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { counted } from '../../../cli/text/quantities.ts';
-import { cheapestFrom, sweepSync } from '../../state/sync-sweep.ts';
+import { cheapestFrom, sweepSync } from '../../studies/state/sync-sweep.ts';
 
 /** With more entries, the comparison by number of differences takes minutes. */
 const SWEEP_FACTS_MAX = 20_000;

@@ -12,7 +12,7 @@ import type { Member } from '../../../membership/api/member.ts';
 import { joinCluster } from '../../../live/join-cluster.ts';
 import { Network, type NetworkModel } from '../../../core/network/network.ts';
 import type { Address, NodeId, Random } from '../../../core/index.ts';
-import { TOPIC } from '../../scenario/command-arguments.ts';
+import { TOPIC } from '../../designs/hearsay/command-arguments.ts';
 import { applyNetworkFault } from '../../../sim/faults/network-fault.ts';
 import type { CutFault, NetworkFault } from '../../../sim/faults/network-fault.ts';
 

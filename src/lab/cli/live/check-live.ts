@@ -2,7 +2,7 @@ import { NOT_TUNABLE } from '../../../cluster/options/join-cluster-options.ts';
 import { FieldError, type FieldPath } from '../../../sim/scenario/field-error.ts';
 import type { Scenario, ScenarioFault } from '../../../sim/scenario/scenario.ts';
 import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
-import { CALL_COMMANDS } from '../../audits/call-commands.ts';
+import { CALL_COMMANDS } from '../../designs/hearsay/audits/call-commands.ts';
 import { isPossible } from './live-faults.ts';
 
 /**

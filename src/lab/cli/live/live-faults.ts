@@ -8,7 +8,7 @@ import {
   largeEntryOf,
   entryOf,
   TOPIC,
-} from '../../scenario/command-arguments.ts';
+} from '../../designs/hearsay/command-arguments.ts';
 import type { LiveNetwork } from './live-network.ts';
 import type { LiveNode } from './live-node.ts';
 

@@ -1,6 +1,6 @@
 /** The end of the demo: how the simulator says that gossip scales beyond a few processes. */
 import type { Language } from '../../../cli/text/language.ts';
-import { estimateConverge } from '../../membership/converge.ts';
+import { estimateConverge } from '../../studies/membership/converge.ts';
 import { alignedTable } from '../text/results.ts';
 
 const SIZES = [10, 100, 1000, 10_000];

@@ -6,7 +6,7 @@ import type { Language } from '../../../cli/text/language.ts';
 import { padEnd, padStart } from '../../../cli/text/width.ts';
 import { demoSteps, PAUSE_MS, predictDemo, type StepName } from '../../own/demo-steps.ts';
 import { configsOf } from '../../own/own-config.ts';
-import { sorted } from '../../statistics.ts';
+import { sorted } from '../../basics/statistics.ts';
 import { seedsOf } from '../../runner/plan.ts';
 import { Progress } from '../progress.ts';
 import { wrapped } from '../text/results.ts';
@@ -15,7 +15,7 @@ import { ownDesign } from './loaded-design.ts';
 import { OWN_TEXTS } from './own-texts.ts';
 import { NODES_MAX } from '../../../cli/commands/demo.ts';
 import { sizeOf } from '../../own/topology.ts';
-import { refuse } from '../../runner/parameter.ts';
+import { refuse } from '../../basics/parameter.ts';
 
 interface DemoFlags {
   readonly design: string;

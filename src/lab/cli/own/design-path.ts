@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isExample } from '../../own/examples.ts';
-import { systemKey } from '../../systems/system-names.ts';
+import { systemKey } from '../../designs/system-names.ts';
 
 /** True if a value of `--design` names a file or an example. No built-in has a dot or a slash. */
 export function isDesignPath(design: string): boolean {

@@ -11,7 +11,7 @@ import { EXAMPLES_ADVICE, isExample } from '../../own/examples.ts';
 import { splitTopologies } from '../flags.ts';
 import { fileOf, isDesignPath } from './design-path.ts';
 import { OWN_TEXTS } from './own-texts.ts';
-import { systemKey } from '../../systems/system-names.ts';
+import { systemKey } from '../../designs/system-names.ts';
 import type { Topology } from '../../../sim/scenario/topology.ts';
 
 export interface OwnFlags {

@@ -8,9 +8,9 @@ import { parseEdges } from '../../own/edge-list.ts';
 import type { OwnDesign } from '../../own/own-design.ts';
 import { plainTimeline, RATE, ROUNDS, withOwnSettings } from '../../own/own-scenarios.ts';
 import { sizeOf } from '../../own/topology.ts';
-import { readOption, refuse } from '../../runner/parameter.ts';
+import { readOption, refuse } from '../../basics/parameter.ts';
 import { withSettings } from '../../sweep/sweep-plan.ts';
-import { optionNames } from '../../systems/common-settings.ts';
+import { optionNames } from '../../runner/common-settings.ts';
 import { listOption } from '../flags.ts';
 
 export const OWN_SETTINGS = ['topology', 'rounds', 'rate'];

@@ -1,9 +1,9 @@
 /** Shows the results of a file's `measure` round by round. */
 import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
-import { refuse } from '../../runner/parameter.ts';
+import { refuse } from '../../basics/parameter.ts';
 import { ownMeasureNames, type MeasuredRun } from '../../scenario/measure-scenario.ts';
-import { mean } from '../../statistics.ts';
+import { mean } from '../../basics/statistics.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 import { lineChart } from '../charts/setting-charts.ts';

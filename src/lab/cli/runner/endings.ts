@@ -2,7 +2,7 @@
 import type { Language } from '../../../cli/text/language.ts';
 import { chineseUnits, counted, durationText } from '../../../cli/text/quantities.ts';
 import { pick, type Ending, type Run } from '../../runner/experiment.ts';
-import { sorted } from '../../statistics.ts';
+import { sorted } from '../../basics/statistics.ts';
 import { spanText } from '../text/results.ts';
 import { flagsText } from '../text/settings-table.ts';
 import type { Shown } from './shown.ts';

@@ -1,9 +1,9 @@
 /** The results of an experiment with the names that people see, for its table and its charts. */
 import type { Language } from '../../../cli/text/language.ts';
 import type { Row } from '../../../core/table.ts';
-import type { Prediction } from '../../rumor/theory.ts';
+import type { Prediction } from '../../studies/rumor/theory.ts';
 import { bySetting, pick, type Results } from '../../runner/experiment.ts';
-import { median, sorted } from '../../statistics.ts';
+import { median, sorted } from '../../basics/statistics.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import { MODEL_KEY, slopeKey, theoryKey } from '../charts/setting-points.ts';
 import type { SimTexts } from '../text/english.ts';

@@ -1,9 +1,14 @@
-import type { Advice, AdviceOptions } from '../../advice/advise.ts';
+import type { Advice, AdviceOptions } from '../../studies/advice/advise.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable, numberText, wrapped } from './results.ts';
-import { knobText, RTTS_SAFE, type AdvisedSettings, type Knob } from '../../advice/knobs.ts';
-import { systemTitle } from '../../systems/system-names.ts';
+import {
+  knobText,
+  RTTS_SAFE,
+  type AdvisedSettings,
+  type Knob,
+} from '../../studies/advice/knobs.ts';
+import { systemTitle } from '../../designs/system-names.ts';
 
 /** Settings to paste, what they lead to, and the settings around them. */
 export function adviceText(

@@ -1,7 +1,7 @@
 import type { ProbePath } from '../../../membership/contract/events.ts';
 import { chineseDuration, percentText } from '../../../cli/text/quantities.ts';
 import type { Formula } from '../../scenario/theory.ts';
-import { systemTitle } from '../../systems/system-names.ts';
+import { systemTitle } from '../../designs/system-names.ts';
 import { chineseComparison } from './chinese-comparison.ts';
 import { chineseFaults } from './chinese-faults.ts';
 import { chineseFinding } from './finding-texts.ts';

@@ -1,10 +1,10 @@
 import { probeText } from '../../../cluster/events/log-event.ts';
 import type { ProbePath } from '../../../membership/contract/events.ts';
-import type { ChangeKind } from '../../scenario/spread-tracker.ts';
+import type { ChangeKind } from '../../measures/spread-tracker.ts';
 import type { Formula } from '../../scenario/theory.ts';
 import type { Opinion } from '../../scenario/timeline.ts';
 import { counted, durationText, percentText } from '../../../cli/text/quantities.ts';
-import { systemTitle } from '../../systems/system-names.ts';
+import { systemTitle } from '../../designs/system-names.ts';
 import { englishComparison } from './english-comparison.ts';
 import { englishFaults } from './english-faults.ts';
 import { englishFinding } from './finding-texts.ts';

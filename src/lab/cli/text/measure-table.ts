@@ -1,4 +1,4 @@
-import { confidenceOf, mean, median, quantile, sorted } from '../../statistics.ts';
+import { confidenceOf, mean, median, quantile, sorted } from '../../basics/statistics.ts';
 import type { Expectation } from '../../scenario/theory.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SimTexts } from './english.ts';

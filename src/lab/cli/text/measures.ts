@@ -1,4 +1,4 @@
-import { KNOWN_PERCENTS } from '../../scenario/change-spread.ts';
+import { KNOWN_PERCENTS } from '../../measures/change-spread.ts';
 import type { SimTexts } from './english.ts';
 import { printable } from '../../../core/printable.ts';
 import { ANY_SCALE } from '../../runner/experiment.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { detect } from '../../membership/detect.ts';
+import { detect } from '../../studies/membership/detect.ts';
 import { measureScenario } from '../../scenario/measure-scenario.ts';
 import { scenarioIn } from '../scenario-file.ts';
 import { english } from './english.ts';

@@ -1,6 +1,6 @@
 import type { Replay, ReplayResult } from '../../../sim/scenario/replay.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import { APPLICATION } from '../../application/application-scenario.ts';
+import { APPLICATION } from '../../verify/application/application-scenario.ts';
 import { english, type SimTexts } from './english.ts';
 import { faultText } from './fault-text.ts';
 import type { Language } from '../../../cli/text/language.ts';

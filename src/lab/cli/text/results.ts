@@ -2,7 +2,7 @@ import { textTable, type Row } from '../../../core/table.ts';
 import { widthOf, wrap } from '../../../cli/text/width.ts';
 import type { SimTexts } from './english.ts';
 import { ANY_SCALE } from '../../runner/experiment.ts';
-import { sorted } from '../../statistics.ts';
+import { sorted } from '../../basics/statistics.ts';
 
 /** A table with aligned columns, also with Chinese text. `titles` renames columns. */
 export function alignedTable(

@@ -1,7 +1,7 @@
 import { mainMeasure } from '../../sweep/sweep-summary.ts';
-import { median, sorted } from '../../statistics.ts';
-import { SPREAD_PERCENTS } from '../../scenario/change-spread.ts';
-import type { ChangeKind } from '../../scenario/spread-tracker.ts';
+import { median, sorted } from '../../basics/statistics.ts';
+import { SPREAD_PERCENTS } from '../../measures/change-spread.ts';
+import type { ChangeKind } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';

@@ -1,5 +1,5 @@
 import { expectedMeasures, isUnexpected } from '../../scenario/theory.ts';
-import { mean, median, sorted } from '../../statistics.ts';
+import { mean, median, sorted } from '../../basics/statistics.ts';
 import {
   ownMeasureNames,
   type MeasuredRun,
@@ -17,7 +17,7 @@ import { alignedTable, numberText, runLabel, wrapped } from './results.ts';
 import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { printable } from '../../../core/printable.ts';
-import { happenedFaults } from '../../scenario/lasting-faults.ts';
+import { happenedFaults } from '../../measures/lasting-faults.ts';
 import { roundsText } from '../own/round-report.ts';
 
 const VIOLATIONS_SHOWN = 5;

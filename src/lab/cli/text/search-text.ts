@@ -1,4 +1,4 @@
-import { EXCEPTION } from '../../search/search.ts';
+import { EXCEPTION } from '../../verify/search/search.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import type { ResultReport } from '../html-report.ts';
 import { SIM_TEXTS } from './texts.ts';
@@ -6,7 +6,7 @@ import { barRows } from '../charts/row-charts.ts';
 import type { Row } from '../../../core/table.ts';
 import type { RowValue } from '../charts/row-charts.ts';
 import { alignedTable } from './results.ts';
-import type { Shrunk } from '../../search/shrink.ts';
+import type { Shrunk } from '../../verify/search/shrink.ts';
 import { scenarioText } from './replay-text.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 

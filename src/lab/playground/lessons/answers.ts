@@ -3,7 +3,7 @@ import { log2, UsageError } from '../../../core/index.ts';
 import { sizeFactor } from '../../../membership/contract/sync-interval.ts';
 import { PRESETS } from '../../../membership/contract/config.ts';
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
-import { mean } from '../../statistics.ts';
+import { mean } from '../../basics/statistics.ts';
 import { count } from '../answer-text.ts';
 import { RUMOR_ROUNDS } from '../settings.ts';
 import { COST_SIZES, EXPERIMENTS, RUNS, SIZES } from './experiments.ts';

@@ -1,6 +1,6 @@
 /** The measurement behind the answer of each step. The shown run is one of its runs. */
 import { RUMOR_MODES } from '../../../systems/rumor/config.ts';
-import { converge } from '../../membership/converge.ts';
+import { converge } from '../../studies/membership/converge.ts';
 import { measureScenario } from '../../scenario/measure-scenario.ts';
 import { pushSum } from '../../experiments/push-sum.ts';
 import { PLAYGROUND_DESIGNS } from '../designs.ts';

@@ -3,9 +3,9 @@ import type { ObservedRun } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario, ScenarioFault, ScenarioNode } from '../../../sim/scenario/scenario.ts';
 import { addressOf } from '../../../sim/simulation.ts';
 import { keySlot } from '../../../systems/redis-cluster/slots.ts';
-import { drawPeers } from '../../membership/draw-peers.ts';
-import type { heartbeatAdapter } from '../../systems/heartbeat.ts';
-import { redisRole } from '../../systems/redis-role.ts';
+import { drawPeers } from '../../designs/draw-peers.ts';
+import type { heartbeatAdapter } from '../../designs/heartbeat.ts';
+import { redisRole } from '../../designs/redis-role.ts';
 import { isCrash, type Click } from '../clicks.ts';
 import { sceneIn, type PlaygroundSettings, type SceneName } from '../settings.ts';
 

@@ -1,0 +1,135 @@
+import { milliseconds, quantile } from '../basics/statistics.ts';
+
+/** Percentages of live nodes that know of a change. 0 means the first node. */
+export const SPREAD_PERCENTS: readonly number[] = [
+  ...Array.from({ length: 20 }, (_, i) => 5 * i),
+  99,
+  100,
+];
+
+/** The shares that have a measure of their own, such as `crashKnown90Ms`. */
+export const KNOWN_PERCENTS: readonly number[] = [50, 90, 99, 100];
+
+/** How soon live nodes learned of each change of one kind, in ms after the change. */
+export interface SpreadTimes {
+  /**
+   * Time for the slowest change to reach each of `SPREAD_PERCENTS`; null if a change never reached
+   * that many nodes.
+   */
+  readonly slowestMs: readonly (number | null)[];
+  /** Quantiles of all nodes' times, at `SPREAD_PERCENTS`; null if those nodes never found out. */
+  readonly quantilesMs: readonly (number | null)[];
+}
+
+/** Measures how fast the live nodes learn of one change, such as a crash or a published event. */
+export class ChangeSpread {
+  /** Milliseconds after the change for each of `SPREAD_PERCENTS` that was reached so far. */
+  readonly timesMs: number[] = [];
+  /** True if a later change has replaced this one, or no node is left that could know of it. */
+  isOver = false;
+  /** Milliseconds after a crash at which the first node suspected or removed the member. */
+  detectedMs: number | undefined;
+  readonly #atMs: number;
+  /**
+   * Time at which each node learned of it, by index. Infinite: it does not know. NaN: it need not
+   * know.
+   */
+  readonly #informedMs: Float64Array;
+  #viewers = 0;
+  #informed = 0;
+
+  /** @param viewers the nodes that must learn of it, and if each knows already */
+  constructor(atMs: number, viewers: ReadonlyMap<number, boolean>) {
+    this.#atMs = atMs;
+    const last = [...viewers.keys()].reduce((a, b) => Math.max(a, b), -1);
+    this.#informedMs = new Float64Array(last + 1).fill(Number.NaN);
+    for (const [viewer, isInformed] of viewers) {
+      this.#informedMs[viewer] = isInformed ? atMs : Infinity;
+      this.#viewers++;
+      if (isInformed) this.#informed++;
+    }
+    this.#measure(atMs);
+  }
+
+  get isComplete(): boolean {
+    return this.timesMs.length === SPREAD_PERCENTS.length;
+  }
+
+  /** The time of each live node; infinite if it does not know. */
+  get nodeTimesMs(): Float64Array {
+    const last = this.isOver ? Number.MAX_VALUE : Infinity;
+    return this.#informedMs.filter((atMs) => atMs <= last).map((atMs) => atMs - this.#atMs);
+  }
+
+  setDetected(nowMs: number): void {
+    this.detectedMs ??= milliseconds(nowMs - this.#atMs);
+  }
+
+  /** Records that a node knows of the change, or that it no longer does. */
+  setInformed(viewer: number, isInformed: boolean, nowMs: number): void {
+    const before = this.#informedMs[viewer] ?? Number.NaN;
+    if (Number.isNaN(before) || before < Infinity === isInformed) return;
+    this.#informedMs[viewer] = isInformed ? nowMs : Infinity;
+    this.#informed += isInformed ? 1 : -1;
+    this.#measure(nowMs);
+  }
+
+  /** Removes a node that has ended. */
+  removeViewer(viewer: number, nowMs: number): void {
+    const before = this.#informedMs[viewer] ?? Number.NaN;
+    if (Number.isNaN(before)) return;
+    this.#informedMs[viewer] = Number.NaN;
+    this.#viewers--;
+    if (before < Infinity) this.#informed--;
+    this.#measure(nowMs);
+  }
+
+  #measure(nowMs: number): void {
+    if (this.#viewers === 0) this.isOver = true;
+    if (this.isOver) return;
+    while (!this.isComplete) {
+      const needed = Math.max(100, SPREAD_PERCENTS[this.timesMs.length]! * this.#viewers);
+      if (100 * this.#informed < needed) return;
+      this.timesMs.push(milliseconds(nowMs - this.#atMs));
+    }
+  }
+}
+
+/**
+ * Combines the changes of one kind. A change that was replaced before half of the nodes knew of it
+ * does not count. Undefined: there is no other.
+ */
+export function spreadTimes(spreads: readonly ChangeSpread[]): SpreadTimes | undefined {
+  const half = SPREAD_PERCENTS.indexOf(50);
+  const counted = spreads.filter(({ isOver, timesMs }) => !isOver || timesMs.length > half);
+  if (counted.length === 0) return undefined;
+  const nodeTimes = joined(counted.map(({ nodeTimesMs }) => nodeTimesMs)).sort();
+  return {
+    slowestMs: SPREAD_PERCENTS.map((_, i) => finite(slowest(counted, i))),
+    quantilesMs: SPREAD_PERCENTS.map((percent) =>
+      finite(milliseconds(quantile(nodeTimes, percent / 100))),
+    ),
+  };
+}
+
+function joined(parts: readonly Float64Array[]): Float64Array {
+  const all = new Float64Array(parts.reduce((length, part) => length + part.length, 0));
+  let end = 0;
+  for (const part of parts) {
+    all.set(part, end);
+    end += part.length;
+  }
+  return all;
+}
+
+/** The longest time for a share of the nodes; infinite if a change did not reach it. */
+function slowest(spreads: readonly ChangeSpread[], share: number): number {
+  return spreads
+    .filter(({ isOver, timesMs }) => !isOver || timesMs.length > share)
+    .map(({ timesMs }) => timesMs[share] ?? Infinity)
+    .reduce((a, b) => Math.max(a, b), -Infinity);
+}
+
+export function finite(value: number): number | null {
+  return Number.isFinite(value) ? value : null;
+}

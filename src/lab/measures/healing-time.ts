@@ -1,0 +1,80 @@
+import { episodesOf, inForce } from '../../sim/scenario/episodes.ts';
+import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
+import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
+import { milliseconds } from '../basics/statistics.ts';
+import { happenedFaults } from './lasting-faults.ts';
+
+/** Precision of the measured times. */
+const CHECK_MS = 10;
+
+/** Measures the time from the end of each cut until all live nodes list each other as alive. */
+export class HealingTime {
+  readonly #run: ObservedRun;
+  #healedAtMs: number | undefined;
+  /** Longest time, if any partition has healed. */
+  #longestMs: number | undefined;
+
+  constructor(run: ObservedRun, scenario: Scenario) {
+    this.#run = run;
+    const cuts = episodesOf(happenedFaults(scenario), 'cut', 'udp-cut');
+    const nodes = nodesOf(scenario).length;
+    const splits = cuts.filter(({ start, toMs }) => toMs < Infinity && splitsCluster(start, nodes));
+    for (const { fromMs, start, toMs } of cuts) {
+      if (splitsCluster(start, nodes)) run.at(fromMs, () => (this.#healedAtMs = undefined));
+      // The merge can't begin before the last split heals.
+      if (toMs < Infinity && inForce(splits, toMs).length === 0) run.at(toMs, () => this.#start());
+    }
+  }
+
+  /** Null: not within the run. Undefined: no partition ended, or the next came too early. */
+  get longestMs(): number | null | undefined {
+    return this.#healedAtMs === undefined ? this.#longestMs : null;
+  }
+
+  #start(): void {
+    if (this.#healedAtMs !== undefined) return;
+    const { elapsedMs } = this.#run;
+    this.#healedAtMs = elapsedMs;
+    this.#check(elapsedMs);
+  }
+
+  #check(healedAtMs: number): void {
+    if (this.#healedAtMs !== healedAtMs) return;
+    const { elapsedMs } = this.#run;
+    if (isAgreed(this.#run)) {
+      this.#longestMs = Math.max(this.#longestMs ?? 0, milliseconds(elapsedMs - healedAtMs));
+      this.#healedAtMs = undefined;
+    } else {
+      this.#run.at(elapsedMs + CHECK_MS, () => this.#check(healedAtMs));
+    }
+  }
+}
+
+/** False for a cut that gossip can route around. */
+function splitsCluster(cut: ScenarioFault, nodes: number): boolean {
+  if (cut.type === 'one-way-cut') return new Set([...cut.from, ...cut.to]).size === nodes;
+  // Isolating even one node takes this many pairs.
+  return cut.type === 'pair-cut' ? cut.pairs.length >= nodes - 1 : cut.type === 'partition';
+}
+
+/** True if the lists of all running nodes are equal and contain exactly these nodes. */
+function isAgreed({ hosts }: ObservedRun): boolean {
+  const running = hosts.filter(({ isUp }) => isUp);
+  const [first, ...others] = running;
+  if (first === undefined) return true;
+  const checksum = first.protocol.checksum();
+  if (others.some(({ protocol }) => protocol.checksum() !== checksum)) return false;
+  // A checksum doesn't tell suspects from alive members.
+  return running.every((viewer) => listsAsAlive(viewer, running));
+}
+
+function listsAsAlive({ protocol }: ObservedHost, running: readonly ObservedHost[]): boolean {
+  const live = new Set(running.map(({ self }) => self));
+  for (const { peer, status } of protocol.members()) {
+    if (status !== 'alive') {
+      if (live.has(peer)) return false;
+    } else if (!live.delete(peer)) return false;
+  }
+  return live.size === 0;
+}

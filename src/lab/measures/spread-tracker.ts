@@ -1,0 +1,211 @@
+import type { Peer } from '../../core/index.ts';
+import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
+import type { StatusChange } from '../designs/status-change.ts';
+import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
+import { mean } from '../basics/statistics.ts';
+
+/** `start`: nodes at the start of the run. `join`: later ones, and restarts. */
+export const CHANGE_KINDS = [
+  'start',
+  'join',
+  'crash',
+  'leave',
+  'event',
+  'state',
+  'map',
+  'tags',
+  'evict',
+  'query',
+  'slots',
+  'failover',
+  'value',
+] as const;
+export type ChangeKind = (typeof CHANGE_KINDS)[number];
+export type ChangeTimes = Readonly<Partial<Record<ChangeKind, SpreadTimes>>>;
+
+/** The latest start or end of a node. */
+interface MemberSpread {
+  readonly spread: ChangeSpread;
+  readonly instance: Peer;
+  readonly isEnd: boolean;
+}
+
+/** Follows every start, end and event of a scenario until all live nodes know of it. */
+export class SpreadTracker {
+  readonly #run: ObservedRun;
+  readonly #spreads = new Map<ChangeKind, ChangeSpread[]>();
+  readonly #members = new Map<number, MemberSpread>();
+  readonly #news = new Map<string, ChangeSpread>();
+  readonly #hasMembers: boolean;
+  /** Nodes that run and do not leave. */
+  readonly #live = new Set<number>();
+
+  constructor(run: ObservedRun, scenario: Scenario, hasMembers = hasMemberLists(scenario)) {
+    const { nodes, faults, start } = scenario;
+    this.#run = run;
+    this.#hasMembers = hasMembers;
+    const startsMs = typeof nodes === 'number' ? [] : nodes.map(({ atMs = 0 }) => atMs);
+    const initial = run.hosts.filter(({ index }) => (startsMs[index] ?? 0) === 0);
+    for (const { index } of initial) this.#live.add(index);
+    run.at(0, () => {
+      if (start !== 'converged') for (const host of initial) this.#followMember('start', host);
+    });
+    for (const host of run.hosts) {
+      const atMs = startsMs[host.index] ?? 0;
+      if (atMs > 0) run.at(atMs, () => this.#handleStart(host));
+    }
+    const hosts = new Map(run.hosts.map((host) => [host.name, host]));
+    for (const fault of faults) {
+      const host = 'node' in fault ? hosts.get(fault.node ?? '') : undefined;
+      if (host !== undefined) run.at(fault.atMs, () => this.#handleFault(fault, host));
+    }
+  }
+
+  /** Handles a new status of `node` in the list of `viewer`. */
+  handleStatus(viewer: number, { peer, verdict }: StatusChange, node: number): void {
+    const member = this.#members.get(node);
+    if (member?.instance !== peer || member.spread.isComplete) return;
+    const isEnded = verdict === 'dead' || verdict === 'left';
+    if (member.isEnd && verdict !== 'alive') member.spread.setDetected(this.#run.elapsedMs);
+    member.spread.setInformed(viewer, isEnded === member.isEnd, this.#run.elapsedMs);
+  }
+
+  /** Handles an event, a query or an eviction. The first node that emits it is its author. */
+  handleNews(kind: ChangeKind, viewer: number, id: string | number): void {
+    const key = `${kind} ${id}`;
+    const known = this.#news.get(key);
+    if (known === undefined) this.#news.set(key, this.follow(kind, viewer));
+    else known.setInformed(viewer, true, this.#run.elapsedMs);
+  }
+
+  /** An evicted node stops, so it need not learn of anything. */
+  handleEviction(viewer: number, instance: Peer): void {
+    const evicted = this.#run.hosts.find(({ self }) => self === instance);
+    if (evicted !== undefined) this.#removeViewer(evicted.index);
+    this.handleNews('evict', viewer, instance);
+  }
+
+  /** Leaves changes of these kinds out of the results. */
+  discard(...kinds: readonly ChangeKind[]): void {
+    for (const kind of kinds) this.#spreads.delete(kind);
+  }
+
+  /** How the changes of each kind spread. A kind is missing if no node could know of one. */
+  get times(): ChangeTimes {
+    const entries = CHANGE_KINDS.flatMap((kind) => {
+      const times = spreadTimes(this.#spreads.get(kind) ?? []);
+      return times === undefined ? [] : [[kind, times] as const];
+    });
+    return Object.fromEntries(entries);
+  }
+
+  /** Mean percentage of the nodes that a change never reached. Its author is one of the nodes. */
+  missedPercent(kind: ChangeKind): number | undefined {
+    const percents = (this.#spreads.get(kind) ?? [])
+      .filter(({ isOver }) => !isOver)
+      .map(
+        ({ nodeTimesMs: ms }) =>
+          (100 * ms.filter((one) => one === Infinity).length) / (ms.length + 1),
+      );
+    return percents.length === 0 ? undefined : mean(percents);
+  }
+
+  /** Time until this percentage of the nodes knew of each change; infinite if they did not. */
+  timesOf(kind: ChangeKind, percent: number): readonly number[] {
+    const spreads = this.#spreads.get(kind) ?? [];
+    return spreads.map(({ timesMs }) => timesMs[SPREAD_PERCENTS.indexOf(percent)] ?? Infinity);
+  }
+
+  /**
+   * Time until the first node suspected or removed a crashed member, for the slowest such crash.
+   * Null: not within the run. Undefined: no crash could be detected.
+   */
+  get detectedMs(): number | null | undefined {
+    const crashes = this.#spreads.get('crash') ?? [];
+    const times = crashes
+      .filter(({ isOver, detectedMs }) => !isOver || detectedMs !== undefined)
+      .map(({ detectedMs = Infinity }) => detectedMs);
+    const slowestMs = times.reduce((a, b) => Math.max(a, b), -Infinity);
+    if (slowestMs === -Infinity) return undefined;
+    return slowestMs === Infinity ? null : slowestMs;
+  }
+
+  #handleFault(fault: ScenarioFault, host: ObservedHost): void {
+    const { type } = fault;
+    if (type === 'restart') this.#handleStart(host);
+    if (type === 'crash' || type === 'power-off') this.#handleEnd('crash', host);
+    if (type === 'command' && fault.command === 'leave') this.#handleEnd('leave', host);
+    if (type === 'command' && fault.command === 'join' && this.#live.has(host.index))
+      this.#followMember('join', host);
+  }
+
+  #handleStart(host: ObservedHost): void {
+    this.#removeViewer(host.index);
+    this.#live.add(host.index);
+    this.#followMember('join', host);
+  }
+
+  #handleEnd(kind: ChangeKind, host: ObservedHost): void {
+    if (this.#removeViewer(host.index)) this.#followMember(kind, host);
+  }
+
+  /** Returns false if the node has ended before. */
+  #removeViewer(node: number): boolean {
+    if (!this.#live.delete(node)) return false;
+    for (const spreads of this.#spreads.values()) {
+      for (const spread of spreads) {
+        if (!spread.isComplete) spread.removeViewer(node, this.#run.elapsedMs);
+      }
+    }
+    return true;
+  }
+
+  #followMember(kind: ChangeKind, host: ObservedHost): void {
+    if (!this.#hasMembers) return;
+    const before = this.#members.get(host.index);
+    if (before !== undefined) before.spread.isOver = true;
+    const isEnd = kind === 'crash' || kind === 'leave';
+    // Nobody can learn of the end of a node that nobody lists.
+    if (isEnd && !this.#isKnown(host)) return;
+    const spread = this.follow(kind, host.index, (viewer) => isEnd !== isListed(viewer, host));
+    this.#members.set(host.index, { spread, instance: host.self, isEnd });
+  }
+
+  #isKnown(host: ObservedHost): boolean {
+    const lists = (viewer: ObservedHost): boolean =>
+      viewer !== host && viewer.isUp && isListed(viewer, host);
+    return this.#run.hosts.some(lists);
+  }
+
+  /** Starts to measure a change at `node`, of which the other live nodes must learn. */
+  follow(
+    kind: ChangeKind,
+    node: number,
+    isInformed: (viewer: ObservedHost) => boolean = () => false,
+    atMs = this.#run.elapsedMs,
+  ): ChangeSpread {
+    const { hosts } = this.#run;
+    // Some may have ended at the same time.
+    const others = [...this.#live].filter((viewer) => viewer !== node && hosts[viewer]!.isUp);
+    const viewers = others.map((viewer) => [viewer, isInformed(hosts[viewer]!)] as const);
+    const spread = new ChangeSpread(atMs, new Map(viewers));
+    const spreads = this.#spreads.get(kind) ?? [];
+    this.#spreads.set(kind, spreads);
+    spreads.push(spread);
+    return spread;
+  }
+}
+
+/** False for the `rumor` design, which only spreads a single update. */
+export function hasMemberLists({ design }: Scenario): boolean {
+  return design !== 'rumor';
+}
+
+/** True if a node lists the instance of another as alive or suspect. */
+function isListed(viewer: ObservedHost, { self }: ObservedHost): boolean {
+  for (const { peer, status } of viewer.protocol.members()) {
+    if (peer === self) return status === 'alive' || status === 'suspect';
+  }
+  return false;
+}
