@@ -56,6 +56,22 @@ const MEMBERSHIP_LAYERS: readonly (readonly string[])[] = [
   ['.', 'api'],
 ];
 
+/** The folders of `src/lab`, by the same rule. Studies and the search for bugs stay apart. */
+const LAB_LAYERS: readonly (readonly string[])[] = [
+  ['basics'],
+  ['designs'],
+  ['measures'],
+  ['verify', 'studies'],
+  ['own'],
+  ['scenario'],
+  ['runner'],
+  ['sweep'],
+  ['experiments'],
+  ['playground'],
+  ['pool'],
+  ['api', 'cli'],
+];
+
 /** A file belongs to the first part that matches, or else to its top folder. */
 const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
   [/^features\/(?!(kit|channel)\/)/, 'features/*'],
@@ -157,7 +173,9 @@ function objection(path: string, from: string, imported: Import): string | undef
   }
   const [own, other] = [path, target].map((file) => file.split('/')[2]);
   if (to === 'features/*' && from === to && own !== other) return `${own} may not import ${other}`;
-  return membershipObjection(path, target) ?? cliObjection(path, target);
+  return (
+    membershipObjection(path, target) ?? labObjection(path, target) ?? cliObjection(path, target)
+  );
 }
 
 function membershipObjection(path: string, target: string): string | undefined {
@@ -172,9 +190,19 @@ function membershipObjection(path: string, target: string): string | undefined {
       ? 'a feature may not import the member list or swim/'
       : undefined;
   }
-  const layerOf = (folder: string) => MEMBERSHIP_LAYERS.findIndex((row) => row.includes(folder));
-  const isLower = layerOf(to) >= 0 && layerOf(to) < layerOf(from);
-  return isLower ? undefined : `membership/${from} may not import membership/${to}`;
+  if (isBelow(MEMBERSHIP_LAYERS, to, from)) return undefined;
+  return `membership/${from} may not import membership/${to}`;
+}
+
+function labObjection(path: string, target: string): string | undefined {
+  const [from, to] = [path, target].map((file) => /^src\/lab\/([^/]+)\//.exec(file)?.[1]);
+  if (from === undefined || to === undefined || from === to) return undefined;
+  return isBelow(LAB_LAYERS, to, from) ? undefined : `lab/${from} may not import lab/${to}`;
+}
+
+function isBelow(layers: readonly (readonly string[])[], lower: string, upper: string): boolean {
+  const layerOf = (folder: string) => layers.findIndex((row) => row.includes(folder));
+  return layerOf(lower) >= 0 && layerOf(lower) < layerOf(upper);
 }
 
 /** Texts do not depend on commands, and commands do not depend on each other. */
