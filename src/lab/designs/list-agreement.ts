@@ -14,6 +14,7 @@ export function listAgreement(lists: ListSummaries): (nodes: readonly number[]) 
   let at = 0;
   return (nodes) => {
     const { length } = nodes;
+    if (length === 0) return true;
     const checksum = lists.checksum(nodes[0]!);
     for (let left = length; left > 0; left--, at++) {
       const node = nodes[(at %= length)]!;

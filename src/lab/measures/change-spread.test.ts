@@ -59,3 +59,12 @@ test('the quantiles are those of the nodes of all changes', () => {
   const at = (percent: number) => quantilesMs[SPREAD_PERCENTS.indexOf(percent)];
   expect([0, 25, 50, 75, 100].map(at)).toEqual([10, 10, 30, 30, null]);
 });
+
+test('a revival after all nodes knew of the crash postpones the time for all', () => {
+  const spread = crashSeenBy(2);
+  for (const node of [0, 1]) spread.setInformed(node, true, 110);
+  spread.setInformed(1, false, 120);
+  expect([spread.allKnowMs, spread.uninformed]).toEqual([null, 1]);
+  spread.setInformed(1, true, 150);
+  expect(slowest(spread)).toEqual([10, 10, 10, 50]);
+});

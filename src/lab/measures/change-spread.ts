@@ -55,6 +55,17 @@ export class ChangeSpread {
     return this.timesMs.length === SPREAD_PERCENTS.length;
   }
 
+  /** Milliseconds after the change since which all nodes know of it; null while one doesn't. */
+  get allKnowMs(): number | null {
+    return this.isComplete ? this.timesMs.at(-1)! : null;
+  }
+
+  /** One of the nodes that don't know of the change. */
+  get uninformed(): number | undefined {
+    const viewer = this.#informedMs.indexOf(Infinity);
+    return viewer === -1 ? undefined : viewer;
+  }
+
   /** The time of each live node; infinite if it does not know. */
   get nodeTimesMs(): Float64Array {
     const last = this.isOver ? Number.MAX_VALUE : Infinity;
@@ -65,12 +76,13 @@ export class ChangeSpread {
     this.detectedMs ??= milliseconds(nowMs - this.#atMs);
   }
 
-  /** Records that a node knows of the change, or that it no longer does. */
+  /** A node that revives a crashed member no longer knows, even if all nodes once did. */
   setInformed(viewer: number, isInformed: boolean, nowMs: number): void {
     const before = this.#informedMs[viewer] ?? Number.NaN;
     if (Number.isNaN(before) || before < Infinity === isInformed) return;
     this.#informedMs[viewer] = isInformed ? nowMs : Infinity;
     this.#informed += isInformed ? 1 : -1;
+    if (this.isComplete) this.timesMs.pop();
     this.#measure(nowMs);
   }
 

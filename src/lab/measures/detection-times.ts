@@ -1,6 +1,7 @@
 import { milliseconds } from '../basics/statistics.ts';
 import type { Verdict } from '../designs/status-change.ts';
 import type { Trial } from '../designs/trial.ts';
+import { ChangeSpread } from './change-spread.ts';
 
 type Source = Pick<Trial, 'elapsedMs' | 'nameOf' | 'watch'>;
 
@@ -13,13 +14,12 @@ type Source = Pick<Trial, 'elapsedMs' | 'nameOf' | 'watch'>;
 export class DetectionTimes {
   readonly #trial: Source;
   readonly #viewers: ReadonlySet<number>;
-  readonly #viewersOfDeath = new Set<number>();
-  /** Those that have listed it as dead since before the stop. */
+  /** Those that list it as dead before the stop. */
   readonly #earlyViewers = new Set<number>();
-  #stoppedMs: number | undefined;
+  #spread: ChangeSpread | undefined;
+  #stoppedMs = 0;
   #firstDeadMs: number | null = null;
   firstSuspectedMs: number | null = null;
-  allDeadMs: number | null = null;
 
   /** Must be created before the trial runs. Only `viewers` count for `allDeadMs`. */
   constructor(trial: Source, node: number, viewers: ReadonlySet<number>) {
@@ -42,25 +42,27 @@ export class DetectionTimes {
     return this.allDeadMs === 0 ? 0 : this.#firstDeadMs;
   }
 
+  get allDeadMs(): number | null {
+    return this.#spread?.allKnowMs ?? null;
+  }
+
   /** Starts the clock. */
   handleStop(): void {
     this.#stoppedMs = this.#trial.elapsedMs;
-    for (const viewer of this.#viewersOfDeath) this.#earlyViewers.add(viewer);
-    if (this.#viewersOfDeath.size === this.#viewers.size) this.allDeadMs = 0;
+    const viewers = [...this.#viewers].map((one) => [one, this.#earlyViewers.has(one)] as const);
+    this.#spread = new ChangeSpread(this.#stoppedMs, new Map(viewers));
   }
 
   #handleStatusChange(viewer: number, verdict: Verdict): void {
-    if (verdict !== 'dead') {
-      this.#viewersOfDeath.delete(viewer);
-      if (this.#earlyViewers.delete(viewer)) this.allDeadMs = null;
-    } else if (this.#viewers.has(viewer)) {
-      this.#viewersOfDeath.add(viewer);
+    if (this.#spread === undefined) {
+      if (verdict === 'dead') this.#earlyViewers.add(viewer);
+      else this.#earlyViewers.delete(viewer);
+      return;
     }
-    if (this.#stoppedMs === undefined) return;
     const ms = milliseconds(this.#trial.elapsedMs - this.#stoppedMs);
     if (verdict === 'suspect') this.firstSuspectedMs ??= ms;
     if (verdict === 'dead') this.#firstDeadMs ??= ms;
-    if (this.#viewersOfDeath.size === this.#viewers.size) this.allDeadMs ??= ms;
+    this.#spread.setInformed(viewer, verdict === 'dead', this.#trial.elapsedMs);
   }
 }
 

@@ -3,6 +3,7 @@ import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-desi
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { milliseconds } from '../basics/statistics.ts';
+import { listAgreement } from '../designs/list-agreement.ts';
 import { happenedFaults } from './lasting-faults.ts';
 
 /** Precision of the measured times. */
@@ -11,12 +12,17 @@ const CHECK_MS = 10;
 /** Measures the time from the end of each cut until all live nodes list each other as alive. */
 export class HealingTime {
   readonly #run: ObservedRun;
+  readonly #agree: (nodes: readonly number[]) => boolean;
   #healedAtMs: number | undefined;
   /** Longest time, if any partition has healed. */
   #longestMs: number | undefined;
 
   constructor(run: ObservedRun, scenario: Scenario) {
     this.#run = run;
+    this.#agree = listAgreement({
+      live: (node) => countAlive(run.hosts[node]!), // A suspect has not recovered yet.
+      checksum: (node) => run.hosts[node]!.protocol.checksum(),
+    });
     const cuts = episodesOf(happenedFaults(scenario), 'cut', 'udp-cut');
     const nodes = nodesOf(scenario).length;
     const splits = cuts.filter(({ start, toMs }) => toMs < Infinity && splitsCluster(start, nodes));
@@ -42,7 +48,8 @@ export class HealingTime {
   #check(healedAtMs: number): void {
     if (this.#healedAtMs !== healedAtMs) return;
     const { elapsedMs } = this.#run;
-    if (isAgreed(this.#run)) {
+    const running = this.#run.hosts.filter(({ isUp }) => isUp).map(({ index }) => index);
+    if (this.#agree(running)) {
       this.#longestMs = Math.max(this.#longestMs ?? 0, milliseconds(elapsedMs - healedAtMs));
       this.#healedAtMs = undefined;
     } else {
@@ -58,23 +65,8 @@ function splitsCluster(cut: ScenarioFault, nodes: number): boolean {
   return cut.type === 'pair-cut' ? cut.pairs.length >= nodes - 1 : cut.type === 'partition';
 }
 
-/** True if the lists of all running nodes are equal and contain exactly these nodes. */
-function isAgreed({ hosts }: ObservedRun): boolean {
-  const running = hosts.filter(({ isUp }) => isUp);
-  const [first, ...others] = running;
-  if (first === undefined) return true;
-  const checksum = first.protocol.checksum();
-  if (others.some(({ protocol }) => protocol.checksum() !== checksum)) return false;
-  // A checksum doesn't tell suspects from alive members.
-  return running.every((viewer) => listsAsAlive(viewer, running));
-}
-
-function listsAsAlive({ protocol }: ObservedHost, running: readonly ObservedHost[]): boolean {
-  const live = new Set(running.map(({ self }) => self));
-  for (const { peer, status } of protocol.members()) {
-    if (status !== 'alive') {
-      if (live.has(peer)) return false;
-    } else if (!live.delete(peer)) return false;
-  }
-  return live.size === 0;
+function countAlive({ protocol }: ObservedHost): number {
+  let count = 0;
+  for (const { status } of protocol.members()) if (status === 'alive') count++;
+  return count;
 }

@@ -29,6 +29,7 @@ interface MemberSpread {
   readonly spread: ChangeSpread;
   readonly instance: Peer;
   readonly isEnd: boolean;
+  readonly atMs: number;
 }
 
 /** Follows every start, end and event of a scenario until all live nodes know of it. */
@@ -38,8 +39,8 @@ export class SpreadTracker {
   readonly #members = new Map<number, MemberSpread>();
   readonly #news = new Map<string, ChangeSpread>();
   readonly #hasMembers: boolean;
-  /** Nodes that run and do not leave. */
-  readonly #live = new Set<number>();
+  /** Nodes that run and do not leave, with the times at which they started. */
+  readonly #live = new Map<number, number>();
 
   constructor(run: ObservedRun, scenario: Scenario, hasMembers = hasMemberLists(scenario)) {
     const { nodes, faults, start } = scenario;
@@ -47,7 +48,7 @@ export class SpreadTracker {
     this.#hasMembers = hasMembers;
     const startsMs = typeof nodes === 'number' ? [] : nodes.map(({ atMs = 0 }) => atMs);
     const initial = run.hosts.filter(({ index }) => (startsMs[index] ?? 0) === 0);
-    for (const { index } of initial) this.#live.add(index);
+    for (const { index } of initial) this.#live.set(index, 0);
     run.at(0, () => {
       if (start !== 'converged') for (const host of initial) this.#followMember('start', host);
     });
@@ -65,7 +66,10 @@ export class SpreadTracker {
   /** Handles a new status of `node` in the list of `viewer`. */
   handleStatus(viewer: number, { peer, verdict }: StatusChange, node: number): void {
     const member = this.#members.get(node);
-    if (member?.instance !== peer || member.spread.isComplete) return;
+    if (member?.instance !== peer) return;
+    // A revival reopens an end, but a later false alarm doesn't reopen a start.
+    const canReopen = member.isEnd && (this.#live.get(viewer) ?? Infinity) <= member.atMs;
+    if (member.spread.isComplete && !canReopen) return;
     const isEnded = verdict === 'dead' || verdict === 'left';
     if (member.isEnd && verdict !== 'alive') member.spread.setDetected(this.#run.elapsedMs);
     member.spread.setInformed(viewer, isEnded === member.isEnd, this.#run.elapsedMs);
@@ -142,7 +146,7 @@ export class SpreadTracker {
 
   #handleStart(host: ObservedHost): void {
     this.#removeViewer(host.index);
-    this.#live.add(host.index);
+    this.#live.set(host.index, this.#run.elapsedMs);
     this.#followMember('join', host);
   }
 
@@ -169,7 +173,12 @@ export class SpreadTracker {
     // Nobody can learn of the end of a node that nobody lists.
     if (isEnd && !this.#isKnown(host)) return;
     const spread = this.follow(kind, host.index, (viewer) => isEnd !== isListed(viewer, host));
-    this.#members.set(host.index, { spread, instance: host.self, isEnd });
+    this.#members.set(host.index, {
+      spread,
+      instance: host.self,
+      isEnd,
+      atMs: this.#run.elapsedMs,
+    });
   }
 
   #isKnown(host: ObservedHost): boolean {
@@ -187,7 +196,9 @@ export class SpreadTracker {
   ): ChangeSpread {
     const { hosts } = this.#run;
     // Some may have ended at the same time.
-    const others = [...this.#live].filter((viewer) => viewer !== node && hosts[viewer]!.isUp);
+    const others = [...this.#live.keys()].filter(
+      (viewer) => viewer !== node && hosts[viewer]!.isUp,
+    );
     const viewers = others.map((viewer) => [viewer, isInformed(hosts[viewer]!)] as const);
     const spread = new ChangeSpread(atMs, new Map(viewers));
     const spreads = this.#spreads.get(kind) ?? [];

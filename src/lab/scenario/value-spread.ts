@@ -56,9 +56,7 @@ export class ValueSpread {
   get latencies(): Record<string, number | null> {
     const counted = this.#spreads.filter(({ spread }) => spread.isComplete || !spread.isOver);
     if (counted.length === 0 || !this.isMeasurable) return {};
-    const times = sorted(
-      counted.map(({ spread }) => (spread.isComplete ? spread.timesMs.at(-1)! : Infinity)),
-    );
+    const times = sorted(counted.map(({ spread }) => spread.allKnowMs ?? Infinity));
     // A write that is still spreading could yet turn out faster than the median.
     const isCutShort = counted.some(
       ({ atMs, spread }) => !spread.isComplete && this.#run.elapsedMs - atMs < median(times),

@@ -1,4 +1,6 @@
 import { isLive } from '../../../core/index.ts';
+import { nodesBetween } from '../../designs/list-agreement.ts';
+import { ChangeSpread } from '../../measures/change-spread.ts';
 import type { BurstCluster } from './burst-cluster.ts';
 
 /** Crashes a member, and tracks who lists it as live. A late update can make it live again. */
@@ -6,31 +8,34 @@ export class ObservedCrash {
   readonly atMs: number;
   readonly #cluster: BurstCluster;
   readonly #node: number;
-  readonly #unaware: Set<number>;
-  #lastLearnedMs: number;
+  readonly #spread: ChangeSpread;
 
   constructor(cluster: BurstCluster, node: number) {
     const { trial } = cluster;
     const name = trial.nameOf(node);
     cluster.fail(node, 'crash');
-    this.atMs = this.#lastLearnedMs = trial.elapsedMs;
+    this.atMs = trial.elapsedMs;
     this.#cluster = cluster;
     this.#node = node;
-    this.#unaware = new Set(cluster.members.filter((viewer) => cluster.listsAsLive(viewer, node)));
+    // Nodes that start later count too, because they can hear that it is alive.
+    const viewers = nodesBetween(0, trial.size).map((one) => [one, !this.#lists(one)] as const);
+    this.#spread = new ChangeSpread(this.atMs, new Map(viewers));
     trial.watch((viewer, change) => {
       if (change?.name !== name || !cluster.isMember(viewer)) return;
-      if (isLive(change.verdict)) this.#unaware.add(viewer);
-      else if (this.#unaware.delete(viewer)) this.#lastLearnedMs = trial.elapsedMs;
+      this.#spread.setInformed(viewer, !isLive(change.verdict), trial.elapsedMs);
     });
   }
 
   /** Returns the time since which no member lists it as live, or null while one does. */
   knownSinceMs(): number | null {
-    for (const viewer of this.#unaware) {
-      if (this.#cluster.isMember(viewer) && this.#cluster.listsAsLive(viewer, this.#node))
-        return null;
-      this.#unaware.delete(viewer); // It left before it learned of the crash.
-    }
-    return this.#lastLearnedMs;
+    const spread = this.#spread;
+    // A member may leave before it learns of the crash.
+    while (spread.uninformed !== undefined && !this.#lists(spread.uninformed))
+      spread.setInformed(spread.uninformed, true, this.#cluster.trial.elapsedMs);
+    return spread.allKnowMs === null ? null : this.atMs + spread.allKnowMs;
+  }
+
+  #lists(viewer: number): boolean {
+    return this.#cluster.isMember(viewer) && this.#cluster.listsAsLive(viewer, this.#node);
   }
 }
