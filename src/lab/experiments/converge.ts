@@ -53,6 +53,8 @@ export const AUTO_PACKETS_MAX = 2000;
 const MODEL_NODES_MAX = 100_000;
 /** From this size on, one random peer per node connects fewer than one network in five. */
 const ISLANDS_NODES_MIN = 500;
+/** The formula is asymptotic. In smaller clusters, the rounds grow up to twice as fast. */
+const THEORY_NODES_MIN = 100;
 
 /**
  * Default time limit of `done` on a sparse topology, where news diffuses instead of doubling.
@@ -109,6 +111,9 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
   complete,
   warnings: (lists) => [
     ...ignoredSettings(lists),
+    ...(lists.nodes === OVERVIEW.nodes && lists.mode!.some((mode) => mode !== 'push')
+      ? ['engine: the model can halve the rounds of pull and push-pull: use --engine packets']
+      : []),
     ...(lists.topology && !lists.design!.every(isOwn)
       ? ['topology: only applies to custom protocols']
       : []),
@@ -117,7 +122,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
       : []),
   ],
   theory: ({ design, fanout, loss, mode, nodes }) =>
-    design === 'heartbeat' && mode === 'push' && loss === 0
+    design === 'heartbeat' && mode === 'push' && loss === 0 && nodes >= THEORY_NODES_MIN
       ? {
           rounds: {
             value: (2 * ln(nodes)) / fanout!,

@@ -39,18 +39,25 @@ export function directionOf(points: readonly TrendPoint[]): number {
   return isSupported ? sign : 0;
 }
 
-/** Needs at least three points that span the factor. A level series grows by about 0. */
+/** Names a law only if it fits and the other doesn't. Needs three points that span the factor. */
 export function growthOf(points: readonly TrendPoint[], factor: number): Growth | undefined {
   if (points.length < 3 || points.at(-1)!.x < factor * points[0]!.x) return undefined;
-  if (directionOf(points) === -1 || points[0]!.mean <= 0) return undefined;
+  if (directionOf(points) !== 1 || points[0]!.mean <= 0) return undefined;
   const logarithmic = fit(points, Number, Number);
   const power = fit(points, ln, exp);
   const decades = ln(factor) / ln(10);
-  // Slow growth fits both, and the logarithm is what gossip theory predicts.
-  if (power.miss <= 1 && (logarithmic.miss > 1 || exp(power.slope) > 3))
+  if (power.miss <= 1 && logarithmic.miss > 1)
     return { type: 'power', amount: exp(decades * power.slope) };
-  const amount = Math.max(0, decades * logarithmic.slope);
-  return logarithmic.miss <= 1 ? { type: 'logarithmic', amount } : undefined;
+  // A small power stays close to any logarithm, so only the intervals can tell them apart.
+  if (logarithmic.miss < Math.min(1, power.miss) && power.missesInterval)
+    return { type: 'logarithmic', amount: decades * logarithmic.slope };
+  return undefined;
+}
+
+/** The first `x` at which a series has made this share of its whole change. */
+export function xAtShare(points: readonly TrendPoint[], share: number): number {
+  const change = (point: TrendPoint): number => point.mean - points[0]!.mean;
+  return points.find((point) => change(point) / change(points.at(-1)!) >= share)!.x;
 }
 
 /**
@@ -61,16 +68,17 @@ function fit(
   points: readonly TrendPoint[],
   scale: (value: number) => number,
   unscale: (value: number) => number,
-): { readonly slope: number; readonly miss: number } {
+): { readonly slope: number; readonly miss: number; readonly missesInterval: boolean } {
   const xs = points.map(({ x }) => ln(x) / ln(10));
   const ys = points.map((point) => scale(point.mean));
   const [meanX, meanY] = [mean(xs), mean(ys)];
   const slope =
     mean(xs.map((x, i) => (x - meanX) * (ys[i]! - meanY))) / mean(xs.map((x) => (x - meanX) ** 2));
   const tolerated = MISS_SHARE_MAX * Math.max(points[0]!.mean, points.at(-1)!.mean);
-  const misses = points.map((point, i) => {
-    const error = Math.abs(unscale(meanY + slope * (xs[i]! - meanX)) - point.mean);
-    return error / (tolerated + (point.confidence || 0));
-  });
-  return { slope, miss: Math.max(...misses) };
+  const errors = points.map((one, i) =>
+    Math.abs(unscale(meanY + slope * (xs[i]! - meanX)) - one.mean),
+  );
+  const misses = points.map(({ confidence }, i) => errors[i]! / (tolerated + (confidence || 0)));
+  const missesInterval = points.some(({ confidence }, i) => errors[i]! > (confidence || tolerated));
+  return { slope, miss: Math.max(...misses), missesInterval };
 }

@@ -1,5 +1,21 @@
 import { exchange } from '../../experiments/exchange.ts';
 import type { ViewOf } from '../runner/view.ts';
+import { mean } from '../../basics/statistics.ts';
+import { bySetting } from '../../runner/experiment.ts';
+import { listed } from '../text/finding-texts.ts';
+
+const ANSWERS = {
+  en: {
+    mode: (mode: string, rounds: string, kB: number) => `${rounds} rounds with ${mode} (${kB} kB)`,
+    all: (modes: readonly string[]) =>
+      `An entry reaches all nodes in ${listed(modes)}. Sizes are what each node sends.`,
+  },
+  zh: {
+    mode: (mode: string, rounds: string, kB: number) => `${mode} 需要 ${rounds} 轮（${kB} kB）`,
+    all: (modes: readonly string[]) =>
+      `一条数据到达所有节点：${modes.join('，')}。括号内为每个节点的发送量。`,
+  },
+};
 
 export const view: ViewOf<typeof exchange> = {
   experiment: exchange,
@@ -14,6 +30,19 @@ Examples:
   hearsay sim exchange
   hearsay sim exchange --nodes 300 --loss 20% --chart modes.svg`,
   curve: { percents: (rounds) => rounds.map(({ known }) => 100 * known) },
+  summary({ runs, varied }, lang) {
+    const isFinished = runs.every(({ result }) => result.at(-1)!.known === 1);
+    if (varied.join() !== 'mode' || !isFinished) return undefined;
+    const modes = bySetting(runs).map((same) => {
+      const samples = same.flatMap(({ result }) => exchange.samples!(result));
+      const meanOf = (key: string): number => mean(samples.map((one) => Number(one[key])));
+      const kB = Number((meanOf('bytes') / 1000).toPrecision(2));
+      return { mode: same[0]!.settings.mode, rounds: meanOf('rounds'), kB };
+    });
+    const texts = ANSWERS[lang];
+    modes.sort((a, b) => a.rounds - b.rounds);
+    return texts.all(modes.map(({ kB, mode, rounds }) => texts.mode(mode, rounds.toFixed(1), kB)));
+  },
   en: {
     question: 'Push, pull or push-pull?',
     about:

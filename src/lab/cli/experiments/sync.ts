@@ -1,6 +1,7 @@
 import { sync } from '../../experiments/sync.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { counted } from '../../../cli/text/quantities.ts';
+import { mean } from '../../basics/statistics.ts';
 import { cheapestFrom, sweepSync } from '../../studies/state/sync-sweep.ts';
 
 /** With more entries, the comparison by number of differences takes minutes. */
@@ -17,6 +18,9 @@ const en = {
     string,
     string
   >,
+  answer: (differences: number, strategy: string, bytes: string, fullBytes: string) =>
+    `Finding ${counted(differences, 'difference')} takes the fewest bytes with ${strategy}: ` +
+    `${bytes}${strategy === 'full' ? '' : `, compared with ${fullBytes} for sending everything`}.`,
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
     `Fewest bytes: ${parts.join(', ')}. These thresholds are rough, as few values were tried.`,
@@ -39,6 +43,8 @@ const zh: typeof en = {
     symbols: '符号',
     cpuMs: 'CPU 毫秒',
   },
+  answer: (differences, strategy, bytes, fullBytes) =>
+    `找出 ${differences} 处差异，${strategy} 最省：${bytes} 字节；发送全部条目需要 ${fullBytes} 字节。`,
   from: (strategy, count) => `从 ${count} 起为 ${strategy}`,
   cheapest: (parts) =>
     `按差异数，字节最少的策略：${parts.join('，')}。这些界限只是粗略值，只试了少数几种差异数。`,
@@ -67,6 +73,17 @@ Examples:
   en,
   zh,
   unwrap: 'without-runs',
+  summary({ runs, varied }, lang) {
+    const { differences, strategy } = runs[0]!.settings;
+    if (varied.length > 0 || strategy !== 'all') return undefined;
+    const all = runs.flatMap(({ result }) => result);
+    const bytesOf = (name: string): number =>
+      Math.round(mean(all.filter((one) => one.strategy === name).map(({ bytes }) => bytes)));
+    const names = runs[0]!.result.map((one) => one.strategy);
+    const best = names.toSorted((a, b) => bytesOf(a) - bytesOf(b))[0]!;
+    const text = (name: string): string => bytesOf(name).toLocaleString('en');
+    return { en, zh }[lang].answer(differences, best, text(best), text('full'));
+  },
   notes({ given, runs, varied }, lang) {
     const load = { ...runs[0]!.settings, seed: runs[0]!.seed };
     if (load.strategy !== 'all' || given.mode || varied[0] || load.facts > SWEEP_FACTS_MAX)

@@ -6,6 +6,8 @@ export interface Point {
   readonly value: string;
 }
 
+type Texts = readonly string[];
+
 export const englishFinding = {
   /** By measure. Others go by their label. */
   subjects: {
@@ -36,9 +38,13 @@ export const englishFinding = {
     ),
   noDifference: (subject: string, span: string) =>
     `These runs show no clear difference in ${subject} (${span}).`,
-  direction: (subject: string, isRising: boolean, name: string, from: Point, to: Point) =>
-    `As ${settingSubject(name)} goes from ${from.settings} to ${to.settings}, ` +
-    `${subject} ${isRising ? 'rises' : 'falls'} from ${from.value} to ${to.value}.`,
+  direction: (subject: string, isRising: boolean, name: string, span: Texts, changes: Texts) =>
+    `As ${settingSubject(name)} goes from ${span.join(' to ')}, ` +
+    `${subject} ${isRising ? 'rises' : 'falls'} ${listed(changes)}.`,
+  change: (from: string, to: string, settings: string) =>
+    `from ${from} to ${to}${settings && ` (${settings})`}`,
+  enoughFanout: (fanout: number) => ` A fanout of ${fanout} already gives most of that gain.`,
+  clearIn: (some: number, all: number) => ` The trend is clear in ${some} of ${all} series.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
     listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
@@ -52,8 +58,6 @@ export const englishFinding = {
     subject === undefined
       ? `need about ${factor} times as many rounds`
       : `multiply ${subject} by about ${factor}`,
-  either: (points: readonly Point[]) =>
-    points.map(({ settings, value }) => `${value} (${settings})`).join(' or '),
   given: (effect: string, settings: string) => `${effect} with ${settings}`,
 };
 
@@ -82,16 +86,17 @@ export const chineseFinding: typeof englishFinding = {
   range: (subject, least, most) =>
     `${subject}最低为 ${least.value}（${least.settings}），最高为 ${most.value}（${most.settings}）。`,
   noDifference: (subject, span) => `在这些运行中，${subject}没有明显差别（${span}）。`,
-  direction: (subject, isRising, name, from, to) =>
-    `${name}从 ${from.settings} 增加到 ${to.settings} 时，` +
-    `${subject}从 ${from.value} ${isRising ? '升' : '降'}到 ${to.value}。`,
+  direction: (subject, isRising, name, span, changes) =>
+    `${name}从 ${span.join(' 增加到 ')} 时，${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`,
+  change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
+  enoughFanout: (fanout) => `扇出为 ${fanout} 时已获得大部分收益。`,
+  clearIn: (some, all) => `${all} 组数据中有 ${some} 组趋势明显。`,
   growth: (factor, effects, dependsOn) =>
     `节点数增加到${factor === 2 ? '两' : '十'}倍，${effects.join('，')}` +
     (dependsOn.length > 0 ? `，具体取决于${dependsOn.join('、')}。` : '。'),
   logarithmic: (amount, subject) =>
     subject === undefined ? `大约多用 ${amount} 轮` : `${subject}大约增加 ${amount}`,
   power: (factor, subject = '所需轮数') => `${subject}约为原来的 ${factor} 倍`,
-  either: (points) => points.map(({ settings, value }) => `${value}（${settings}）`).join('或 '),
   given: (effect, settings) => `${effect}（${settings}）`,
 };
 

@@ -123,3 +123,39 @@ test.for([1, 3, 5])('noise with %i runs per setting rarely passes for a trend', 
   );
   expect(texts.filter((text) => /as many|rises|falls/.test(text)).length).toBeLessThan(30);
 });
+
+test('names no law if both fit within the noise', () => {
+  const rows = Object.entries({ 5: 1.8, 10: 3.2, 20: 4, 50: 5.8 }).map(([nodes, mean]): Row => [
+    { nodes: Number(nodes) },
+    mean - 0.4,
+    mean,
+    mean + 0.4,
+  ]);
+  expect(finding('rounds', rows)).toMatch(/^As the number of nodes .* rises from 1.8 to 5.8.$/);
+});
+
+test('each series keeps its own start and end, and a level one is not said to rise', () => {
+  const step = (mode, low, high) => bySize((nodes) => (nodes < 1000 ? low : high), { mode });
+  expect(
+    finding('rounds', [...step('a', 4, 20), ...step('b', 1, 3), ...step('c', 2, 2)]),
+  ).toContain(
+    'from 4.0 to 20.0 (mode a) and from 1.0 to 3.0 (mode b). The trend is clear in 2 of 3 series.',
+  );
+});
+
+test('a range of fanouts says where the gain levels off, if it does', () => {
+  const rows = (f) =>
+    [1, 2, 4, 6, 10].map((fanout): Row => [{ fanout }, f(fanout), f(fanout) + 0.01]);
+  expect(
+    finding(
+      'rounds',
+      rows((fanout) => 12 / fanout),
+    ),
+  ).toContain('A fanout of 4 already');
+  expect(
+    finding(
+      'rounds',
+      rows((fanout) => 12 - fanout),
+    ),
+  ).not.toContain('already');
+});

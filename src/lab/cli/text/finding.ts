@@ -3,7 +3,8 @@ import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
-import { differsClearly, directionOf, growthOf, type TrendPoint } from '../../sweep/trend.ts';
+import { differsClearly, directionOf, growthOf, xAtShare } from '../../sweep/trend.ts';
+import type { TrendPoint } from '../../sweep/trend.ts';
 import { unitsOf, valueText as settingText, type Units } from '../charts/setting-units.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
@@ -24,8 +25,9 @@ interface Series {
   readonly points: readonly TrendPoint[];
 }
 
-/** More series than this are summed up as a range, instead of being named one by one. */
+/** More series than this aren't named one by one. */
 const NAMED_SERIES_MAX = 4;
+const MOST_OF_THE_GAIN = 0.8;
 
 /**
  * Compares the settings, and says how many runs that leaves out. It claims a trend only if no run
@@ -87,8 +89,7 @@ function growthText(
   // A claim about ten times as many needs sizes that are as far apart.
   const factor = series.every(({ points }) => points.at(-1)!.x >= 10 * points[0]!.x) ? 10 : 2;
   const growths = series.flatMap(({ points }) => growthOf(points, factor) ?? []);
-  const isRising = series.some(({ points }) => directionOf(points) === 1);
-  if (!isRising || growths.length < series.length) return undefined;
+  if (growths.length < series.length) return undefined;
   const subject = data.measure.key === 'rounds' ? undefined : subjectOf(data);
   const effect = (same: typeof growths): string => {
     const { type } = same[0]!;
@@ -112,30 +113,26 @@ function growthText(
   return finding.growth(factor, effects, []);
 }
 
-/** Says that the measure rises or falls, if all series agree. */
+/** Gives the start and the end of each series that has a trend, unless trends are opposite. */
 function directionText(data: Data, series: readonly Series[], x: string): string | undefined {
-  const { texts } = data;
-  const [direction, ...others] = series.map(({ points }) => directionOf(points));
-  if (direction === 0 || others.some((other) => other !== direction)) return undefined;
-  const [firsts, lasts] = [0, -1].map((end) => series.map(({ points }) => points.at(end)!));
-  const [from, to] = [firsts!, lasts!].map((points) => ({
-    settings: spanText(
-      points.map((point) => point.x),
-      (one) => settingText(one, data.units(x)),
-    ),
-    value: spanText(
-      points.map(({ mean }) => mean),
-      (mean) => valueText(data, mean),
-    ),
-  }));
-  if (series.length === 2 && differsClearly(lasts![0]!, lasts![1]!)) {
-    const ends = lasts!.map(({ mean }, i) => ({
-      settings: series[i]!.name,
-      value: valueText(data, mean),
-    }));
-    to!.value = texts.finding.either(ends);
-  }
-  return texts.finding.direction(subjectOf(data), direction === 1, data.units(x).title, from!, to!);
+  const { finding, parameters } = data.texts;
+  const moving = series.filter(({ points }) => directionOf(points) !== 0);
+  const courses = moving.map(({ points }) => [directionOf(points), points[0]!.x, points.at(-1)!.x]);
+  if (new Set(courses.map(String)).size !== 1) return undefined;
+  const [direction, ...ends] = courses[0]!;
+  const byEnd = moving.toSorted((a, b) => a.points.at(-1)!.mean - b.points.at(-1)!.mean);
+  const named = moving.length > NAMED_SERIES_MAX ? [byEnd[0]!, byEnd.at(-1)!] : moving;
+  const changes = named.map(({ name, points }) =>
+    finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name),
+  );
+  const span = ends.map((one) => settingText(one, data.units(x)));
+  const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_GAIN)));
+  const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
+  return (
+    finding.direction(subjectOf(data), direction === 1, data.units(x).title, span, changes) +
+    (isFanout && 2 * enough <= ends[1]! ? finding.enoughFanout(enough) : '') +
+    (named.length < series.length ? finding.clearIn(moving.length, series.length) : '')
+  );
 }
 
 /** Names the settings with the least and the most, unless their difference could be noise. */
