@@ -3,13 +3,21 @@ import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 import type { Edge } from '../../sim/scenario/topology.ts';
 import { namedColumns, nodeColumns } from './edge-columns.ts';
 import { FileError } from './own-file.ts';
-import { neighboursOf, separatedPair } from './topology.ts';
+import { componentsOf, neighboursOf } from './topology.ts';
 
 interface Line {
   readonly number: number;
   readonly fields: readonly string[];
   /** The fields of a CSV line, including the empty ones. */
   readonly cells?: readonly string[];
+}
+
+export interface EdgeOptions {
+  /** Drops the nodes outside the largest connected component, instead of refusing the file. */
+  readonly largestComponent?: boolean;
+  /** Reads only the first two columns of a file without a header. */
+  readonly ignoreWeights?: boolean;
+  readonly warn?: (message: string) => void;
 }
 
 const NUMBERED = /^n?\d+$/i;
@@ -28,9 +36,12 @@ const SEPARATORS = [/<?-+>|--|\s[-–—]\s/, DELIMITER, /\s/, /(?<=\d)[-–—]
  *
  * @throws FileError if a line is malformed or the graph is disconnected
  */
-export function parseEdges(text: string, path: string): Edge[] {
+export function parseEdges(text: string, path: string, options: EdgeOptions = {}): Edge[] {
   const all = linesOf(text.normalize('NFKC'), path);
-  const lines = hasHeader(all) ? nodeFields(all[0]!, all.slice(1), path) : all;
+  const columns = options.ignoreWeights ? 2 : undefined;
+  const lines = hasHeader(all)
+    ? nodeFields(all[0]!, all.slice(1), path)
+    : all.map((line) => ({ ...line, fields: line.fields.slice(0, columns) }));
   if (lines.length === 0) throw new FileError(path, `the file has no edges: ${ADVICE}`);
   const hasNumbers = 2 * lines.filter(isNumbered).length > lines.length;
   const labelOf = (field: string): string =>
@@ -39,7 +50,8 @@ export function parseEdges(text: string, path: string): Edge[] {
   const pairs = lines.map((line) => {
     const place = line.number > 0 ? `${path}:${line.number}` : path;
     const problem = problemIn(line, hasNumbers);
-    if (problem !== undefined) throw new FileError(place, `${problem}: ${ADVICE}`);
+    const advice = line.fields.length > 2 ? `${ADVICE}, or pass --ignore-weights` : ADVICE;
+    if (problem !== undefined) throw new FileError(place, `${problem}: ${advice}`);
     const pair = line.fields.map(labelOf);
     for (const label of pair) if (!places.has(label)) places.set(label, place);
     if (places.size > NODES_MAX)
@@ -48,12 +60,46 @@ export function parseEdges(text: string, path: string): Edge[] {
   });
   const labels = [...places.keys()];
   if (hasNumbers) labels.sort((a, b) => Number(a) - Number(b));
+  const [first = []] = pairs;
+  const heading = hasHeader(all) ? undefined : headingKind(pairs);
+  if (heading !== undefined) {
+    const doubt = `"${first.join(' ').slice(0, 30)}" is read as an edge, but looks like ${heading}`;
+    options.warn?.(`${places.get(first[0]!)}: ${doubt}. To skip the line, start it with #`);
+  }
+  const edges = edgesAmong(labels, pairs);
+  const components = componentsOf(neighboursOf(edges, labels.length)!);
+  if (components.length === 1) return edges;
+  const largest = components.reduce((a, b) => (b.length > a.length ? b : a));
+  if (options.largestComponent)
+    return edgesAmong(
+      largest.map((node) => labels[node]!),
+      pairs,
+    );
+  const [a, b] = components.map(([node]) => labels[node!]!);
+  throw new FileError(
+    places.get(b!)!,
+    `the topology is disconnected: no path from ${a} to ${b}. The largest of its ` +
+      `${components.length} components has ${largest.length} of ${labels.length} nodes; ` +
+      'pass --largest-component to use only those',
+  );
+}
+
+/** Numbers the nodes in the order of `labels`, and drops the pairs of other components. */
+function edgesAmong(labels: readonly string[], pairs: readonly (readonly string[])[]): Edge[] {
   const indexes = new Map(labels.map((label, index) => [label, index]));
-  const edges = pairs.map(([a, b]): Edge => [indexes.get(a!)!, indexes.get(b!)!]);
-  const apart = separatedPair(neighboursOf(edges, labels.length), labels.length);
-  if (apart === undefined) return edges;
-  const [a, b] = apart.map((node) => labels[node]!);
-  throw new FileError(places.get(b!)!, `the topology is disconnected: no path from ${a} to ${b}`);
+  return pairs
+    .filter(([a]) => indexes.has(a!))
+    .map(([a, b]): Edge => [indexes.get(a!)!, indexes.get(b!)!]);
+}
+
+/** What the first pair seems to be, if it adds nodes that no other pair has. */
+function headingKind([first = [], ...rest]: readonly (readonly string[])[]): string | undefined {
+  const nodes = new Set(rest.flat());
+  const added = first.filter((label) => !nodes.has(label)).length;
+  if (added === 0 || rest.length < 2) return undefined;
+  if (Number(first[0]) >= nodes.size && Number(first[1]) === rest.length)
+    return 'the numbers of nodes and edges';
+  return added === 2 && !NUMBERED.test(first[0]!) ? 'a title' : undefined;
 }
 
 const ADVICE = 'write one pair of nodes per line, such as "0 1"';

@@ -53,6 +53,18 @@ export function separatedPair(
   return lost === undefined ? undefined : [nodes[0]!, lost];
 }
 
+/** The connected components, ordered by their lowest node. Each is in ascending order. */
+export function componentsOf(neighbours: NonNullable<Neighbours>): number[][] {
+  const unvisited = new Set(neighbours.keys());
+  return Array.from(unvisited, (first) => {
+    const component = [first];
+    unvisited.delete(first);
+    for (const node of component)
+      for (const other of neighbours[node]!) if (unvisited.delete(other)) component.push(other);
+    return component.sort((a, b) => a - b);
+  });
+}
+
 function* edgesOf(name: Exclude<Topology, object | 'full'>, count: number): Iterable<Edge> {
   const columns = name === 'grid' ? gridColumns(count) : count;
   if (name === 'ring') yield [0, count - 1];

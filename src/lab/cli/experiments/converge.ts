@@ -101,7 +101,9 @@ export const view: ViewOf<typeof converge> = {
   experiment: converge,
   description: 'rounds until all nodes know each other, or your protocol is done',
   help: `
-Without options, this prints the model's results for 5 to 1,000 nodes.
+Without options, this simulates 5 to 100 nodes, while --json, --csv and --out
+give the model's results for 5 to 1,000 nodes.
+
 Otherwise --engine auto simulates every packet up to ${AUTO_PACKETS_MAX} nodes, and uses the
 model above that. Only the heartbeat protocol has a model, and it ignores
 latency. Without --max-rounds or --until, a run stops after two simulated
@@ -141,7 +143,7 @@ Examples:
       `bytes${per}`,
     ];
   },
-  extend: (command) => void command.hook('preAction', prepareFile),
+  extend: (command) => void command.hook('preAction', prepareFile).hook('preAction', preferPackets),
   unwrap: 'without-runs',
   isModel: ({ engine }) => engine === 'model',
   table(results) {
@@ -205,6 +207,16 @@ function usesDone({ settings }: Run<{ readonly goal?: Goal | undefined }>): bool
   return settings.goal === 'done';
 }
 
+/** Without settings, programs get the model's large table, which they rely on. People don't. */
+function preferPackets(command: Command): void {
+  const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+  const names = [...Object.keys(converge.parameters), 'json', 'csv', 'out'];
+  if (names.some((name) => isGiven(name) && !['design', 'loss', 'mode'].includes(name))) return;
+  if (isGiven('design') && String(command.getOptionValue('design')) !== 'heartbeat') return;
+  command.setOptionValueWithSource('engine', ['packets'], 'cli');
+  if (!isGiven('mode')) command.setOptionValueWithSource('mode', ['push', 'push-pull'], 'cli');
+}
+
 /** Adds the settings that follow from the user's file, as if they had been passed as flags. */
 async function prepareFile(command: Command): Promise<void> {
   if (ownPathOf(command) === undefined) return;
@@ -222,7 +234,8 @@ async function prepareFile(command: Command): Promise<void> {
   // The design already has a single topology. Release 0.5 left it out of the plan.
   if (topology.length === 1 && !hasDone)
     command.setOptionValueWithSource('topology', topology, 'implied');
-  else for (const name of topology) own.addTopology(name, own.topology ?? readTopology(name));
+  else
+    for (const name of topology) own.addTopology(name, own.topology ?? readTopology(name, command));
   const nodes = sizeOf(own.topology);
   if (nodes && command.getOptionValueSource('nodes') !== 'cli')
     command.setOptionValueWithSource('nodes', [nodes], 'cli');

@@ -6,7 +6,7 @@ import type { OwnConfig } from '../../own/own-config.ts';
 import { keyAndValue } from '../../own/own-run.ts';
 import { Views } from '../../own/views.ts';
 import type { Notice, Order } from './demo-process.ts';
-import { HEAP_MB_MAX } from './supervise.ts';
+import { heapLimitMb } from './supervise.ts';
 
 /** Precision of a measured time. */
 const POLL_MS = 5;
@@ -78,7 +78,7 @@ export class DemoProcesses {
 
   #fork(name: string): void {
     const child = fork(new URL('./demo-process.js', import.meta.url), [this.#path], {
-      execArgv: [`--max-old-space-size=${HEAP_MB_MAX}`],
+      execArgv: [`--max-old-space-size=${heapLimitMb()}`],
       serialization: 'advanced',
     });
     this.#children.set(name, child);

@@ -48,6 +48,8 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
       '--topology <name>',
       'sets node.peers: full, line, ring, grid, tree, or a file of edges',
     ).argParser(splitTopologies),
+    new Option('--largest-component', 'use only the largest connected part of a file of edges'),
+    new Option('--ignore-weights', 'read only the first two columns of a file of edges'),
     ...more,
   ].filter(({ long }) => !command.options.some((option) => option.long === long));
   for (const option of added)
@@ -125,7 +127,7 @@ export async function ownTopologyOf(command: Command): Promise<Topology | undefi
       'only `hearsay sim converge`, `run` and `sweep` accept a list',
     );
   if (topology.length !== 1) return undefined;
-  return (await import('./own-settings.ts')).readTopology(topology[0]!);
+  return (await import('./own-settings.ts')).readTopology(topology[0]!, command);
 }
 
 function parsePath(text: string): string {

@@ -4,14 +4,14 @@ import { Option, type Command } from 'commander';
 import type { Row } from '../../../core/table.ts';
 import { readTextFile } from '../../../live/files/text-file.ts';
 import { TOPOLOGIES, type Topology } from '../../../sim/scenario/topology.ts';
-import { parseEdges } from '../../own/edge-list.ts';
+import { parseEdges, type EdgeOptions } from '../../own/edge-list.ts';
 import type { OwnDesign } from '../../own/own-design.ts';
 import { plainTimeline, RATE, ROUNDS, withOwnSettings } from '../../own/own-scenarios.ts';
 import { sizeOf } from '../../own/topology.ts';
 import { readOption, refuse } from '../../basics/parameter.ts';
 import { withSettings } from '../../sweep/sweep-plan.ts';
 import { optionNames } from '../../runner/common-settings.ts';
-import { listOption } from '../flags.ts';
+import { listOption, warn } from '../flags.ts';
 
 export const OWN_SETTINGS = ['topology', 'rounds', 'rate'];
 
@@ -26,11 +26,20 @@ export function workloadOptions(): Option[] {
   ];
 }
 
-export function readTopology(text: string): Topology {
+export function readTopology(text: string, command: Command): Topology {
   const name = TOPOLOGIES.find((one) => one === text);
   if (name === undefined && !existsSync(text))
     refuse(`topology: ${text} is neither a file nor one of ${TOPOLOGIES.join(', ')}`);
-  return name ?? parseEdges(readTextFile(text, FILE_BYTES_MAX), text);
+  const options = { ...command.opts<EdgeOptions>(), warn: warnOnce };
+  return name ?? parseEdges(readTextFile(text, FILE_BYTES_MAX), text, options);
+}
+
+/** A sweep reads the file for each of its settings. */
+const warnings = new Set<string>();
+
+function warnOnce(message: string): void {
+  if (!warnings.has(message)) warn(`topology: ${message}`);
+  warnings.add(message);
 }
 
 /** Returns the function that applies one combination of settings to a scenario. */
@@ -45,7 +54,7 @@ export function settingsApplier(command: Command, own?: OwnDesign): typeof withS
     const chosen = {
       rate: rate === undefined ? rate : readOption('rate', RATE, rate),
       rounds: rounds === undefined ? rounds : readOption('rounds', ROUNDS, rounds),
-      topology: topology === undefined ? topology : readTopology(String(topology)),
+      topology: topology === undefined ? topology : readTopology(String(topology), command),
     };
     const nodes = sizeOf(chosen.topology);
     const defaults = command.args.length === 0 && {

@@ -1,12 +1,16 @@
 /** Runs a task with a user's file in a worker, and ends it at the limits of time and memory. */
 import { Worker } from 'node:worker_threads';
 import { FileError } from '../../own/own-file.ts';
+import { memoryLimit } from '../../pool/memory.ts';
 import { Activity } from './activity.ts';
 import { checkedUrl } from './load-file.ts';
 import type { WorkerData, WorkerMessage, WorkerTask } from './worker.ts';
 import { runningLine } from './running-line.ts';
 
-export const HEAP_MB_MAX = 1024;
+const HEAP_MB_MAX = 1024;
+const YOUNG_MB = 48;
+/** The share of the memory limit that the heap gets. Node.js and the main thread need the rest. */
+const HEAP_SHARE = 0.5;
 /** A handler takes microseconds. Checks are counted, so a suspended process is not blamed. */
 const CALL_MS_MAX = 5000;
 const CHECK_MS = 250;
@@ -23,10 +27,11 @@ export async function supervise(
     activity: activity.buffer,
     hasTerminal: process.stderr.isTTY,
   };
+  const heapMb = heapLimitMb();
   const worker = new Worker(new URL('./worker.js', import.meta.url), {
     argv: process.argv.slice(2),
     workerData,
-    resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+    resourceLimits: { maxOldGenerationSizeMb: heapMb, maxYoungGenerationSizeMb: YOUNG_MB },
   });
   let result: string | undefined;
   const forward = (): void => worker.postMessage('SIGINT', []);
@@ -51,7 +56,7 @@ export async function supervise(
         else fail('the file never finishes loading: remove the top-level `await`');
       });
       worker.on('error', (error: NodeJS.ErrnoException) => {
-        if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') fail(TOO_LARGE);
+        if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') fail(tooLarge(heapMb));
         else reject(error);
       });
     });
@@ -65,6 +70,12 @@ export async function supervise(
 const ENDLESS =
   `the code has not returned after ${CALL_MS_MAX / 1000} s: look for an infinite loop. ` +
   'node.now does not advance inside a function, so wait with node.after(ms, run)';
-const TOO_LARGE =
-  `the run needs over ${HEAP_MB_MAX} MB of memory: ` +
-  'look for a list that keeps growing, or use fewer nodes';
+
+export function heapLimitMb(): number {
+  return Math.min(HEAP_MB_MAX, Math.ceil((HEAP_SHARE * memoryLimit()) / 1e6));
+}
+
+function tooLarge(heapMb: number): string {
+  const advice = 'look for a list that keeps growing, or use fewer nodes';
+  return `the run needs over ${heapMb} MB of memory: ${advice}`;
+}

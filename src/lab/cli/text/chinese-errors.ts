@@ -50,9 +50,19 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '它修改了只读的输入：请先复制，例如 {0}',
   'unknown fault "{0}"; did you mean {1}?': '没有故障“{0}”，是想用 {1} 吗？',
   'unknown fault "{0}"; choose from {1}': '没有故障“{0}”，可选值：{1}',
+  '<0>. The largest of its {1} components has {2} of {3} nodes; pass {4} to use only those':
+    '<0>。共 {1} 个连通分量，最大的包含 {3} 个节点中的 {2} 个；加 {4} 可只使用它',
+  '{0} is read as an edge, but looks like <1>. To skip the line, start it with #':
+    '{0} 被当作一条边读入，但它像是<1>。要跳过这一行，请在行首加 #',
+  'the numbers of nodes and edges': '节点数和边数',
+  'a title': '标题',
+  'the model can halve the rounds of pull and push-pull: use --engine packets':
+    '模型给出的 pull 和 push-pull 轮数可能只有实际的一半：请用 --engine packets',
   'the topology is disconnected: no path from {0} to {1}': '拓扑不连通：{0} 到 {1} 没有路径',
   'ambiguous columns: name them all, and call the node columns source and target':
     '无法确定哪两列是节点：请给每一列加上表头，并把节点列命名为 source 和 target',
+  'write one pair of nodes per line, such as {0}, or pass {1}':
+    '请每行写一对节点，例如 {0}，或加 {1}',
   'write one pair of nodes per line, such as {0}': '请每行写一对节点，例如 {0}',
   "'{0}' is invalid. <1>": "不能是 '{0}'。<1>",
 
