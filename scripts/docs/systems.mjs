@@ -29,18 +29,21 @@ export async function systemsTable() {
   const { systemTitle } = await compiled('lab/designs/system-names.js');
   const rows = systemSamples(await (results ??= compare())).map((system) => {
     const stopped = medianOf(system.stoppedNodes);
+    const mark = system.design === 'akka' ? ' †' : '';
     return [
       `[${systemTitle(system.design)}](../../src/${folderOf(system.design)}/README.md)`,
-      sampleText(system.powerOffMs, SECONDS),
+      sampleText(system.powerOffUnusedMs, SECONDS),
+      sampleText(system.powerOffMs, SECONDS) + mark,
       sampleText(system.joinMs, SECONDS),
       sampleText(system.falseDeaths, COUNT),
-      stopped > 0 ? `${stopped} nodes stop` : sampleText(system.healedMs, SECONDS),
+      stopped > 0 ? `${stopped} nodes stop${mark}` : sampleText(system.healedMs, SECONDS),
       ...system.bytes.slice(1).map(medianOf).map(twoDigits),
     ];
   });
   const head = [
     'system',
-    'power failure detected, s',
+    'power failure: no longer used, s',
+    'declared dead, s',
     'join seen by all, s',
     'false deaths',
     'merge after a partition, s',

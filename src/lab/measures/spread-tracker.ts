@@ -1,7 +1,8 @@
-import type { Peer } from '../../core/index.ts';
+import { isLive, type Peer, type Status } from '../../core/index.ts';
 import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { StatusChange } from '../designs/status-change.ts';
+import { systemKey } from '../designs/system-names.ts';
 import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
 import { mean } from '../basics/statistics.ts';
 
@@ -27,6 +28,8 @@ export type ChangeTimes = Readonly<Partial<Record<ChangeKind, SpreadTimes>>>;
 /** The latest start or end of a node. */
 interface MemberSpread {
   readonly spread: ChangeSpread;
+  /** For a crash in a design that stops using a member as soon as it is suspect. */
+  readonly unreachable: ChangeSpread | undefined;
   readonly instance: Peer;
   readonly isEnd: boolean;
   readonly atMs: number;
@@ -35,10 +38,11 @@ interface MemberSpread {
 /** Follows every start, end and event of a scenario until all live nodes know of it. */
 export class SpreadTracker {
   readonly #run: ObservedRun;
-  readonly #spreads = new Map<ChangeKind, ChangeSpread[]>();
+  readonly #spreads = new Map<ChangeKind | 'unreachable', ChangeSpread[]>();
   readonly #members = new Map<number, MemberSpread>();
   readonly #news = new Map<string, ChangeSpread>();
   readonly #hasMembers: boolean;
+  readonly #avoidsSuspects: boolean;
   /** Nodes that run and do not leave, with the times at which they started. */
   readonly #live = new Map<number, number>();
 
@@ -46,6 +50,7 @@ export class SpreadTracker {
     const { nodes, faults, start } = scenario;
     this.#run = run;
     this.#hasMembers = hasMembers;
+    this.#avoidsSuspects = systemKey(scenario.design) === 'akka';
     const startsMs = typeof nodes === 'number' ? [] : nodes.map(({ atMs = 0 }) => atMs);
     const initial = run.hosts.filter(({ index }) => (startsMs[index] ?? 0) === 0);
     for (const { index } of initial) this.#live.set(index, 0);
@@ -72,6 +77,7 @@ export class SpreadTracker {
     if (member.spread.isComplete && !canReopen) return;
     const isEnded = verdict === 'dead' || verdict === 'left';
     if (member.isEnd && verdict !== 'alive') member.spread.setDetected(this.#run.elapsedMs);
+    member.unreachable?.setInformed(viewer, verdict !== 'alive', this.#run.elapsedMs);
     member.spread.setInformed(viewer, isEnded === member.isEnd, this.#run.elapsedMs);
   }
 
@@ -135,6 +141,11 @@ export class SpreadTracker {
     return slowestMs === Infinity ? null : slowestMs;
   }
 
+  /** Time until all nodes marked a crashed member as unreachable, for the slowest such crash. */
+  get unreachableMs(): number | null | undefined {
+    return spreadTimes(this.#spreads.get('unreachable') ?? [])?.slowestMs.at(-1);
+  }
+
   #handleFault(fault: ScenarioFault, host: ObservedHost): void {
     const { type } = fault;
     if (type === 'restart') this.#handleStart(host);
@@ -169,11 +180,17 @@ export class SpreadTracker {
     if (!this.#hasMembers) return;
     const before = this.#members.get(host.index);
     if (before !== undefined) before.spread.isOver = true;
+    if (before?.unreachable) before.unreachable.isOver = true;
     const isEnd = kind === 'crash' || kind === 'leave';
     // Nobody can learn of the end of a node that nobody lists.
     if (isEnd && !this.#isKnown(host)) return;
     const spread = this.follow(kind, host.index, (viewer) => isEnd !== isListed(viewer, host));
+    const unreachable =
+      kind === 'crash' && this.#avoidsSuspects
+        ? this.follow('unreachable', host.index, (viewer) => statusIn(viewer, host) !== 'alive')
+        : undefined;
     this.#members.set(host.index, {
+      unreachable,
       spread,
       instance: host.self,
       isEnd,
@@ -189,7 +206,7 @@ export class SpreadTracker {
 
   /** Starts to measure a change at `node`, of which the other live nodes must learn. */
   follow(
-    kind: ChangeKind,
+    kind: ChangeKind | 'unreachable',
     node: number,
     isInformed: (viewer: ObservedHost) => boolean = () => false,
     atMs = this.#run.elapsedMs,
@@ -214,9 +231,11 @@ export function hasMemberLists({ design }: Scenario): boolean {
 }
 
 /** True if a node lists the instance of another as alive or suspect. */
-function isListed(viewer: ObservedHost, { self }: ObservedHost): boolean {
-  for (const { peer, status } of viewer.protocol.members()) {
-    if (peer === self) return status === 'alive' || status === 'suspect';
-  }
-  return false;
+function isListed(viewer: ObservedHost, host: ObservedHost): boolean {
+  return isLive(statusIn(viewer, host) ?? 'left');
+}
+
+function statusIn(viewer: ObservedHost, { self }: ObservedHost): Status | undefined {
+  for (const { peer, status } of viewer.protocol.members()) if (peer === self) return status;
+  return undefined;
 }

@@ -28,7 +28,11 @@ export interface SystemResult {
   readonly bytes: readonly SystemValue[];
 }
 
-export type SystemMeasure = Exclude<keyof SystemResult, 'design' | 'bytes'>;
+/** `…UnusedMs`: until every node stops using the failed one, which Akka does before it is dead. */
+export type SystemMeasure =
+  | Exclude<keyof SystemResult, 'design' | 'bytes'>
+  | 'crashUnusedMs'
+  | 'powerOffUnusedMs';
 
 /** The values of one measure in all runs of one design. */
 export interface Sample {
@@ -79,12 +83,18 @@ export function systemSamples({ head, rows }: SweepResults): SystemSamples[] {
       return { values: sorted(values), observedMs };
     };
     const phase = { observedMs: PARTITION_MS };
+    const isUnreachable = rows.some(
+      ({ measures, settings }) => settings['design'] === name && 'crashUnreachableMs' in measures,
+    );
+    const unused = isUnreachable ? 'crashUnreachableMs' : 'crashKnown100Ms';
     return {
       design: String(name),
       startMs: sample('crash', 'startKnown100Ms', { observedMs: WARM_UP_MS }),
       joinMs: sample('join', 'joinKnown100Ms'),
       crashMs: sample('crash', 'crashKnown100Ms'),
       powerOffMs: sample('power-off', 'crashKnown100Ms'),
+      crashUnusedMs: sample('crash', unused),
+      powerOffUnusedMs: sample('power-off', unused),
       falseDeaths: sample('overload', 'falseDeathViews'),
       separatedMs: sample('partition', 'separatedMs', phase),
       healedMs: sample('partition', 'healedMs', phase),

@@ -4,8 +4,8 @@ import { byType, codecOf, integer, mapOf, oneOf, record, route, setOf, text } fr
 import { MEMBER_STATUSES } from './messages.ts';
 import type { AkkaMember, AkkaMessage, ClusterState } from './messages.ts';
 
-/** Artery's header, and the paths of both actors. */
-const ENVELOPE_BYTES = 150;
+/** Artery's header, and the paths of both actors. Fitted to the traffic of 12 Pekko 1.7 nodes. */
+const ENVELOPE_BYTES = 305;
 
 const name = text(1, NAME_BYTES_MAX);
 const clock = mapOf(route, integer);

@@ -11,7 +11,10 @@ export interface AkkaConfig {
   readonly intervalMs: number;
   /** `failure-detector.threshold`. */
   readonly phiThreshold: number;
-  /** `split-brain-resolver.stable-after`. 0: unreachable members stay in the cluster. */
+  /**
+   * `split-brain-resolver.stable-after`. With 0, unreachable members stay in the cluster, as they
+   * do in Akka until its resolver is enabled.
+   */
   readonly stableAfterMs: number;
 }
 

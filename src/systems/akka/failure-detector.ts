@@ -34,7 +34,7 @@ export class FailureDetector {
   }
 
   handleReply(from: Peer, now: number): void {
-    this.#histories.get(from)?.add(now);
+    this.#histories.get(from)?.add(now, this.#config.phiThreshold);
   }
 
   /** Marks a member as unreachable at once, because another instance runs at its address. */
@@ -88,9 +88,12 @@ class HeartbeatIntervals {
     this.#squares = 2 * intervalMs ** 2 * (1 + 1 / 16);
   }
 
-  add(now: number): void {
+  /** As in Pekko, an outage stays out of the history, so it doesn't delay the next suspicion. */
+  add(now: number, threshold: number): void {
+    const wasUnreachable = this.isAbove(threshold, now);
     const intervalMs = now - this.#lastMs;
     this.#lastMs = now;
+    if (wasUnreachable) return;
     if (this.#count === INTERVALS_MAX) {
       this.#sumMs -= this.#sumMs / INTERVALS_MAX;
       this.#squares -= this.#squares / INTERVALS_MAX;

@@ -32,8 +32,13 @@ export const fabricCodec = codecOf(
     proposal: { name },
     leader: { name },
   }),
-  (message) => {
-    if ('items' in message) return SIGNATURE_BYTES * message.items.length;
-    return SIGNATURE_BYTES * ('alive' in message ? message.alive.length : 1);
-  },
+  (message) => SIGNATURE_BYTES * signaturesIn(message),
 );
+
+/** An `alive` message has a second signature, for the peer's internal endpoint. */
+function signaturesIn(message: FabricMessage): number {
+  if ('items' in message)
+    return message.items.reduce((sum, { type }) => sum + (type === 'alive' ? 2 : 1), 0);
+  if ('alive' in message) return 2 * message.alive.length;
+  return message.type === 'member-request' ? 2 : 1;
+}

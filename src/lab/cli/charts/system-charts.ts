@@ -17,7 +17,9 @@ type ChartTexts = SimTexts['comparison']['charts'];
 export function comparisonCharts(results: SweepResults, texts: SimTexts): Chart[] {
   const { charts, head } = texts.comparison;
   const systems = systemSamples(results);
-  const times = (key: 'powerOffMs' | 'crashMs' | 'joinMs' | 'startMs'): Chart['spec'] => {
+  const times = (
+    key: 'powerOffUnusedMs' | 'crashUnusedMs' | 'joinMs' | 'startMs',
+  ): Chart['spec'] => {
     const rows = systems.map((system) => ({ row: system.design, sample: system[key] }));
     return rangeRows(rows, SECONDS_AXIS, charts.seconds, charts);
   };
@@ -28,8 +30,8 @@ export function comparisonCharts(results: SweepResults, texts: SimTexts): Chart[
   ]);
   const subtitle = comparisonAnswer(results, texts);
   return [
-    { ...chartOf(charts.power, times('powerOffMs')), subtitle, footnote },
-    chartOf(charts.crash, times('crashMs')),
+    { ...chartOf(charts.power, times('powerOffUnusedMs')), subtitle, footnote },
+    chartOf(charts.crash, times('crashUnusedMs')),
     chartOf(charts.traffic, trafficView(systems, sizesOf(results), charts.traffic)),
     chartOf(charts.deaths, rangeRows(deaths, RATE_AXIS, charts.deaths.rate, charts)),
     chartOf(charts.join, times('joinMs')),

@@ -24,8 +24,8 @@ export const chineseComparison: typeof englishComparison = {
     merged: '合并',
   },
   meanings: {
-    crash: '所有节点把崩溃的进程判为失效的用时',
-    power: '所有节点把断电的机器判为失效的用时',
+    crash: '所有节点停止使用崩溃进程的用时（Akka 为标记不可达，其余为判定失效）',
+    power: '所有节点停止使用断电机器的用时',
     join: '所有节点得知新成员的用时',
     deaths:
       '十分之一的节点消息被扣留、定时器照常运行（不同于进程暂停）时，健康节点把另一个健康节点判为失效的次数',
@@ -38,8 +38,13 @@ export const chineseComparison: typeof englishComparison = {
   unmeasured: '未测得：节点已停止，或运行缺失、出错',
   rate: (design, deaths) => `${design}：每分钟误判 ${deaths} 次。`,
   formed: (times) => `新集群形成所需秒数：${times.join('，')}。`,
-  models: '其他系统均为 hearsay 实现的模型，使用默认设置；与真实集群的对照见 docs/lab/systems.md。',
+  models:
+    '其他系统均为 hearsay 实现的模型，除注明外使用默认设置；与真实集群的对照见 docs/lab/systems.md。',
   realSerf: '真实的 Serf 合并得更快，暂停其进程也不会造成误判。',
+  realRedis: '真实的 Redis 合并用时是模型的二到四倍。',
+  resolver: (seconds) =>
+    `这里的 Akka 启用了默认关闭的脑裂解决器，${seconds} 秒后移除断电的机器；` +
+    '不启用则不会移除或停止任何节点。',
   stopped: (design, nodes) => `${design}：分区期间有 ${nodes} 个节点停止运行。`,
   unfinished: (design, column, count, runs) =>
     `${design}（${column}）：${runs} 次运行中有 ${count} 次未完成。`,
@@ -55,11 +60,11 @@ export const chineseComparison: typeof englishComparison = {
     seconds: '秒',
     axis: (label, seconds) => `${label}（观察 ${seconds} 秒）`,
     power: {
-      title: '所有节点多久发现机器断电？',
+      title: '所有节点多久停用断电的机器？',
       caption: '机器不再有任何响应。灰线表示各次运行的最小值到最大值。',
     },
     crash: {
-      title: '所有节点多久发现进程崩溃？',
+      title: '所有节点多久停用崩溃的进程？',
       caption: '机器仍会拒绝连接，有些协议会利用这一点。',
     },
     join: {

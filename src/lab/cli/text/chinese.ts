@@ -68,6 +68,7 @@ export const chinese: SimTexts = {
     unknown: '未知',
   },
   measures: {
+    crashUnreachableMs: '崩溃，全部标为不可达 (ms)',
     crashDetectedMs: '崩溃，首次被怀疑 (ms)',
     eventCopiesPerNode: '事件副本数，节点平均',
     eventCopiesMax: '事件副本数，最多',

@@ -13,7 +13,7 @@ type Column = keyof SimTexts['comparison']['meanings'];
 
 /** The result, then medians and ranges for each protocol, and what the columns mean. */
 export function comparisonText(results: SweepResults, texts: SimTexts): string {
-  const { columns, formed, head, models, ranges, realSerf, size } = texts.comparison;
+  const { columns, formed, head, models, ranges, realRedis, realSerf, size } = texts.comparison;
   const sizes = sizesOf(results);
   const systems = systemSamples(results);
   const runs = seedCount(results);
@@ -31,7 +31,8 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
   const starts = systems.map(
     ({ design, startMs }) => `${design} ${medianText(startMs, SECONDS) ?? '-'}`,
   );
-  const hasSerf = designsOf(systems).includes(texts.system('serf'));
+  const ifShown = (design: string, note: string): string =>
+    designsOf(systems).includes(texts.system(design)) ? note : '';
   const missing = results.head.runs - results.rows.length;
   return [
     wrapped(comparisonAnswer(results, texts)),
@@ -46,7 +47,9 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
         ...(missing > 0 ? [texts.sweep.missing(missing, results.head.runs)] : []),
       ]),
     ),
-    wrapped(sentences(texts, [models, hasSerf ? realSerf : ''])),
+    wrapped(
+      sentences(texts, [models, ifShown('serf', realSerf), ifShown('redis-cluster', realRedis)]),
+    ),
   ]
     .filter((part) => part !== '')
     .join('\n');
@@ -55,18 +58,22 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
 /** Says who detects a power failure soonest, without ranking protocols within the noise. */
 export function comparisonAnswer(results: SweepResults, texts: SimTexts): string {
   const { alone, leaders, none, unclear } = texts.comparison.answer;
-  const systems = systemSamples(results).filter(({ powerOffMs }) => powerOffMs.values.length > 0);
+  const systems = systemSamples(results).filter(
+    ({ powerOffUnusedMs }) => powerOffUnusedMs.values.length > 0,
+  );
   if (systems.length === 0) return '';
-  if (systems.every(({ powerOffMs }) => medianOf(powerOffMs) === null))
+  if (systems.every(({ powerOffUnusedMs }) => medianOf(powerOffUnusedMs) === null))
     return none(OBSERVED_MS['power-off'] / 1000);
   const span = (some: readonly SystemSamples[]): string => {
     const rank = (sample: Sample): number => medianOf(sample) ?? Number.MAX_VALUE;
-    const samples = some.map(({ powerOffMs }) => powerOffMs).toSorted((a, b) => rank(a) - rank(b));
+    const samples = some
+      .map(({ powerOffUnusedMs }) => powerOffUnusedMs)
+      .toSorted((a, b) => rank(a) - rank(b));
     const ends = [samples[0]!, samples.at(-1)!].map((sample) => medianText(sample, SECONDS)!);
     return [...new Set(ends)].join(texts.comparison.to);
   };
   if (systems.length === 1) return alone(systems[0]!.design, span(systems));
-  const first = fastest(systems, 'powerOffMs');
+  const first = fastest(systems, 'powerOffUnusedMs');
   const others = systems.filter((system) => !first.includes(system));
   if (others.length === 0) return unclear(span(systems), seedCount(results));
   return leaders(designsOf(first), span(first), designsOf(others), span(others));
@@ -81,7 +88,7 @@ export function comparisonSummary(results: SweepResults, texts: SimTexts): strin
   return sentences(texts, [
     comparisonAnswer(results, texts),
     ...systems
-      .filter(({ powerOffMs }) => medianOf(powerOffMs) === null)
+      .filter(({ powerOffUnusedMs }) => medianOf(powerOffUnusedMs) === null)
       .map(({ design }) => undetected(design)),
     traffic.length > 0 ? bytes([...ends].join(texts.comparison.to), sizesOf(results).at(-1)!) : '',
   ]);
@@ -89,12 +96,14 @@ export function comparisonSummary(results: SweepResults, texts: SimTexts): strin
 
 /** What the medians don't show: rates, stopped nodes and unfinished runs. */
 export function comparisonNotes(results: SweepResults, texts: SimTexts): string[] {
-  const { aborted, columns, rate, stopped, unfinished } = texts.comparison;
+  const { aborted, columns, rate, resolver, stopped, unfinished } = texts.comparison;
   const failures = results.rows.filter(({ violatedCheck }) => violatedCheck === 'failure').length;
   const notes = systemSamples(results).flatMap((system) => {
     const { design, falseDeaths } = system;
     const deaths = medianOf(falseDeaths);
+    const hasResolver = design === texts.system('akka') && medianOf(system.powerOffMs);
     return [
+      hasResolver ? resolver(medianText(system.powerOffMs, SECONDS)!) : '',
       deaths ? rate(design, Number(perMinute(deaths, falseDeaths).toPrecision(2))) : '',
       stoppedNodesOf(system) > 0 ? stopped(design, stoppedNodesOf(system)) : '',
       ...cellsOf(system).map(([column, sample]) => {
@@ -134,8 +143,8 @@ function designsOf(systems: readonly SystemSamples[]): string[] {
 
 function cellsOf(system: SystemSamples): (readonly [Column, Sample, Unit])[] {
   return [
-    ['crash', system.crashMs, SECONDS],
-    ['power', system.powerOffMs, SECONDS],
+    ['crash', system.crashUnusedMs, SECONDS],
+    ['power', system.powerOffUnusedMs, SECONDS],
     ['join', system.joinMs, SECONDS],
     ['deaths', system.falseDeaths, COUNT],
     ['split', system.separatedMs, SECONDS],

@@ -32,8 +32,8 @@ export const englishComparison = {
     merged: 'merged',
   },
   meanings: {
-    crash: 'until all nodes declare a crashed process dead',
-    power: 'until all nodes declare a powered-off machine dead',
+    crash: 'until all nodes stop using a crashed process: it is unreachable in Akka, or dead',
+    power: 'until all nodes stop using a powered-off machine',
     join: 'until all nodes know about a new member',
     deaths:
       'how often one healthy node declared another dead while a tenth of the nodes had their ' +
@@ -48,9 +48,13 @@ export const englishComparison = {
   rate: (design: string, deaths: number) => `${design}: ${deaths} false deaths per minute.`,
   formed: (times: readonly string[]) => `Seconds until a new cluster forms: ${times.join(', ')}.`,
   models:
-    "The other systems are simulated with hearsay's models, using default settings. " +
+    'The other systems are simulated models, with default settings unless noted. ' +
     'docs/lab/systems.md checks the models against real clusters.',
   realSerf: 'Real Serf agents merge sooner, and pausing them causes no false deaths.',
+  realRedis: 'Real Redis nodes take two to four times as long to merge.',
+  resolver: (seconds: string) =>
+    'Akka runs here with its split brain resolver, which is off by default. It removes a ' +
+    `powered-off machine after ${seconds} s; without it, no node is removed or stopped.`,
   stopped: (design: string, nodes: number) =>
     `${design}: ${nodes} nodes stop during the partition.`,
   unfinished: (design: string, column: string, count: number, runs: number) =>
@@ -70,11 +74,11 @@ export const englishComparison = {
     seconds: 'seconds',
     axis: (label: string, seconds: number) => `${label} (observed for ${seconds} s)`,
     power: {
-      title: 'How soon do all nodes detect a power failure?',
+      title: 'How soon do all nodes stop using a powered-off machine?',
       caption: 'The machine stops responding. Grey lines show the range of the runs.',
     },
     crash: {
-      title: 'How soon do all nodes detect a crashed process?',
+      title: 'How soon do all nodes stop using a crashed process?',
       caption: 'The machine still refuses connections, which some protocols notice.',
     },
     join: {

@@ -67,6 +67,7 @@ export const english = {
   opinions,
   /** Measures by their names in JSON. */
   measures: {
+    crashUnreachableMs: 'unreachable for all, ms',
     crashDetectedMs: 'crash suspected, ms',
     eventCopiesPerNode: 'event copies, mean',
     eventCopiesMax: 'event copies, max',

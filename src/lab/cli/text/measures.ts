@@ -6,6 +6,7 @@ import { ANY_SCALE } from '../../runner/experiment.ts';
 /** Digits after the point, in the order of the table. */
 const DIGITS: Readonly<Record<keyof SimTexts['measures'], number>> = {
   crashDetectedMs: 0,
+  crashUnreachableMs: 0,
   eventCopiesPerNode: 2,
   eventCopiesMax: 0,
   eventHopsPerNode: 2,
