@@ -93,6 +93,12 @@ test('calls by key wait for the next owner, in order and with their original pay
   expect(runs.slice(0, 4)).toEqual(['a starts 4000', 'a ends 4000', 'b starts 10', 'b starts 20']);
 });
 
+test('the default timeout covers a slow call after the wait for a slow one', async () => {
+  const { key, leaveDuring, ring, settle } = await workers();
+  await leaveDuring(4000);
+  expect(await settle(ring.send(key, 'work', { ms: 4000 }))).toEqual(['b']);
+});
+
 test('a call that may have run is not repeated', async () => {
   const { key, ring, runs, settle, world } = await workers();
   world.at(world.elapsedMs + 100, () => world.crash('a'));

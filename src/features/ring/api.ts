@@ -31,9 +31,12 @@ export interface RingMove extends MembersChange {
 
 /** Options for `ring.send`. */
 export interface RingSendOptions {
-  /** Time for the whole call, with any wait for a new owner: 1 to 600,000 ms. Default: 5,000. */
+  /** Time for the whole call, with any wait for a new owner: 1 to 600,000 ms. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
 }
+
+/** Twice that of `send`: a leaving owner finishes its calls before the next owner starts ours. */
+const SEND_TIMEOUT_MS = 10_000;
 
 interface RingParts {
   readonly node: NodeHandle;
@@ -163,10 +166,12 @@ export class Ring {
     payload: unknown,
     options: RingSendOptions,
   ): Promise<unknown> {
+    checkOptionNames('ring.send', options, ['timeoutMs']);
+    const { timeoutMs = SEND_TIMEOUT_MS } = options;
     const { calls, live } = this.#parts;
     let owner = this.#requireOwner(key);
     const hasMoved = (): boolean => this.ownerOf(key)?.nodeId !== owner.nodeId;
-    return calls.send(owner.name, name, payload, options, async (waitMs) => {
+    return calls.send(owner.name, name, payload, { timeoutMs }, async (waitMs) => {
       await live.until(hasMoved, waitMs);
       if (hasMoved()) return (owner = this.#requireOwner(key)).name;
       const text = `ring.send "${name}": ${owner.name} is still leaving, so no handler ran`;

@@ -270,7 +270,7 @@ function receiverOf(what: string, member: Receiver | undefined): string {
   const advice =
     isObject(member) && 'member' in member
       ? 'to call a service instance, pass `instance.member`'
-      : 'pass a member or its name; `ownerOf` returns undefined while its ring is empty';
+      : 'pass a member or its name; `ownerOf` and `pick` return undefined if there is none';
   throw new UsageError('NO_SUCH_MEMBER', `${what}: no receiver: ${advice}`);
 }
 

@@ -237,6 +237,7 @@ export function checkOffer(
 ): ServiceEntry {
   checkServiceName(service);
   const what = `services: ${JSON.stringify(service)}`;
+  if (options === undefined) throw badArgument(what, 'pass { port }, with 0 if it has no server');
   checkOptionNames(what, options, OPTIONS);
   checkHealthOptions(what, options);
   const { port, tags = {}, weight = 1 } = options;
