@@ -128,6 +128,8 @@ export class LiveCluster implements Platform {
       ...(discovery && { [DISCOVERY_QUERY]: () => true }),
       [MISSING_QUERY]: () => this.missing.slice(0, MISSING_MAX),
       [LOCK_STATE_QUERY]: () => this.cluster.lockStatus.state,
+      [LOCK_BLOCK_QUERY]: () => this.locksBlocked ?? null,
+      [UNREACHABLE_SEEDS_QUERY]: () => this.unreachableSeeds.slice(0, MISSING_MAX),
       [LOCK_AGES_QUERY]: ({ payload }) => this.#lockAges(new Set([payload].flat())),
       [REFEREE_BLOCK_QUERY]: () => (options.referee && this.cluster.lockStatus.why) ?? null,
     };
@@ -295,6 +297,12 @@ export class LiveCluster implements Platform {
     return all.flatMap(({ address, name = null, sign }) => (sign ? { address, name, sign } : []));
   }
 
+  /** Why this node gets no lock, although it has asked for one. */
+  get locksBlocked(): string | undefined {
+    const { state, why } = this.cluster.lockStatus;
+    return state === 'blocked' ? why : undefined;
+  }
+
   /** The `seeds` option, as addresses if possible, if this node has met none of them. */
   get unreachableSeeds(): readonly string[] {
     const { seeds } = this.options;
@@ -403,6 +411,9 @@ export const MISSING_QUERY = 'hearsay:missing';
 const MISSING_MAX = 100;
 /** Lets an agent learn whether there is a leader, without starting an election. */
 export const LOCK_STATE_QUERY = 'hearsay:lock-state';
+/** These two ask a member what keeps it from working, for `hearsay status`. */
+export const LOCK_BLOCK_QUERY = 'hearsay:lock-block';
+export const UNREACHABLE_SEEDS_QUERY = 'hearsay:unreachable-seeds';
 /** Asks a member how long it has held the locks with some tokens. */
 export const LOCK_AGES_QUERY = 'hearsay:lock-ages';
 /** Asks why a member that has a referee gets no lock. */

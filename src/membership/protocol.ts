@@ -261,7 +261,7 @@ export abstract class MembershipProtocol<M extends Message> {
   /** The resolved seeds, if this node is alone and has met none of them. */
   get unreachableSeeds(): Address[] | undefined {
     const { joinClient } = this.#parts;
-    return this.liveWithoutGuests === 1 && joinClient.lacksSeed ? [...joinClient.seeds] : undefined;
+    return this.liveWithoutGuests <= 1 && joinClient.lacksSeed ? [...joinClient.seeds] : undefined;
   }
 
   get isLeaving(): boolean {

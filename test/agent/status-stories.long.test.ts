@@ -16,7 +16,7 @@ test('an agent warns until its seed answers', async () => {
   seed.child.kill('SIGSTOP');
   const { socket } = await program.agent('a', ['--join', seed.address, '--start-alone-after', '1']);
   const headline = () => program.run(['status', '--socket', socket]).out;
-  expect(headline()).toMatch(/^! This agent is alone/);
+  expect(headline()).toMatch(/^! One member is alone/);
   seed.child.kill('SIGCONT');
   await expect.poll(headline, PATIENT).toMatch(/^✓ All 2 members/);
 });
@@ -78,4 +78,44 @@ test('`query` reaches an application, and `info` hides the guest', async (contex
   const { child } = await start();
   expect(run('query', 'pid')).toMatch(new RegExp(` ${child.pid}$`, 'm'));
   expect(run('info')).toMatch(/^cluster +shop\nmembers +1\n\n/);
+});
+
+test("a guest and an idle agent both report an application's obstacles", async (context) => {
+  const seed = await program.agent('frozen');
+  seed.child.kill('SIGSTOP');
+  context.onTestFinished(() => void seed.child.kill('SIGCONT'));
+  program.spawn([
+    'agent',
+    '--name',
+    'waiting',
+    '--bind',
+    '127.0.0.1:0',
+    '--join',
+    seed.address,
+    '--retry',
+  ]);
+  await expect
+    .poll(() => program.run(['status', '--name', 'waiting']).out, PATIENT)
+    .toContain(seed.address);
+
+  const home = temporaryFolder();
+  const env = { HEARSAY_HOME: join(home, 'hearsay'), HEARSAY_CLUSTER: 'shop' };
+  const code = `const cluster = await (await import('hearsay')).joinCluster();
+    cluster.lock('job', () => {}).catch(() => {});
+    console.log('at', cluster.self.address);`;
+  const app = new AppProcess(['--input-type=module', '-e', code], {
+    env: { ...env, HEARSAY_BIND: '127.0.0.1:0', HEARSAY_JOIN: seed.address },
+  });
+  context.onTestFinished(() => app.kill());
+  const address = String(await app.line(/^at \S+$/)).slice(3);
+  const asGuest = () =>
+    JSON.parse(
+      program.run(['status', '--app', '--json'], { env: { ...env, HEARSAY_JOIN: address } }).out,
+    );
+  const blocked = { verdict: 'failing', locksBlocked: expect.stringContaining(seed.address) };
+  await expect
+    .poll(asGuest, PATIENT)
+    .toMatchObject({ ...blocked, unreachableSeeds: { addresses: [seed.address] } });
+  const { socket } = await program.agent('idle', ['--cluster', 'shop', '--join', address]);
+  await expect.poll(() => new ControlClient(socket).status(), PATIENT).toMatchObject(blocked);
 });

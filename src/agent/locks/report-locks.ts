@@ -23,9 +23,9 @@ export async function reportLocks(cluster: Cluster): Promise<LockReport> {
 
 /** A node without the referee of the application cannot see its failure, so it asks the others. */
 async function refereeBlock(cluster: Cluster): Promise<string | undefined> {
-  const { state, voters } = cluster.lockStatus;
+  const { voters } = cluster.lockStatus;
   if (liveClusterOf('locks', cluster).options.referee !== undefined) return undefined;
-  if (state === 'unavailable' || voters.length > 0 || cluster.phase !== 'running') return undefined;
+  if (voters.length > 0 || cluster.phase !== 'running') return undefined;
   const names = [...cluster.members].slice(0, MEMBERS_MAX).map(({ name }) => name);
   const answers = cluster.query(REFEREE_BLOCK_QUERY, undefined, { names, timeoutMs: TIMEOUT_MS });
   for await (const { from, value } of answers) {

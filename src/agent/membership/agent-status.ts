@@ -6,8 +6,9 @@ import type { MemberHistory } from '../../live/history/member-history.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { ClusterStatus } from '../client/status/cluster-status.ts';
-import { RECENT_MS, type Obstacles } from '../client/status/facts.ts';
+import { RECENT_MS } from '../client/status/facts.ts';
 import { summarize } from '../client/status/summarize.ts';
+import { ownObstacles } from './obstacles.ts';
 
 export function agentStatus(
   cluster: Cluster,
@@ -34,12 +35,6 @@ export function agentStatus(
     historyFrom: history.failures.completeFrom,
     instances: [...cluster.services.all(), ...dead.flatMap((one) => lastOffers(cluster, one))],
   });
-}
-
-function ownObstacles(cluster: Cluster): Obstacles {
-  const { missing, unreachableSeeds } = liveClusterOf('status', cluster);
-  const { state, why } = cluster.lockStatus;
-  return { missing, unreachableSeeds, locksBlocked: state === 'blocked' ? why : undefined };
 }
 
 /** A dead member's state stays readable, including the services that it offered. */

@@ -9,12 +9,10 @@ import {
 } from '../../live/history/history-answers.ts';
 import { MEMBER_TIMES, type MemberHistory } from '../../live/history/member-history.ts';
 import { liveClusterOf, MISSING_QUERY } from '../../live/live-cluster.ts';
-import { LOCK_STATE_QUERY, REFEREE_BLOCK_QUERY } from '../../live/live-cluster.ts';
 import { isLive } from '../../membership/api/member.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import { missingProcess } from '../api/answers.ts';
 import type { MemberDetails, MissingProcess } from '../client/messages.ts';
-import type { Obstacles } from '../client/status/facts.ts';
 import { parseEntries } from './parse-entries.ts';
 
 /** Resolves to undefined if no witness has a record of the member. */
@@ -69,24 +67,6 @@ export async function missingProcesses(cluster: Cluster): Promise<MissingProcess
   return [...new Map(valid.map((one) => [one.address, one])).values()];
 }
 
-/** A guest takes no part in locks, so it asks the members whether theirs are blocked. */
-export async function witnessedObstacles(cluster: Cluster): Promise<Obstacles> {
-  const ask = async (query: string): Promise<unknown[]> =>
-    (await askWitnesses(cluster, query, undefined)).flatMap(({ items }) => items);
-  const [missing, states, reasons] = await Promise.all([
-    missingProcesses(cluster),
-    ask(LOCK_STATE_QUERY),
-    ask(REFEREE_BLOCK_QUERY),
-  ]);
-  // A member that has just started is blocked until it has found the leader.
-  const isBlocked = states.includes('blocked') && !states.includes('ready');
-  const why = reasons.find((each) => typeof each === 'string');
-  return {
-    missing,
-    locksBlocked: why ?? (isBlocked ? 'run `hearsay locks` to see why' : undefined),
-  };
-}
-
 function isAge(ms: unknown): ms is number {
   return typeof ms === 'number' && ms > 0 && ms < Date.now();
 }
@@ -97,7 +77,11 @@ interface Report {
 }
 
 /** Resolves to their reports, that of the oldest first. */
-async function askWitnesses(cluster: Cluster, query: string, payload: unknown): Promise<Report[]> {
+export async function askWitnesses(
+  cluster: Cluster,
+  query: string,
+  payload: unknown,
+): Promise<Report[]> {
   const names = [...cluster.members]
     .filter(({ status }) => status === 'alive')
     .sort((a, b) => a.start - b.start)

@@ -8,9 +8,10 @@ import { HearsayError } from '../../core/index.ts';
 import { parseDuration } from '../../core/setting-text.ts';
 import { clusterStatus } from '../api/status-answer.ts';
 import { agentStatus } from '../membership/agent-status.ts';
+import { findObstacles } from '../membership/obstacles.ts';
 import { collectViews } from '../membership/member-views.ts';
 import { askForPauses } from '../membership/own-pauses.ts';
-import { missingProcesses, witnessedHistory, witnessedObstacles } from '../membership/witnesses.ts';
+import { missingProcesses, witnessedHistory } from '../membership/witnesses.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import * as answers from '../api/answers.ts';
 import { dottedMember, flag } from '../api/fields.ts';
@@ -25,10 +26,7 @@ export const memberRoutes = [
     },
     answer: clusterStatus,
     async handle({ agent: { cluster, history }, query }) {
-      const obstacles =
-        cluster.phase === 'running' && isGuest(cluster.self)
-          ? await witnessedObstacles(cluster)
-          : undefined;
+      const obstacles = await findObstacles(cluster);
       return agentStatus(cluster, history, parseDuration(query.recent ?? '', 's'), obstacles);
     },
   }),

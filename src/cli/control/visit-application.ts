@@ -43,8 +43,9 @@ export async function visitApplication<T>(
       throw onlyLooks ? missing(text, error) : new HearsayError(error.code, text, { cause: error });
     });
     const live = liveClusterOf('visit', agent.cluster);
+    const advice = process.env['HEARSAY_JOIN'] ? ADVICE + SEEDS_ADVICE : ADVICE;
     if (onlyLooks && !(await hasApplication(agent, source)))
-      throw missing(live.missing.length > 0 ? missingText(live.missing) : ADVICE);
+      throw missing(live.missing.length > 0 ? missingText(live.missing) : advice);
     if (onlyLooks) await backdateMembers(agent.cluster, live.history);
     const result = await run(agent);
     await handOver(agent);
@@ -74,3 +75,4 @@ async function hasApplication({ cluster }: Agent, source: Source): Promise<boole
 const ADVICE =
   'check that it is running, is not blocking its event loop, and calls joinCluster without a ' +
   'name or certificates';
+const SEEDS_ADVICE = ". If only its seeds are down, set HEARSAY_JOIN to the process's own address";

@@ -55,7 +55,9 @@ export function ClusterPicture(props: {
           failures={failures}
         />
       </svg>
-      <figcaption class="quiet">{members.length > 1 ? texts.caption : texts.alone}</figcaption>
+      <figcaption class="quiet">
+        {members.length > 1 ? texts.caption : members.length === 1 && texts.alone}
+      </figcaption>
     </figure>
   );
 }

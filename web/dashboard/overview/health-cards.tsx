@@ -104,7 +104,7 @@ function judgeMembers(status: ClusterStatus): Verdict {
     status.repeatingNames?.length
       ? status.repeatingNames
       : stillFlapping(status).map(({ name }) => name)
-  ).filter((name) => !failed.names.includes(name));
+  ).filter((name) => !failed.names.includes(name) && members.value.get(name)?.status !== 'dead');
   const groups = [
     ['dead', failed],
     ['unsound', unsound],

@@ -138,7 +138,7 @@ function MembersPanel({ failures }: { failures: ReadonlyMap<string, number> }): 
         isDescending={isDescending}
         onSort={sortBy}
       />
-      {selected.length === 0 && <p class="quiet">{texts.none}</p>}
+      {selected.length === 0 && members.value.size > 0 && <p class="quiet">{texts.none}</p>}
       <h2 class="next">{texts.latest}</h2>
       <EventList lines={latestLines(LATEST)} />
       <a href="#/events">{texts.all}</a>

@@ -55,10 +55,15 @@ function searchText({ name, address, tags }: ListedMember): string {
   return `${name} ${address} ${tagsText(tags)}`.toLowerCase();
 }
 
+/** Lets current failures come before those that were replaced long ago. */
+function diedAt({ since, status }: ListedMember): number {
+  return status === 'dead' ? (since ?? 0) : 0;
+}
+
 const ORDERS: Readonly<
   Record<Exclude<Column, 'name'>, (a: ListedMember, b: ListedMember) => number>
 > = {
-  status: byUrgency,
+  status: (a, b) => byUrgency(a, b) || diedAt(b) - diedAt(a),
   rtt: (a, b) => (a.rttMs ?? 1e9) - (b.rttMs ?? 1e9),
   since: (a, b) => (shownSince(b) ?? 0) - (shownSince(a) ?? 0),
   address: (a, b) => compare(a.address, b.address),

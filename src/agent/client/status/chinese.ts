@@ -5,6 +5,7 @@ import { addressesText, commonText, reasonText } from './phrases.ts';
 
 export const chinese: StatusTexts = {
   notJoined: '本代理尚未加入集群：请检查它的种子地址和日志。',
+  retrying: (seeds) => `还没有种子节点接受它（${addressesText(seeds)}），它仍在重试。`,
   cutOff: '本代理可能已与集群失联：大多数成员没有回应它。请检查它的网络，或查看另一个代理。',
   ok: (alive, dead) => `${members(alive)}${dead === 0 && alive > 1 ? '全部' : ''}在线。`,
   failed: (group, total) => `${share(group, total)}${when(group)}发生故障${which(group)}。`,
@@ -12,14 +13,15 @@ export const chinese: StatusTexts = {
   repeating: (group) => `${members(group.count)}反复故障${which(group)}。`,
   locksBlocked: (why) => `目前无法授予锁：${reasonText(why)}。`,
   unreachableSeeds: (seeds) =>
-    `本代理仍是唯一的成员，因为没有种子节点接受它（${addressesText(seeds)}）。` +
+    `集群只有一个成员，因为没有种子节点接受它（${addressesText(seeds)}）。` +
     '请查看它的日志，并确认种子节点的 TCP 和 UDP 端口已开放。',
   missing: (all) =>
     `${countText(all.count)} 个进程正在运行，但不在集群中（${addressesText(all)}）。` +
     '运行 `hearsay members` 可查看原因。',
   ownOutages: (count) => `过去一小时内，本代理与大多数成员失联 ${count} 次，而它们一直在运行。`,
   replaced: (count) => `${countText(count)} 个已死亡的成员已由新进程接替。`,
-  noObstacles: '升级本代理后，才能看到无法连接的种子节点、受阻的锁和长时间的故障。',
+  noObstacles:
+    '请升级本代理：它看不到无法连接的种子、受阻的锁和已接替的成员，部署后还可能归咎于错误的标签。',
   suspect: (group, total) => `${share(group, total)}没有回应${which(group)}。`,
   unsound: (group, total) => `${share(group, total)}仍在运行但不稳定${which(group)}。`,
   recovered: (group) => `${members(group.count)}${when(group)}发生故障，现已恢复${which(group)}。`,

@@ -7,6 +7,8 @@ export type StatusTexts = typeof english;
 
 export const english = {
   notJoined: "This agent hasn't joined a cluster: check its seeds and its log.",
+  retrying: (seeds: Addresses): string =>
+    `No seed has accepted it yet (${addressesText(seeds)}). It keeps trying.`,
   cutOff:
     "This agent may be cut off: most members aren't responding to it. " +
     'Check its network, or ask another agent.',
@@ -20,7 +22,7 @@ export const english = {
     `${counted(group.count, 'member')} keep${group.count === 1 ? 's' : ''} failing${which(group)}.`,
   locksBlocked: (why: string): string => `Locks are blocked: ${reasonText(why)}.`,
   unreachableSeeds: (seeds: Addresses): string =>
-    `This agent is alone, because no seed has accepted it (${addressesText(seeds)}). ` +
+    `One member is alone, because no seed has accepted it (${addressesText(seeds)}). ` +
     'Check its log, and that their port is open for TCP and UDP.',
   missing: (all: Addresses): string =>
     `${all.count === 1 ? 'A process is' : `${countText(all.count)} processes are`} running, but ` +
@@ -29,8 +31,10 @@ export const english = {
     `This agent lost contact with most members ${count === 1 ? 'once' : `${count} times`} ` +
     'in the last hour, while they kept running.',
   replaced: (count: number): string =>
-    `${counted(count, 'dead member')} ${count === 1 ? 'has' : 'have'} been replaced.`,
-  noObstacles: 'Upgrade this agent to see unreachable seeds, blocked locks and long outages.',
+    `The count of dead members includes ${countText(count)} that new processes have replaced.`,
+  noObstacles:
+    'Upgrade this agent: it misses unreachable seeds, blocked locks and replacements, ' +
+    'and can blame the wrong tag after a deploy.',
   suspect: (group: MemberGroup, total: number): string =>
     `${share(group, total)} ${is(group.count)} not responding${which(group)}.`,
   unsound: (group: MemberGroup, total: number): string =>

@@ -23,7 +23,11 @@ export function findings(
   language: 'en' | 'zh' = 'en',
 ): [Finding, ...Finding[]] {
   const texts = language === 'zh' ? chinese : english;
-  if (status.verdict === 'not-joined') return [{ level: 'warning', text: texts.notJoined }];
+  if (status.verdict === 'not-joined') {
+    const { unreachableSeeds: seeds } = status;
+    const retrying = seeds?.count ? ` ${texts.retrying(seeds)}` : '';
+    return [{ level: 'warning', text: texts.notJoined + retrying }];
+  }
   return [
     ...aboutMembers(status, texts),
     ...aboutObstacles(status, texts),

@@ -100,7 +100,7 @@ test('a cluster that never formed gets a short answer, even with 1,000 seeds', (
   const fleet = new ScriptedFleet(1, 'named');
   const unreachableSeeds = Array.from({ length: 1000 }, (_, i) => `10.0.0.1:${i}`);
   expect(fleet.says('agent', { unreachableSeeds })).toMatch(
-    /^warning: This agent is alone.{1,160}$/,
+    /^warning: One member is alone.{1,160}$/,
   );
   expect(fleet.says('agent', { unreachableSeeds, locksBlocked: 'x'.repeat(9000) })).toMatch(
     /^failing: Locks are blocked.{1,300}$/,
