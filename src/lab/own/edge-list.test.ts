@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { parseEdges } from './edge-list.ts';
 
-function warningsOf(text) {
-  const warnings = [];
+function warningsOf(text: string) {
+  const warnings: string[] = [];
   parseEdges(text, 'g.txt', { largestComponent: true, warn: (one) => warnings.push(one) });
   return warnings.join();
 }

@@ -41,7 +41,9 @@ export function parseEdges(text: string, path: string, options: EdgeOptions = {}
   const columns = options.ignoreWeights ? 2 : undefined;
   const lines = hasHeader(all)
     ? nodeFields(all[0]!, all.slice(1), path)
-    : all.map((line) => ({ ...line, fields: line.fields.slice(0, columns) }));
+    : all
+        .filter(({ fields }) => fields.length > 1 || !options.largestComponent)
+        .map((line) => ({ ...line, fields: line.fields.slice(0, columns) }));
   if (lines.length === 0) throw new FileError(path, `the file has no edges: ${ADVICE}`);
   const hasNumbers = 2 * lines.filter(isNumbered).length > lines.length;
   const labelOf = (field: string): string =>
@@ -50,7 +52,7 @@ export function parseEdges(text: string, path: string, options: EdgeOptions = {}
   const pairs = lines.map((line) => {
     const place = line.number > 0 ? `${path}:${line.number}` : path;
     const problem = problemIn(line, hasNumbers);
-    const advice = line.fields.length > 2 ? `${ADVICE}, or pass --ignore-weights` : ADVICE;
+    const advice = adviceFor(line, line.number === 1);
     if (problem !== undefined) throw new FileError(place, `${problem}: ${advice}`);
     const pair = line.fields.map(labelOf);
     for (const label of pair) if (!places.has(label)) places.set(label, place);
@@ -82,6 +84,11 @@ export function parseEdges(text: string, path: string, options: EdgeOptions = {}
       `${components.length} components has ${largest.length} of ${labels.length} nodes; ` +
       'pass --largest-component to use only those',
   );
+}
+
+function adviceFor({ fields }: Line, isFirst: boolean): string {
+  if (Number.isFinite(Number(fields[2]))) return `${ADVICE}, or pass --ignore-weights`;
+  return isFirst ? `${ADVICE}, or start a heading with #` : ADVICE;
 }
 
 /** Numbers the nodes in the order of `labels`, and drops the pairs of other components. */

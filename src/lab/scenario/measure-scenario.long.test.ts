@@ -193,7 +193,7 @@ test('a link that heals during a partition or its merge ends neither measurement
     { atMs: 20_000, type: 'partition', name: 'zone', groups: ['n0..n3'] },
     { atMs: 80_000, type: 'heal', name: 'zone' },
   ];
-  const withLink = (healsMs) =>
+  const withLink = (healsMs: number) =>
     measure({ atMs: 15_000, type: 'pair-cut', name: 'link', pairs: [['n1', 'n2']] }, ...partition, {
       atMs: healsMs,
       type: 'heal',
@@ -202,7 +202,7 @@ test('a link that heals during a partition or its merge ends neither measurement
   const early = withLink(22_000);
   expect(early.separatedMs).toBeGreaterThan(2_000);
   expect(early.healedMs).toBeLessThan(30_000);
-  const { healedMs } = withLink(150_000);
+  const healedMs = withLink(150_000).healedMs!;
   expect(healedMs).toBeGreaterThan(100);
   expect(withLink(80_000 + healedMs - 20).healedMs).toBeGreaterThanOrEqual(healedMs - 20);
 });

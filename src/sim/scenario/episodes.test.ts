@@ -1,24 +1,35 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { scriptedDesign, send } from '../../../test/sim/scripted-design.ts';
+import { scriptedDesign, send, type ScriptedHost } from '../../../test/sim/scripted-design.ts';
+import type { Fault } from '../faults/fault.ts';
 import { Simulation } from '../simulation.ts';
 import { episodesOf, inForce } from './episodes.ts';
 
 const NAMES = ['a', 'b', 'c'];
 const STEP_MS = 100;
 
+type Kind = Parameters<typeof episodesOf>[1];
+type Check = (
+  active: (...kinds: Kind[]) => Fault[],
+  hosts: ScriptedHost[],
+  simulation: { run(ms: number): unknown },
+) => void;
+
 /** Injects the faults, some at the same time, and calls `check` after each step. */
-function checkTimelines(fault, check) {
-  const steps = fc.array(fc.array(fault, { maxLength: 2 }), { maxLength: 30, size: 'max' });
+function checkTimelines(fault: fc.Arbitrary<object>, check: Check) {
+  const steps = fc.array(fc.array(fault as fc.Arbitrary<Fault>, { maxLength: 2 }), {
+    maxLength: 30,
+    size: 'max',
+  });
   const property = fc.property(steps, (batches) => {
-    const network = { latency: { type: 'constant', ms: 1 }, loss: 0 };
+    const network = { latency: { type: 'constant', ms: 1 }, loss: 0 } as const;
     const simulation = new Simulation({ design: scriptedDesign, seed: 1, network });
     const hosts = NAMES.map((name) => simulation.add(name, {}));
     simulation.run(1);
     const faults = batches.flatMap((all, i) => all.map((one) => ({ ...one, atMs: i * STEP_MS })));
     for (const [i, batch] of batches.entries()) {
       for (const one of batch) simulation.apply(one);
-      const active = (...kinds) =>
+      const active = (...kinds: Kind[]) =>
         inForce(episodesOf(faults, ...kinds), i * STEP_MS).map(({ start }) => start);
       check(active, hosts, simulation);
     }
@@ -38,7 +49,7 @@ test('a node is down, paused or starved exactly when the injector says so', () =
   );
   checkTimelines(fc.record({ type, node: fc.constantFrom('a', 'b') }), (active, hosts) => {
     for (const { isFaultFree, isRunning, isUp, name } of hosts) {
-      const has = (kind) => active(kind).some(({ node }) => node === name);
+      const has = (kind: Kind) => active(kind).some((one) => 'node' in one && one.node === name);
       expect(has('outage')).toBe(!isUp);
       expect(has('pause')).toBe(isUp && !isRunning);
       expect(has('starvation') && !has('pause')).toBe(isRunning && !isFaultFree);
@@ -58,9 +69,14 @@ test('a packet is lost exactly when a cut on its path is in force', () => {
         { name, type: 'heal' },
       ),
     );
-  const blocksAToB = ({ from, groups, pairs, to }) =>
-    from ? from[0] === 'a' && to[0] === 'b' : !(groups ?? pairs)[0].includes('c');
-  checkTimelines(fault, (active, [a, b], simulation) => {
+  const blocksAToB = (cut: Fault) => {
+    if ('from' in cut) return cut.from![0] === 'a' && cut.to![0] === 'b';
+    return 'groups' in cut
+      ? cut.groups[0]![0] !== 'c'
+      : 'pairs' in cut && !cut.pairs[0]!.includes('c');
+  };
+  checkTimelines(fault, (active, hosts, simulation) => {
+    const [a, b] = [hosts[0]!, hosts[1]!];
     const before = b.protocol.texts('receive').length;
     send(a, b.self, 'hello');
     simulation.run(10);

@@ -54,3 +54,9 @@ test.each([
 ])('--vary %s is refused', async (vary, message) => {
   await expect(compare('--vary', vary)).rejects.toThrow(message);
 });
+
+test('Akka is timed until a member is unreachable, and its resolver is labelled', async () => {
+  const out = (await compare('--design', 'akka', '--nodes', '4')).replaceAll('\n', ' ');
+  expect(out).toMatch(/^With Akka, all nodes detect a power failure in [4-6]\.\d s/);
+  expect(out).toMatch(/off by default\. It removes a powered-off machine after 2\d s/);
+});

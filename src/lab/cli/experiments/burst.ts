@@ -111,17 +111,21 @@ Examples:
   ],
   summary(results, lang) {
     const medians = groupsOf(results, lang)
-      .map(({ runs, settings }) => ({ ...statistic(runs, COLUMNS[0], 0.5), settings }))
+      .map(({ runs, settings }) => ({ ...statistic(runs, COLUMNS[0], 0.5), settings, runs }))
       .toSorted((a, b) => a.value! - b.value!)
-      .map(({ settings, text }) => ({
+      .map(({ runs, settings, text }) => ({
+        design: runs[0]!.design,
         settings: Object.values(settings).join(', '),
         value: SIM_TEXTS[lang].seconds(text!),
       }));
     const { range, value } = SIM_TEXTS[lang].finding;
     const { agreement } = TEXTS[lang];
     const subject = agreement(medians.length < results.runs.length);
+    // One design's easiest change must not be set against another's hardest.
+    const byDesign = [...groupBy(medians, ({ design }) => design).values()];
+    const ranges = byDesign.every(({ length }) => length > 1) ? byDesign : [medians];
     return medians.length > 1
-      ? range(subject, medians[0]!, medians.at(-1)!)
+      ? ranges.map((same) => range(subject, same[0]!, same.at(-1)!)).join(' ')
       : value(subject, medians[0]!.value, false, medians[0]!.settings);
   },
   caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],

@@ -50,6 +50,7 @@ export function experimentReport(
     (one) => one || [],
   );
   const notes = [about, ...(view.notes?.(results, lang) ?? []), ...caveats];
+  const late = noneFinishedText(shown) ? '' : unfinishedText(shown);
   const fixed = fixedText(shown, varied);
   const seeds = runs.map(({ result, seed }) => ({
     seed,
@@ -64,7 +65,7 @@ export function experimentReport(
       return experimentCharts(shown, samples, measures, measure !== undefined, about);
     },
     table:
-      `${wrapped(question)}${wrapped(summary)}\n${wrapped(fixed)}\n${table}` +
+      `${wrapped(question)}${wrapped(late)}${wrapped(summary)}\n${wrapped(fixed)}\n${table}` +
       curvesText(samples, main, texts) +
       runLabel(seeds, texts) +
       notes.map((note) => wrapped(note || '')).join(''),

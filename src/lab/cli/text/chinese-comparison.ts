@@ -9,6 +9,7 @@ export const chineseComparison: typeof englishComparison = {
       `${first.join('、')} 发现断电最快，需要 ${seconds} 秒${first.length > 1 ? '，彼此难分高下' : ''}；` +
       `${rest.length === 1 ? `${rest[0]} ` : '其余协议'}需要 ${later} 秒。`,
     unclear: (seconds, runs) => `各协议发现断电需要 ${seconds} 秒，${runs} 次运行还分不出高下。`,
+    ahead: (design) => `目前每次都是 ${design} 最快，可增大 --runs 加以确认。`,
     none: (seconds) => `没有协议能在 ${seconds} 秒内可靠地发现断电。`,
   },
   head: (nodes, runs) =>

@@ -61,6 +61,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'the topology is disconnected: no path from {0} to {1}': '拓扑不连通：{0} 到 {1} 没有路径',
   'ambiguous columns: name them all, and call the node columns source and target':
     '无法确定哪两列是节点：请给每一列加上表头，并把节点列命名为 source 和 target',
+  'write one pair of nodes per line, such as {0}, or start a heading with #':
+    '请每行写一对节点，例如 {0}；标题行请以 # 开头',
   'write one pair of nodes per line, such as {0}, or pass {1}':
     '请每行写一对节点，例如 {0}，或加 {1}',
   'write one pair of nodes per line, such as {0}': '请每行写一对节点，例如 {0}',

@@ -36,6 +36,7 @@ test.for<readonly [Times, RegExp]>([
     { serf: [7, 7, 7, 7, 7, 7, 7, 8, 8], hearsay: [7.5, 7.5, 9, 9, 9, 9, 9, 9, 9] },
     /no clear winner after 9 runs/,
   ],
+  [{ hearsay: [6.1, 7.4], akka: [22, 24] }, /after 2 runs\. So far, hearsay was always fastest/],
   [{ hearsay: [7], akka: [29] }, /no clear winner after one run/],
   [{ hearsay: [1, 1, 1, null], akka: [70, 70, 70, 70] }, /no clear winner/],
   [

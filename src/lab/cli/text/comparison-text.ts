@@ -57,7 +57,7 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
 
 /** Says who detects a power failure soonest, without ranking protocols within the noise. */
 export function comparisonAnswer(results: SweepResults, texts: SimTexts): string {
-  const { alone, leaders, none, unclear } = texts.comparison.answer;
+  const { ahead, alone, leaders, none, unclear } = texts.comparison.answer;
   const systems = systemSamples(results).filter(
     ({ powerOffUnusedMs }) => powerOffUnusedMs.values.length > 0,
   );
@@ -75,8 +75,20 @@ export function comparisonAnswer(results: SweepResults, texts: SimTexts): string
   if (systems.length === 1) return alone(systems[0]!.design, span(systems));
   const first = fastest(systems, 'powerOffUnusedMs');
   const others = systems.filter((system) => !first.includes(system));
-  if (others.length === 0) return unclear(span(systems), seedCount(results));
+  if (others.length === 0) {
+    const best = systems.find((one) =>
+      systems.every((other) => other === one || isAhead(one, other)),
+    );
+    return sentences(texts, [
+      unclear(span(systems), seedCount(results)),
+      best ? ahead(best.design) : '',
+    ]);
+  }
   return leaders(designsOf(first), span(first), designsOf(others), span(others));
+}
+
+function isAhead(one: SystemSamples, other: SystemSamples): boolean {
+  return one.powerOffUnusedMs.values.at(-1)! < other.powerOffUnusedMs.values[0]!;
 }
 
 /** The answer, with the protocols that miss a failure and the range of the traffic. */

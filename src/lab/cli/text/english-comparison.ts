@@ -16,6 +16,7 @@ export const englishComparison = {
     unclear: (seconds: string, runs: number) =>
       `The protocols detect a power failure in ${seconds} s, with no clear winner after ` +
       `${runs === 1 ? 'one run' : `${runs} runs`}.`,
+    ahead: (design: string) => `So far, ${design} was always fastest; raise --runs to confirm it.`,
     none: (seconds: number) => `No protocol reliably detects a power failure within ${seconds} s.`,
   },
   head: (nodes: number, runs: number) =>

@@ -44,6 +44,7 @@ export const englishFinding = {
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
   enoughFanout: (fanout: number) => ` A fanout of ${fanout} already gives most of that gain.`,
+  unclear: (changes: Texts) => ` There is no clear trend ${changes.join(' or ')}.`,
   clearIn: (some: number, all: number) => ` The trend is clear in ${some} of ${all} series.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
@@ -90,6 +91,7 @@ export const chineseFinding: typeof englishFinding = {
     `${name}从 ${span.join(' 增加到 ')} 时，${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`,
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已获得大部分收益。`,
+  unclear: (changes) => `${changes.join('、')}则没有明显趋势。`,
   clearIn: (some, all) => `${all} 组数据中有 ${some} 组趋势明显。`,
   growth: (factor, effects, dependsOn) =>
     `节点数增加到${factor === 2 ? '两' : '十'}倍，${effects.join('，')}` +

@@ -135,16 +135,18 @@ test('names no law if both fit within the noise', () => {
 });
 
 test('each series keeps its own start and end, and a level one is not said to rise', () => {
-  const step = (mode, low, high) => bySize((nodes) => (nodes < 1000 ? low : high), { mode });
+  const step = (mode: string, low: number, high: number) =>
+    bySize((nodes) => (nodes < 1000 ? low : high), { mode });
   expect(
     finding('rounds', [...step('a', 4, 20), ...step('b', 1, 3), ...step('c', 2, 2)]),
   ).toContain(
-    'from 4.0 to 20.0 (mode a) and from 1.0 to 3.0 (mode b). The trend is clear in 2 of 3 series.',
+    'from 4.0 to 20.0 (mode a) and from 1.0 to 3.0 (mode b). ' +
+      'There is no clear trend from 2.0 to 2.0 (mode c).',
   );
 });
 
 test('a range of fanouts says where the gain levels off, if it does', () => {
-  const rows = (f) =>
+  const rows = (f: (fanout: number) => number) =>
     [1, 2, 4, 6, 10].map((fanout): Row => [{ fanout }, f(fanout), f(fanout) + 0.01]);
   expect(
     finding(

@@ -122,16 +122,21 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   const [direction, ...ends] = courses[0]!;
   const byEnd = moving.toSorted((a, b) => a.points.at(-1)!.mean - b.points.at(-1)!.mean);
   const named = moving.length > NAMED_SERIES_MAX ? [byEnd[0]!, byEnd.at(-1)!] : moving;
-  const changes = named.map(({ name, points }) =>
-    finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name),
-  );
+  const changeOf = ({ name, points }: Series): string =>
+    finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name);
+  const changes = named.map(changeOf);
+  const level = series.filter((one) => !moving.includes(one)).map(changeOf);
+  const rest =
+    series.length > NAMED_SERIES_MAX
+      ? finding.clearIn(moving.length, series.length)
+      : finding.unclear(level);
   const span = ends.map((one) => settingText(one, data.units(x)));
   const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_GAIN)));
   const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
   return (
     finding.direction(subjectOf(data), direction === 1, data.units(x).title, span, changes) +
     (isFanout && 2 * enough <= ends[1]! ? finding.enoughFanout(enough) : '') +
-    (named.length < series.length ? finding.clearIn(moving.length, series.length) : '')
+    (named.length < series.length ? rest : '')
   );
 }
 
