@@ -75,6 +75,16 @@ export const LOSS: Parameter<number> = {
   read: (text) => below(1, parseShare(text)),
 };
 
+/** A fraction of the nodes, without a default. */
+export function share(help: string): Parameter<number> {
+  return { ...LOSS, help, defaults: undefined };
+}
+
+/** How many of the nodes a share is. One always remains. */
+export function countOfShare(nodes: number, fraction = 0): number {
+  return Math.min(nodes - 1, Math.round(nodes * fraction));
+}
+
 const RUNS_MAX = 100_000;
 /** Leaves room for the seeds of further runs. */
 export const SEED_MAX = Number.MAX_SAFE_INTEGER - RUNS_MAX;

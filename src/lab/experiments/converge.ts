@@ -13,7 +13,16 @@ import { GOALS, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
 import type { Lists, Results, Run } from '../runner/experiment.ts';
-import { choice, LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../basics/parameter.ts';
+import {
+  choice,
+  LOSS,
+  NODES_MAX,
+  refuse,
+  share,
+  sizes,
+  toggle,
+  whole,
+} from '../basics/parameter.ts';
 import { convergeCost, modelCost, type RunCost } from '../runner/run-cost.ts';
 import { mean } from '../basics/statistics.ts';
 import { checkSetting, DESIGN, designConfig, heartbeatTimes } from '../runner/common-settings.ts';
@@ -27,6 +36,7 @@ export interface ConvergeSetting extends CommonSetting, LimitSetting {
   readonly engine: 'auto' | 'packets' | 'model';
   readonly nodes: number;
   readonly loss: number;
+  readonly failed?: number;
   readonly peers?: number;
   readonly topology?: (typeof TOPOLOGIES)[number] | undefined;
   readonly goal?: Goal | undefined;
@@ -62,7 +72,7 @@ const THEORY_NODES_MIN = 100;
  */
 export const SPARSE_ROUNDS_MAX = 5000;
 /** They came after release 0.5, so their columns are last. */
-const LATER_SETTINGS = ['topology', 'goal', 'latency', 'until', 'maxRounds'];
+const LATER_SETTINGS = ['topology', 'goal', 'latency', 'until', 'maxRounds', 'failed'];
 
 const FANOUT = 3;
 const SMALL_TABLE = { nodes: [5, 10, 20, 50, 100], fanout: [2, 3, 5] };
@@ -82,6 +92,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
     goal: choice('what to wait for (default: done, if your file exports it)', GOALS),
     topology: choice('sets node.peers in your own protocol; a file of edges, or', TOPOLOGIES),
     loss: LOSS,
+    failed: share('nodes that lose power after 500ms, such as 30%; never the seed'),
     latency: LATENCY,
     nodes: sizes(1, MODEL_NODES_MAX, [100]),
     fanout: TUNING.fanout,
@@ -121,8 +132,8 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
       ? ['peers: with only 1, most large networks split into islands that never converge: use 2']
       : []),
   ],
-  theory: ({ design, fanout, loss, mode, nodes }) =>
-    design === 'heartbeat' && mode === 'push' && loss === 0 && nodes >= THEORY_NODES_MIN
+  theory: ({ design, failed, fanout, loss, mode, nodes }) =>
+    design === 'heartbeat' && mode === 'push' && loss === 0 && !failed && nodes >= THEORY_NODES_MIN
       ? {
           rounds: {
             value: (2 * ln(nodes)) / fanout!,
@@ -172,16 +183,18 @@ function complete(setting: ConvergeSetting): ConvergeSetting {
   } = setting;
   checkLimit(setting);
   const hasModel = design === 'heartbeat';
-  const hasLatency = setting.latency !== undefined;
-  const auto = hasModel && !hasLatency && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';
+  const unmodelled = (['latency', 'failed'] as const).find((name) => setting[name] !== undefined);
+  const auto = hasModel && !unmodelled && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';
   const engine = setting.engine === 'auto' ? auto : setting.engine;
+  if (setting.failed && isOwn(design)) refuse('failed: only applies to built-in protocols');
   if (classic && !hasModel && !isOwn(design))
     refuse('classic: always uses the heartbeat design, so omit --design');
   if (engine === 'model' && !hasModel)
     refuse('engine: the model engine only supports the heartbeat design');
-  if (hasLatency && (engine === 'model' || (hasModel && nodes > NODES_MAX)))
+  if (unmodelled && (engine === 'model' || (hasModel && nodes > NODES_MAX)))
     refuse(
-      `latency: not supported by the model engine: use --engine packets (up to ${NODES_MAX} nodes)`,
+      `${unmodelled}: not supported by the model engine: ` +
+        `use --engine packets (up to ${NODES_MAX} nodes)`,
     );
   if (engine === 'packets' && nodes > NODES_MAX && !(isOwn(design) && setting.goal === 'done'))
     refuse(`nodes: for more than ${NODES_MAX}, use --design heartbeat --engine model`);

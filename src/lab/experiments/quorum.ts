@@ -12,7 +12,7 @@ import { hearsayAdapter } from '../designs/hearsay.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { LOSS, sizes } from '../basics/parameter.ts';
+import { LOSS, refuse, sizes, whole } from '../basics/parameter.ts';
 
 /** The second at which each phase ends. */
 export const QUORUM_PHASES = { before: 10, apart: 40, after: 60 } as const;
@@ -31,13 +31,26 @@ export type QuorumAttempt = {
   isEverywhere: boolean | null;
 };
 
-export const quorum: Experiment<ClusterSetting, QuorumAttempt[]> = {
-  parameters: { nodes: sizes(3, 5, [5]), loss: LOSS },
+type Split = {
+  /** Number of nodes that are cut off. Default: all but the smallest majority. */
+  readonly cutOff?: number;
+};
+
+export const quorum: Experiment<ClusterSetting & Split, QuorumAttempt[]> = {
+  parameters: {
+    nodes: sizes(3, 5, [5]),
+    loss: LOSS,
+    cutOff: whole('nodes that are cut off; 1 is like the last survivor', [1, 2]),
+  },
   runs: 5,
   measures: { done: 0, delayMs: 0, messages: 1 },
   by: ['when', 'operation'],
   run: measureQuorum,
   cost: () => ({ ms: 300, bytes: 0 }),
+  complete: (setting) =>
+    2 * (setting.cutOff ?? 0) < setting.nodes
+      ? setting
+      : refuse('cutOff: expected fewer than half of the nodes'),
   samples(all) {
     const whenOf = ({ phase, side }: QuorumAttempt): string => (phase === 'apart' ? side : phase);
     return Array.from(groupBy(all, (one) => whenOf(one) + one.operation).values(), (same) => {
@@ -53,8 +66,8 @@ export const quorum: Experiment<ClusterSetting, QuorumAttempt[]> = {
   },
 };
 
-export function measureQuorum(options: ClusterOptions): QuorumAttempt[] {
-  const { nodes, seed } = options;
+export function measureQuorum(options: ClusterOptions & Split): QuorumAttempt[] {
+  const { nodes, seed, cutOff = (nodes - 1) >> 1 } = options;
   const run = convergedCluster(hearsayAdapter, options);
   for (const host of run.hosts) {
     withLocks(host, (locks, env) => locks.start(env, { list: runningProcesses(run) }));
@@ -64,8 +77,8 @@ export function measureQuorum(options: ClusterOptions): QuorumAttempt[] {
   // The seed decides on which side the leader is.
   const turn = run.hosts.map((_, i) => run.host((i + seed) % nodes));
   const sides = {
-    majority: turn.slice(0, (nodes >> 1) + 1),
-    minority: turn.slice((nodes >> 1) + 1),
+    majority: turn.slice(0, -cutOff),
+    minority: turn.slice(-cutOff),
   };
   const attempts: QuorumAttempt[] = [];
   const { before, apart, after } = QUORUM_PHASES;

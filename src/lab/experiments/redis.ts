@@ -5,7 +5,7 @@ import { redisClusterAdapter } from '../designs/redis-cluster.ts';
 import { redisRole } from '../designs/redis-role.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
-import { LOSS, refuse, sizes, time } from '../basics/parameter.ts';
+import { LOSS, refuse, sizes, time, whole } from '../basics/parameter.ts';
 import { REDIS_CLUSTER_DEFAULTS } from '../../systems/redis-cluster/config.ts';
 
 export const REDIS_STEPS = [
@@ -19,29 +19,40 @@ export const REDIS_STEPS = [
 /** Times since the move or the power failure; null if the step did not happen. */
 export type RedisTimes = { seed: number } & Record<(typeof REDIS_STEPS)[number], number | null>;
 
-export const redis: Experiment<ClusterSetting & { readonly timeout: number }, RedisTimes> = {
-  parameters: {
-    nodes: sizes(6, 200, [6]),
-    loss: LOSS,
-    timeout: time('cluster-node-timeout', [REDIS_CLUSTER_DEFAULTS.nodeTimeoutMs]),
-  },
-  runs: 21,
-  measures: Object.fromEntries(REDIS_STEPS.map((step) => [step, 0])),
-  run: (setting) => measureRedis({ ...setting, timeoutMs: setting.timeout }),
-  cost: ({ nodes }) => ({ ms: 50 + 0.5 * nodes ** 2, bytes: 0 }),
-  ending({ replicaKnownMs, slotKnownMs }, { timeout }) {
-    const times = [slotKnownMs, replicaKnownMs];
-    const [first, second] = times.map((ms) => ms ?? waitMs(timeout));
-    return { observedMs: milliseconds(first! + second!), finished: !times.includes(null) };
-  },
-  complete: (setting) =>
-    setting.timeout >= 500 && setting.timeout <= 120_000
-      ? setting
-      : refuse('timeout: expected a duration from 500ms to 2min'),
+type Outage = {
+  readonly failedMasters?: number;
 };
 
-export function measureRedis(options: ClusterOptions & { readonly timeoutMs: number }): RedisTimes {
-  const { nodes, seed, timeoutMs: nodeTimeoutMs } = options;
+export const redis: Experiment<ClusterSetting & Outage & { readonly timeout: number }, RedisTimes> =
+  {
+    parameters: {
+      nodes: sizes(6, 200, [6]),
+      loss: LOSS,
+      timeout: time('cluster-node-timeout', [REDIS_CLUSTER_DEFAULTS.nodeTimeoutMs]),
+      failedMasters: whole('masters that lose power together (default: 1)', [1, 100]),
+    },
+    runs: 21,
+    measures: Object.fromEntries(REDIS_STEPS.map((step) => [step, 0])),
+    run: (setting) => measureRedis({ ...setting, timeoutMs: setting.timeout }),
+    cost: ({ nodes }) => ({ ms: 50 + 0.5 * nodes ** 2, bytes: 0 }),
+    ending({ replicaKnownMs, slotKnownMs }, { timeout }) {
+      const times = [slotKnownMs, replicaKnownMs];
+      const [first, second] = times.map((ms) => ms ?? waitMs(timeout));
+      return { observedMs: milliseconds(first! + second!), finished: !times.includes(null) };
+    },
+    complete(setting) {
+      const { failedMasters = 1, nodes, timeout } = setting;
+      if (timeout < 500 || timeout > 120_000)
+        refuse('timeout: expected a duration from 500ms to 2min');
+      if (2 * failedMasters > nodes) refuse('failedMasters: only half of the nodes are masters');
+      return setting;
+    },
+  };
+
+export function measureRedis(
+  options: ClusterOptions & Outage & { readonly timeoutMs: number },
+): RedisTimes {
+  const { failedMasters = 1, nodes, seed, timeoutMs: nodeTimeoutMs } = options;
   const run = convergedCluster(redisClusterAdapter, options, (node) => ({
     'redis-cluster': { nodeTimeoutMs, ...redisRole(node, nodes) },
   }));
@@ -69,7 +80,7 @@ export function measureRedis(options: ClusterOptions & { readonly timeoutMs: num
   run.host(0).call((protocol, env) => protocol.takeSlots(env, String(keySlot(KEY))));
   const slotKnownMs = untilAllName((owner) => owner === 'n0');
   begin();
-  run.apply({ type: 'power-off', node: 'n0' });
+  for (let i = 0; i < failedMasters; i++) run.apply({ type: 'power-off', node: `n${i}` });
   const replicaKnownMs = untilAllName((owner) => owner !== undefined && owner !== 'n0');
   return {
     seed,

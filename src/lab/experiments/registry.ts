@@ -4,11 +4,13 @@ import { converge } from './converge.ts';
 import { detect } from './detect.ts';
 import { exchange } from './exchange.ts';
 import { fabric } from './fabric.ts';
+import { load } from './load.ts';
 import { aggregate } from './push-sum.ts';
 import { quorum } from './quorum.ts';
 import { redis } from './redis.ts';
 import { rumor } from './rumor.ts';
 import { sync } from './sync.ts';
+import { zones } from './zones.ts';
 
 export const EXPERIMENTS = {
   converge,
@@ -22,6 +24,8 @@ export const EXPERIMENTS = {
   quorum,
   redis,
   sync,
+  load,
+  zones,
 };
 
 export type ExperimentName = keyof typeof EXPERIMENTS;

@@ -7,13 +7,14 @@ import { spreadRumors, type RumorMeasure, type RumorOptions } from '../studies/r
 import type { RumorResult } from '../studies/rumor/rumor.ts';
 import { residueInTheory, roundsInTheory } from '../studies/rumor/theory.ts';
 import { bySetting, pick, type Experiment } from '../runner/experiment.ts';
-import { choice, fanouts, LOSS, refuse, sizes, whole } from '../basics/parameter.ts';
+import { choice, fanouts, LOSS, refuse, share, sizes, whole } from '../basics/parameter.ts';
 
 export interface RumorSetting {
   readonly mode: RumorMode;
   readonly nodes: number;
   readonly fanout: number;
   readonly loss: number;
+  readonly failed?: number;
   readonly stop: StopRuleName;
   readonly k?: number | undefined;
   /** In rounds, such as `0.1..0.5`. */
@@ -33,6 +34,7 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
     nodes: sizes(1, RUMOR_NODES_MAX, [1000]),
     fanout: fanouts(1000, [1]),
     loss: LOSS,
+    failed: share('nodes that are down but still get contacted, such as 30%'),
     stop: choice('when a node stops sending', STOP_RULES, ['none']),
     k: whole('parameter of the stop rule', [1, 1000]),
     latency: {
@@ -66,23 +68,26 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
     k && !stop!.some(hasK) ? ['k: ignored, because this stop rule has no parameter'] : [],
   theory(setting, { messagesPerNode }) {
     const { fanout, loss, mode, nodes, stop } = setting;
+    if (setting.failed) return {};
     const hasFormula = stop === 'none' && !isLate(setting);
     return {
       rounds: hasFormula ? roundsInTheory(mode, fanout, nodes, loss) : undefined,
       residue: residueInTheory(mode, fanout, stop, messagesPerNode, loss),
     };
   },
-  json: ({ runs }) =>
-    bySetting(runs).map((same) =>
-      rumorResult({ ...optionsOf(same[0]!.settings), runs: same.length }, (measure) =>
+  json: ({ given, runs }) =>
+    bySetting(runs).map((same) => ({
+      ...rumorResult({ ...optionsOf(same[0]!.settings), runs: same.length }, (measure) =>
         Float64Array.from(same, ({ result }) => result[measure]),
       ),
-    ),
+      ...(given.failed && pick(same[0]!.settings, ['failed'])),
+    })),
   csv: ({ runs, varied }) =>
     runs.map(({ result: { known: _, ...measures }, seed, settings }) => ({
       ...pick(settings, [...varied, 'mode', 'fanout', 'stop', 'k', 'nodes', 'loss', 'latency']),
       seed,
       ...measures,
+      ...(settings.failed !== undefined && { failed: settings.failed }),
     })),
 };
 
@@ -96,8 +101,19 @@ function hasK(stop: StopRuleName): boolean {
 }
 
 function optionsOf(setting: RumorSetting, seed = 0): RumorOptions {
-  const { fanout, k, latency = '', loss, mode, nodes, stop } = setting;
-  return { mode, fanout, stop, k, nodes, loss, latency: readLatency(latency), runs: 1, seed };
+  const { failed, fanout, k, latency = '', loss, mode, nodes, stop } = setting;
+  return {
+    mode,
+    fanout,
+    stop,
+    k,
+    nodes,
+    loss,
+    failed,
+    latency: readLatency(latency),
+    runs: 1,
+    seed,
+  };
 }
 
 /** Reads `0.1..0.5`, or one number for a constant latency. */

@@ -12,6 +12,7 @@ const en = {
     `A minority of the nodes is cut off between ${before} s and ${apart} s. ` +
     'An operation counts as done if it finishes within 0.5 s. A lock needs a majority vote.',
   labels: {
+    cutOff: 'cut off',
     when: 'when',
     operation: 'operation',
     done: 'done, %',
@@ -39,6 +40,7 @@ const zh: typeof en = {
   question: 'Gossip 与多数派：网络分区时哪个可用？',
   about: `第 ${before} 至 ${apart} 秒，少数节点被隔开。0.5 秒以内算作完成。加锁需要多数票。`,
   labels: {
+    cutOff: '被隔开的节点数',
     when: '时段',
     operation: '操作',
     done: '完成，%',
@@ -69,10 +71,12 @@ The shared map uses gossip. Locks use a leader and a majority of at most five
 voters, as Raft does. Every second, each side tries both for half a second. A
 write completes when all reachable nodes have it. Messages include everything
 the map or locks send in that time, even background traffic. A packet takes 1 to
-20 ms.
+20 ms. A node that is cut off alone can't tell that from being the last survivor
+of a power failure.
 
 Examples:
   hearsay sim quorum
+  hearsay sim quorum --cut-off 1
   hearsay sim quorum --nodes 3 --chart partition.svg`,
   en,
   zh,

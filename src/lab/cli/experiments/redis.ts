@@ -1,6 +1,11 @@
 import { redis } from '../../experiments/redis.ts';
 import type { ViewOf } from '../runner/view.ts';
 
+const NO_MAJORITY = {
+  en: 'If half of the masters or more fail, the rest lack a majority, so there is no failover.',
+  zh: '半数或更多主节点故障时，其余主节点不足多数，因此不会发生故障转移。',
+};
+
 export const view: ViewOf<typeof redis> = {
   experiment: redis,
   description: 'failover and slot move times in Redis Cluster',
@@ -11,14 +16,23 @@ heavy loss, it may appear unresponsive before then.
 
 Examples:
   hearsay sim redis
+  hearsay sim redis --failed-masters 1,2
   hearsay sim redis --nodes 30 --timeout 5s --chart failover.svg`,
-  compared: () => ['replicaKnownMs', 'slotKnownMs'],
+  compared: ({ given }) => [
+    'replicaKnownMs',
+    ...(given.failedMasters ? ['suspectedMs', 'failedMs'] : ['slotKnownMs']),
+  ],
+  caveats: ({ runs }, lang) => [
+    runs.some(({ settings: { failedMasters = 1, nodes } }) => 2 * failedMasters >= nodes >> 1) &&
+      NO_MAJORITY[lang],
+  ],
   en: {
     question: 'Redis Cluster: how long does a failover take?',
     about:
       'PFAIL is a local suspicion. It becomes FAIL when a majority of the masters agrees. ' +
       'A dash means it took longer than 10 timeouts.',
     labels: {
+      failedMasters: 'failed masters',
       timeout: 'timeout (ms)',
       slotKnownMs: 'slot move known to all, ms',
       suspectedMs: 'first PFAIL, ms',
@@ -31,6 +45,7 @@ Examples:
     question: 'Redis Cluster：故障转移需要多久？',
     about: 'PFAIL 是单个节点的怀疑；多数主节点同意后，它变为 FAIL。短横线表示超过 10 倍超时。',
     labels: {
+      failedMasters: '故障主节点数',
       timeout: '超时 (ms)',
       slotKnownMs: '全部得知槽迁移 (ms)',
       suspectedMs: '首次 PFAIL (ms)',

@@ -55,6 +55,9 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} is read as an edge, but looks like <1>. To skip the line, start it with #':
     '{0} 被当作一条边读入，但它像是<1>。要跳过这一行，请在行首加 #',
   'the numbers of nodes and edges': '节点数和边数',
+  'only applies to built-in protocols': '只适用于内置协议',
+  'expected fewer than half of the nodes': '应少于节点数的一半',
+  'only half of the nodes are masters': '只有一半的节点是主节点',
   'a title': '标题',
   'the model can halve the rounds of pull and push-pull: use --engine packets':
     '模型给出的 pull 和 push-pull 轮数可能只有实际的一半：请用 --engine packets',

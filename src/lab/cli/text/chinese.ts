@@ -140,6 +140,7 @@ export const chinese: SimTexts = {
     nodes: '节点数',
     fanout: '扇出',
     loss: '丢包率',
+    failed: '故障比例',
     rounds: '轮数',
     interval: '每轮间隔 (ms)',
     heartbeatInterval: '心跳间隔 (ms)',

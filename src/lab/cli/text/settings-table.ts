@@ -21,6 +21,7 @@ export function settingsTable(
   samples: readonly SettingResult[],
   measures: readonly ShownMeasure[],
   texts: SimTexts,
+  hasNotes = true,
 ): string {
   const summaries = measures.map(({ key }) => summarize(samples, key));
   const main = summaries[0]!;
@@ -55,11 +56,11 @@ export function settingsTable(
     ...(main.some(({ found }) => found > 1) ? [texts.sweep.spread] : []),
     ...(main.every(({ runs }) => runs === 1) ? [texts.sweep.oneRun] : []),
   ].join(' ');
-  return sections([...rows.values()], headings) + (notes && `\n${wrapped(notes)}`);
+  return sections([...rows.values()], headings) + (hasNotes && notes ? `\n${wrapped(notes)}` : '');
 }
 
 /** A measure with many decimals spans orders of magnitude, so it gets three significant digits. */
-function digitsOf(value: number, { digits }: ShownMeasure): number {
+export function digitsOf(value: number, { digits }: ShownMeasure): number {
   return digits < 5 || !value ? digits : Math.max(0, 2 - Math.floor(Math.log10(value)));
 }
 

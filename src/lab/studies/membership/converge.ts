@@ -1,5 +1,5 @@
 /** Time until every node knows every other, if all start at once and know only seeds. */
-import { UsageError } from '../../../core/index.ts';
+import { isLive, UsageError } from '../../../core/index.ts';
 import type { LatencyModel } from '../../../core/network/latency.ts';
 import type { Counters } from '../../../sim/counters.ts';
 import {
@@ -7,7 +7,9 @@ import {
   type HeartbeatConfig,
   type HeartbeatMode,
 } from '../../../systems/heartbeat/config.ts';
+import { countOfShare } from '../../basics/parameter.ts';
 import { milliseconds } from '../../basics/statistics.ts';
+import { nodesBetween } from '../../designs/list-agreement.ts';
 import { openTrial, type DesignName, type Trial } from '../../designs/trial.ts';
 import { convergeRounds, ROUNDS_MAX, type ConvergeRoundsOptions } from './converge-rounds.ts';
 import type { Tuning } from '../../designs/adapter.ts';
@@ -23,6 +25,8 @@ export interface ConvergeOptions {
   readonly seed: number;
   /** Number of random peers each node starts with. Default: all know the first node. */
   readonly peers?: number | undefined;
+  /** Fraction of the nodes that lose power 500 ms after the start. The others must converge. */
+  readonly failed?: number | undefined;
   /** One-way latency. Default: 1 to 20 ms. */
   readonly latency?: LatencyModel | undefined;
   /** Time limit. Default: 240 rounds of the heartbeat design, which is two minutes. */
@@ -62,6 +66,8 @@ export interface ObservedConvergeResult extends ConvergeResult {
 /** Envelope and header of a heartbeat message, and one of its entries with a short name. */
 const MESSAGE_BYTES = 28;
 const ENTRY_BYTES = 38;
+/** One round of the heartbeat design, so that others have heard of the nodes that fail. */
+const FAILURE_MS = 500;
 
 export function converge(options: ConvergeOptions): ObservedConvergeResult {
   const { design, nodes, fanout, loss, seed, peers, heartbeat = {}, open = openTrial } = options;
@@ -75,7 +81,10 @@ export function converge(options: ConvergeOptions): ObservedConvergeResult {
   const start = design === 'heartbeat' ? 'introduced' : 'seeded';
   const trial = open({ design, nodes, loss, seed, start, tuning, peers, latency: options.latency });
   const intervalMs = heartbeat.gossipIntervalMs ?? HEARTBEAT_DEFAULTS.gossipIntervalMs;
-  const converged = untilComplete(trial, options.untilMs ?? ROUNDS_MAX * intervalMs);
+  const waitMs = options.untilMs ?? ROUNDS_MAX * intervalMs;
+  const down = countOfShare(nodes, options.failed);
+  const converged =
+    down > 0 ? untilSurvivorsMeet(trial, nodes - down, waitMs) : untilComplete(trial, waitMs);
   return {
     design,
     mode,
@@ -144,6 +153,23 @@ function untilComplete(trial: Trial, waitMs: number): boolean {
   for (let node = 0; node < trial.size; node++) check(node);
   trial.watch(check);
   return trial.runUntil(() => incomplete.size === 0, waitMs);
+}
+
+/** Powers off all nodes but the first `survivors`, and runs until those list each other. */
+function untilSurvivorsMeet(trial: Trial, survivors: number, waitMs: number): boolean {
+  for (let node = survivors; node < trial.size; node++)
+    trial.at(FAILURE_MS, () => trial.apply({ type: 'power-off', node: trial.nameOf(node) }));
+  const isComplete = (viewer: number): boolean =>
+    [...trial.members(viewer)].filter(
+      ({ name, status }) => isLive(status) && trial.nodeOf(name) < survivors,
+    ).length === survivors;
+  const nodes = nodesBetween(0, survivors);
+  // Reading a list is slow, so only a change at one incomplete node leads to another check.
+  let awaited = nodes.find((node) => !isComplete(node));
+  trial.watch((viewer) => {
+    if (viewer === awaited && isComplete(viewer)) awaited = nodes.find((node) => !isComplete(node));
+  });
+  return trial.runUntil(() => awaited === undefined, waitMs);
 }
 
 /** A join over TCP can end before any timer fires. It still takes a part of the first round. */

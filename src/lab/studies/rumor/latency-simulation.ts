@@ -80,12 +80,12 @@ export class LatencySimulation {
   }
 
   #startRound(): void {
-    const { mode, fanout, nodes } = this.#options;
+    const { down = 0, mode, fanout, nodes } = this.#options;
     for (let node = 0; node < nodes; node++) {
       const pushes = mode !== 'pull' && this.#states[node] === RumorState.Spreading;
       if (mode === 'push' && !pushes) continue;
       const message = pushes ? Message.Rumor : Message.Request;
-      for (let i = 0; i < fanout; i++) this.#send(message, this.#random.below(nodes), node);
+      for (let i = 0; i < fanout; i++) this.#send(message, this.#random.below(nodes + down), node);
     }
   }
 
@@ -105,12 +105,12 @@ export class LatencySimulation {
   }
 
   #send(message: Message, to: number, from: number): void {
-    const { loss } = this.#options;
+    const { loss, nodes } = this.#options;
     if (message === Message.Rumor) {
       this.#messages++;
       this.#stop?.countSent(from);
     }
-    if (loss > 0 && this.#random.float() < loss) return;
+    if (to >= nodes || (loss > 0 && this.#random.float() < loss)) return;
     if (message === Message.Rumor) this.#travelling++;
     const delay = Math.floor(this.#delayMin + this.#random.float() * this.#delaySpan);
     this.#wheel.push(delay, (to << 2) | message, from);

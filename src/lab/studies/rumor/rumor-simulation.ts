@@ -25,6 +25,8 @@ export interface RumorSimulationOptions {
   readonly fanout: number;
   readonly rule: StopRule;
   readonly nodes: number;
+  /** Further nodes that are down. They are chosen as contacts, but never answer. */
+  readonly down?: number;
   /** Probability that a message is lost, 0 to below 1. */
   readonly loss: number;
 }
@@ -60,9 +62,9 @@ export class RumorSimulation {
   #messages = 0;
 
   constructor(options: RumorSimulationOptions) {
-    const { nodes, rule, loss } = options;
+    const { down = 0, nodes, rule, loss } = options;
     this.#options = options;
-    this.#contactLimit = nodes / (1 - loss);
+    this.#contactLimit = (nodes + down) / (1 - loss);
     this.#stop = rule.name === 'none' ? undefined : new StopProgress(rule, nodes);
   }
 

@@ -2,6 +2,7 @@
 import { stopRule, type StopRuleName } from '../../../systems/rumor/stop-rule.ts';
 import { UsageError } from '../../../core/index.ts';
 import type { RumorMode } from '../../../systems/rumor/config.ts';
+import { countOfShare, refuse } from '../../basics/parameter.ts';
 import { deviation, mean } from '../../basics/statistics.ts';
 import { LatencySimulation, type LatencyRange } from './latency-simulation.ts';
 import { RumorSimulation } from './rumor-simulation.ts';
@@ -23,6 +24,8 @@ export interface RumorOptions {
   readonly nodes: number;
   /** Probability that a message is lost, 0 to below 1. Default: 0. */
   readonly loss?: number;
+  /** Fraction of the nodes that are down, 0 to below 1. Results cover the others. Default: 0. */
+  readonly failed?: number | undefined;
   /** Message latency in rounds. By default, messages arrive in the round they're sent. */
   readonly latency?: LatencyRange | undefined;
   /** Number of runs, with the seeds `seed`, `seed` + 1, … */
@@ -64,7 +67,7 @@ export interface RumorSample {
 
 /** @param onRun called after each run */
 export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSample {
-  const { mode, fanout, stop, nodes, loss = 0, latency, runs, seed } = options;
+  const { mode, fanout, stop, nodes, loss = 0, failed = 0, latency, runs, seed } = options;
   if (nodes > RUMOR_NODES_MAX) {
     throw new UsageError('BAD_OPTION', `nodes: expected at most ${RUMOR_NODES_MAX}, not ${nodes}`);
   }
@@ -73,12 +76,14 @@ export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSa
       throw new UsageError('BAD_OPTION', `${name}: expected a positive whole number, not ${value}`);
     }
   }
-  if (!(loss >= 0 && loss < 1)) {
-    throw new UsageError('BAD_OPTION', `loss: expected at least 0 and less than 1, not ${loss}`);
+  for (const [name, value] of Object.entries({ loss, failed })) {
+    if (!(value >= 0 && value < 1))
+      refuse(`${name}: expected at least 0 and less than 1, not ${value}`);
   }
   if (latency !== undefined) checkLatency(latency);
   const rule = stopRule(stop, options.k);
-  const model = { mode, fanout, rule, nodes, loss };
+  const down = countOfShare(nodes, failed);
+  const model = { mode, fanout, rule, nodes: nodes - down, down, loss };
   const simulation =
     latency === undefined ? new RumorSimulation(model) : new LatencySimulation(model, latency);
   const values = {
@@ -94,14 +99,14 @@ export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSa
     values.rounds[i] = run.rounds;
     values.lastTold[i] = run.lastTold;
     values.residue[i] = run.residue;
-    values.messagesPerNode[i] = run.messages / nodes;
+    values.messagesPerNode[i] = run.messages / model.nodes;
     for (const [round, known] of run.known.entries()) {
       newlyInformed[round] = (newlyInformed[round] ?? 0) + known - (run.known[round - 1] ?? 0);
     }
     onRun?.();
   }
   let sum = 0;
-  const known = newlyInformed.map((count) => (sum += count) / runs / nodes);
+  const known = newlyInformed.map((count) => (sum += count) / runs / model.nodes);
   return { result: rumorResult(options, (measure) => values[measure]), values, known };
 }
 
