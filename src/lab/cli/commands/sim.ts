@@ -14,6 +14,7 @@ const EXPERIMENTS = Object.entries(VIEWS).map(([name, load]) => {
 const MAIN_COUNT = 4;
 
 export const SIM_COMMANDS: CommandModules = underHeadings({
+  'Start here:': { tour: async () => (await import('./tour.ts')).registerTour },
   'Main experiments:': {
     ...Object.fromEntries(EXPERIMENTS.slice(0, MAIN_COUNT)),
     compare: async () => (await import('./compare.ts')).registerCompare,

@@ -29,7 +29,9 @@ export function roundsText(language: Language): string {
     [agents]: nodes.toLocaleString('en'),
     [rounds]: estimateConverge({ ...SETTING, nodes }).rounds,
   }));
-  const commands = [COMMAND, 'hearsay playground --open'].map((line) => `  ${line}\n`);
+  const commands = ['hearsay sim tour', COMMAND, 'hearsay playground --open'].map(
+    (line) => `  ${line}\n`,
+  );
   const text = `${head}\n\n${alignedTable(rows)}\n${next}\n${commands.join('')}`;
   return `\n${text.replaceAll(/^(?=.)/gm, '  ')}`;
 }

@@ -1,0 +1,52 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { Program } from '../../../../test/support/program.ts';
+import { widthOf } from '../../../cli/text/width.ts';
+import { STOP_NAMES } from './stops.ts';
+import { describeStop, runStop } from './visit.ts';
+
+const program = new Program();
+const numbersIn = (text: string) => text.match(/\d+(\.\d+)?/g)!;
+
+test.for(STOP_NAMES)('%s holds, its command repeats it, and sabotage is noticed', async (name) => {
+  const shown = await runStop(name, { lang: 'en', seed: 2, workers: 1 });
+  const { command, holds, table } = describeStop(name, shown);
+  expect(holds).toBe(true);
+  const { out } = program.run(command.split(' ').slice(1));
+  expect(numbersIn(out)).toEqual(expect.arrayContaining(numbersIn(table.replaceAll(/± \S+/g, ''))));
+
+  // Settings get each other's results, every request succeeds, and no pull does.
+  const runs = shown.runs.map((run, i) => {
+    const text = JSON.stringify(shown.runs.at(-1 - i)!.result)
+      .replaceAll('"delayMs":null', '"delayMs":1')
+      .replaceAll('"by":"pull"', '"by":null');
+    return { ...run, result: JSON.parse(text) };
+  });
+  expect(describeStop(name, { ...shown, runs })).toMatchObject({
+    holds: false,
+    result: expect.stringContaining("doesn't support"),
+  });
+});
+
+test('one unfinished run is enough to withhold a claim', async () => {
+  const shown = await runStop('faults', { lang: 'en', seed: 1, workers: 1 });
+  const [first, ...others] = shown.runs;
+  const runs = [{ ...first!, result: { rounds: null } }, ...others];
+  expect(describeStop('faults', { ...shown, runs }).holds).toBe(false);
+});
+
+test.for(['en', 'zh'])('the tour fits 80 columns, and its report has every chart: %s', (lang) => {
+  const report = join(program.folder, 'tour.html');
+  const { code, out } = program.run(['sim', 'tour', '--lang', lang, '--report', report]);
+  expect([code, out.match(/^✓/gm)?.length]).toEqual([0, 12]);
+  expect(out.split('\n').filter((line) => widthOf(line) > 80)).toEqual([]);
+  expect(readFileSync(report, 'utf8').match(/<figure>/g)).toHaveLength(12);
+});
+
+test('one stop can run alone, and an unknown one lists them all', () => {
+  const { out } = program.run(['sim', 'tour', 'redis', '--json']);
+  expect(JSON.parse(out)).toMatchObject([{ stop: 'redis', figures: { minorityFailedMs: null } }]);
+  const { code, error } = program.run(['sim', 'tour', 'nowhere']);
+  expect([code, STOP_NAMES.filter((name) => !error.includes(name))]).toEqual([2, []]);
+});
