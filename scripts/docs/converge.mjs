@@ -7,8 +7,6 @@ import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 
 export const CLASSIC = 'sim converge --classic';
-export const LARGE =
-  'sim converge --design heartbeat,hearsay --mode push --nodes 10,100,300,1000,2000';
 
 const ASSUMPTIONS = {
   'none: push, two peers, all tables complete': {},

@@ -4,7 +4,7 @@ import { agentOptions, httpRoutes } from './agent.mjs';
 import { BENCH_TABLES } from './benchmarks.mjs';
 import { command, demo, firstApp, guideOutput } from './command-output.mjs';
 import { complaintTable } from './complaints.mjs';
-import { assumptionsTable, CLASSIC, convergePicture, LARGE } from './converge.mjs';
+import { assumptionsTable, CLASSIC, convergePicture } from './converge.mjs';
 import { errorCodes, exitCodes } from './errors.mjs';
 import { eventWays } from './event-cost.mjs';
 import { featureMessages, hearsayMessages, hearsayOptions } from './hearsay.mjs';
@@ -19,6 +19,7 @@ import { recipe, RECIPES } from './recipes.mjs';
 import { scenarioFields, scenarioNetworkFields, scenarioNodeFields } from './scenario-format.mjs';
 import { designOptions, scenarioSchemaFile } from './scenario-format.mjs';
 import { roleTable, troubleTable } from './security.mjs';
+import { startPicture } from './start-chart.mjs';
 import { suspicionOutput } from './suspicion.mjs';
 import { syncTable } from './sync.mjs';
 import {
@@ -31,6 +32,7 @@ import {
   writesPicture,
 } from './system-questions.mjs';
 import { systemsPicture, systemsTable } from './systems.mjs';
+import { tourTable } from './tour.mjs';
 import {
   frameBytes,
   logBytes,
@@ -98,13 +100,19 @@ export const sections = {
     make: () => guideOutput(name),
     slow: true,
   })),
+  ...named(['en', 'zh'], 'tour-*', (language) => ({ make: () => tourTable(language) })),
   'first-app': { make: firstApp, slow: true },
   'suspicion-member': { make: suspicionOutput, slow: true },
 };
 
 export const charts = {
   'docs/charts/converge.svg': { make: () => convergePicture(CLASSIC) },
-  'docs/charts/converge-large.svg': { make: () => convergePicture(LARGE), slow: true },
+  'docs/charts/converge-large.svg': { make: () => startPicture('en'), slow: true, group: 'start' },
+  'docs/charts/converge-large.zh-CN.svg': {
+    make: () => startPicture('zh'),
+    slow: true,
+    group: 'start',
+  },
   'examples/monitoring/grafana.json': { make: grafanaDashboard },
   'docs/scenario.schema.json': { make: scenarioSchemaFile },
   ...ofSystems('', systemsPicture),

@@ -11,12 +11,13 @@ import { understood, withSimHint } from '../lab/cli/guesses.ts';
 const EXAMPLES = `Try:
   hearsay demo                         five processes, a crash and a partition
   hearsay members                      members of this folder's application
+  hearsay sim tour                     what gossip is known for, measured
   hearsay sim converge --nodes 10,100  how fast gossip spreads
 `;
 
 const DESCRIPTION =
-  'Gossip for Node.js: learn it in a simulator, run it for pub/sub, a cache, ' +
-  'locks and cron jobs without Redis, and compare it with Serf and Cassandra.';
+  'Membership and discovery by gossip for Node.js, with a simulator, ' +
+  'and pub/sub, a cache, locks and cron jobs without Redis.';
 
 /** By their headings in the help. */
 const GROUPS: Readonly<Record<string, CommandModules>> = {
