@@ -80,9 +80,10 @@ export function share(help: string): Parameter<number> {
   return { ...LOSS, help, defaults: undefined };
 }
 
-/** How many of the nodes a share is. One always remains. */
-export function countOfShare(nodes: number, fraction = 0): number {
-  return Math.min(nodes - 1, Math.round(nodes * fraction));
+/** Returns the number of failed nodes, and refuses a share that leaves nobody to gossip with. */
+export function checkFailed(nodes: number, fraction = 0): number {
+  const count = Math.round(nodes * fraction);
+  return count > 0 && nodes - count < 2 ? refuse('failed: at least two nodes must stay up') : count;
 }
 
 const RUNS_MAX = 100_000;

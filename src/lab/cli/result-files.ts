@@ -1,5 +1,5 @@
 /** The output of a simulation command besides its table: CSV, a chart, a report. */
-import { existsSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { csv, type Row } from '../../core/table.ts';
@@ -51,7 +51,7 @@ export function checkOutputFlags(
   );
   for (const [flag, file] of Object.entries({ csv, chart, out, report })) {
     if (file === undefined) continue;
-    if (!existsSync(dirname(file)))
+    if (!isFolder(dirname(file)))
       exitWithUsageError(command, `--${flag}`, `the folder ${dirname(file)} does not exist`);
     if (used.has(fullPath(file)))
       exitWithUsageError(command, `--${flag}`, `${file} would be overwritten: choose another name`);
@@ -76,6 +76,10 @@ function onStdout(flags: OutputFlags): string[] {
 /** Prints text for people, unless stdout carries another format. */
 export function printText(flags: OutputFlags, text: string): void {
   if (onStdout(flags).length === 0) writeText(text);
+}
+
+function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
 }
 
 /** Equal for all names of a file, symbolic links included. */

@@ -14,6 +14,7 @@ import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
 import type { Lists, Results, Run } from '../runner/experiment.ts';
 import {
+  checkFailed,
   choice,
   LOSS,
   NODES_MAX,
@@ -182,6 +183,7 @@ function complete(setting: ConvergeSetting): ConvergeSetting {
     mode = classic ? 'push' : 'push-pull',
   } = setting;
   checkLimit(setting);
+  checkFailed(nodes, setting.failed);
   const hasModel = design === 'heartbeat';
   const unmodelled = (['latency', 'failed'] as const).find((name) => setting[name] !== undefined);
   const auto = hasModel && !unmodelled && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';

@@ -44,7 +44,8 @@ export const redis: Experiment<ClusterSetting & Outage & { readonly timeout: num
       const { failedMasters = 1, nodes, timeout } = setting;
       if (timeout < 500 || timeout > 120_000)
         refuse('timeout: expected a duration from 500ms to 2min');
-      if (2 * failedMasters > nodes) refuse('failedMasters: only half of the nodes are masters');
+      if (2 * failedMasters > nodes)
+        refuse(`failedMasters: ${nodes} nodes have only ${nodes >> 1} masters`);
       return setting;
     },
   };

@@ -7,7 +7,16 @@ import { spreadRumors, type RumorMeasure, type RumorOptions } from '../studies/r
 import type { RumorResult } from '../studies/rumor/rumor.ts';
 import { residueInTheory, roundsInTheory } from '../studies/rumor/theory.ts';
 import { bySetting, pick, type Experiment } from '../runner/experiment.ts';
-import { choice, fanouts, LOSS, refuse, share, sizes, whole } from '../basics/parameter.ts';
+import {
+  choice,
+  checkFailed,
+  fanouts,
+  LOSS,
+  refuse,
+  share,
+  sizes,
+  whole,
+} from '../basics/parameter.ts';
 
 export interface RumorSetting {
   readonly mode: RumorMode;
@@ -61,6 +70,7 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
     };
   },
   complete(setting) {
+    checkFailed(setting.nodes, setting.failed);
     if (!hasK(setting.stop)) return { ...setting, k: undefined };
     return setting.k ? setting : refuse(`k: ${setting.stop} needs a value, such as --k 2`);
   },

@@ -70,7 +70,7 @@ test('a packet is lost exactly when a cut on its path is in force', () => {
       ),
     );
   const blocksAToB = (cut: Fault) => {
-    if ('from' in cut) return cut.from![0] === 'a' && cut.to![0] === 'b';
+    if ('from' in cut) return cut.from[0] === 'a' && cut.to![0] === 'b';
     return 'groups' in cut
       ? cut.groups[0]![0] !== 'c'
       : 'pairs' in cut && !cut.pairs[0]!.includes('c');

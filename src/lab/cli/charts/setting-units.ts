@@ -23,7 +23,7 @@ export function unitsOf(
     samples.some(({ settings }) => Number(settings[name]) >= 1000),
   );
   return (name) => {
-    if (name === texts.columns.loss || name === 'loss')
+    if (['loss', 'failed'].some((share) => name === share || name === texts.parameters[share]))
       return { title: name, factor: 100, suffix: texts.percent(0).slice(1) };
     if (!name.endsWith(MS)) return { title: name, factor: 1, suffix: '' };
     const title = name.slice(0, -MS.length);

@@ -1,5 +1,16 @@
 import { load } from '../../experiments/load.ts';
+import { mean } from '../../basics/statistics.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { ViewOf } from '../runner/view.ts';
+import { listed } from '../text/finding-texts.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+
+const ANSWERS = {
+  en: (sizes: readonly number[], changes: readonly string[]) =>
+    `From ${sizes.join(' to ')} nodes, a node's bytes per second go ${listed(changes)}.`,
+  zh: (sizes: readonly number[], changes: readonly string[]) =>
+    `节点数从 ${sizes.join(' 增加到 ')} 时，每个节点每秒发送的字节数：${changes.join('，')}。`,
+};
 
 export const view: ViewOf<typeof load> = {
   experiment: load,
@@ -12,14 +23,32 @@ hearsay sim compare observes longer, so it also counts rare full syncs.
 Examples:
   hearsay sim load --chart load.svg
   hearsay sim load --design hearsay --nodes 10,100,1000,10000 --runs 1`,
+  summary({ runs, varied }, lang) {
+    if (!varied.includes('nodes') || varied.includes('loss')) return undefined;
+    const { finding, system } = SIM_TEXTS[lang];
+    const rows = runs.map(({ result }) => result).toSorted((a, b) => a.nodes - b.nodes);
+    const sizes = [rows[0]!.nodes, rows.at(-1)!.nodes];
+    const changes = Array.from(
+      groupBy(rows, ({ design }) => design),
+      ([design, same]) => {
+        const [from, to] = sizes.map((size) =>
+          mean(same.filter(({ nodes }) => nodes === size).map((one) => one.bytesPerNodePerSecond)),
+        );
+        return finding.change(from!.toFixed(0), to!.toFixed(0), system(design));
+      },
+    );
+    return ANSWERS[lang](sizes, changes);
+  },
   en: {
     question: "Does a node's load grow with the cluster?",
-    about: 'Membership traffic that an idle node sends, over 30 s after a 10 s warm-up.',
+    about:
+      'Membership traffic that an idle node sends, over 30 s after a 10 s warm-up. ' +
+      'hearsay and Serf use SWIM.',
     labels: { bytesPerNodePerSecond: 'bytes/node/s', messagesPerNodePerSecond: 'msgs/node/s' },
   },
   zh: {
     question: '节点的负载会随集群规模增长吗？',
-    about: '空闲节点为成员协议发送的流量：预热 10 秒，再观察 30 秒。',
+    about: '空闲节点为成员协议发送的流量：预热 10 秒，再观察 30 秒。hearsay 和 Serf 使用 SWIM。',
     labels: { bytesPerNodePerSecond: '字节/节点/秒', messagesPerNodePerSecond: '消息/节点/秒' },
   },
 };

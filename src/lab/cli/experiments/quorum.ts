@@ -10,7 +10,8 @@ const en = {
   question: 'Gossip or a quorum: what works in a partition?',
   about:
     `A minority of the nodes is cut off between ${before} s and ${apart} s. ` +
-    'An operation counts as done if it finishes within 0.5 s. A lock needs a majority vote.',
+    'An operation counts as done if it finishes within 0.5 s. A lock needs a majority vote, ' +
+    'but a leader that is cut off can still grant locks for about 2 s.',
   labels: {
     cutOff: 'cut off',
     when: 'when',
@@ -38,7 +39,9 @@ const en = {
 
 const zh: typeof en = {
   question: 'Gossip 与多数派：网络分区时哪个可用？',
-  about: `第 ${before} 至 ${apart} 秒，少数节点被隔开。0.5 秒以内算作完成。加锁需要多数票。`,
+  about:
+    `第 ${before} 至 ${apart} 秒，少数节点被隔开。0.5 秒以内算作完成。加锁需要多数票，` +
+    '但被隔开的 leader 还能授予约 2 秒的锁。',
   labels: {
     cutOff: '被隔开的节点数',
     when: '时段',

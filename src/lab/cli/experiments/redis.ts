@@ -22,10 +22,13 @@ Examples:
     'replicaKnownMs',
     ...(given.failedMasters ? ['suspectedMs', 'failedMs'] : ['slotKnownMs']),
   ],
-  caveats: ({ runs }, lang) => [
-    runs.some(({ settings: { failedMasters = 1, nodes } }) => 2 * failedMasters >= nodes >> 1) &&
-      NO_MAJORITY[lang],
-  ],
+  summary({ runs }, lang) {
+    const stuck = runs.filter(
+      ({ settings: { failedMasters = 1, nodes } }) => 2 * failedMasters >= nodes >> 1,
+    );
+    const isConfirmed = stuck.length > 0 && stuck.every(({ result }) => result.promotedMs === null);
+    return isConfirmed ? NO_MAJORITY[lang] : undefined;
+  },
   en: {
     question: 'Redis Cluster: how long does a failover take?',
     about:

@@ -18,8 +18,9 @@ const en = {
     string,
     string
   >,
+  among: (entries: string) => `Among ${entries} entries, `,
   answer: (differences: number, strategy: string, bytes: string, fullBytes: string) =>
-    `Finding ${counted(differences, 'difference')} takes the fewest bytes with ${strategy}: ` +
+    `finding ${counted(differences, 'difference')} takes the fewest bytes with ${strategy}: ` +
     `${bytes}${strategy === 'full' ? '' : `, compared with ${fullBytes} for sending everything`}.`,
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
@@ -43,6 +44,7 @@ const zh: typeof en = {
     symbols: '符号',
     cpuMs: 'CPU 毫秒',
   },
+  among: (entries) => `在 ${entries} 条数据中`,
   answer: (differences, strategy, bytes, fullBytes) =>
     `找出 ${differences} 处差异，${strategy} 最省：${bytes} 字节；发送全部条目需要 ${fullBytes} 字节。`,
   from: (strategy, count) => `从 ${count} 起为 ${strategy}`,
@@ -74,15 +76,21 @@ Examples:
   zh,
   unwrap: 'without-runs',
   summary({ runs, varied }, lang) {
-    const { differences, strategy } = runs[0]!.settings;
-    if (varied.length > 0 || strategy !== 'all') return undefined;
-    const all = runs.flatMap(({ result }) => result);
+    if (varied.includes('mode') || varied.includes('owners')) return undefined;
+    // Strategies differ most with the most entries.
+    const facts = runs.reduce((most, { settings }) => Math.max(most, settings.facts), 0);
+    const { differences } = runs[0]!.settings;
+    const all = runs
+      .flatMap(({ result }) => result)
+      .filter((one) => one.facts === facts && one.differences === differences);
+    const names = [...new Set(all.map(({ strategy }) => strategy))];
+    if (names.length < 2 || !names.includes('full')) return undefined;
     const bytesOf = (name: string): number =>
       Math.round(mean(all.filter((one) => one.strategy === name).map(({ bytes }) => bytes)));
-    const names = runs[0]!.result.map((one) => one.strategy);
     const best = names.toSorted((a, b) => bytesOf(a) - bytesOf(b))[0]!;
     const text = (name: string): string => bytesOf(name).toLocaleString('en');
-    return { en, zh }[lang].answer(differences, best, text(best), text('full'));
+    const { among, answer } = { en, zh }[lang];
+    return among(facts.toLocaleString('en')) + answer(differences, best, text(best), text('full'));
   },
   notes({ given, runs, varied }, lang) {
     const load = { ...runs[0]!.settings, seed: runs[0]!.seed };

@@ -124,9 +124,17 @@ function singleTable(shown: Shown, samples: readonly SettingResult[]): string {
   const notes = [
     ...formulas(shown, all),
     samples.length > 1 ? shown.texts.statistics : '',
-    curve.length > 0 ? `${label(shown, 'curve')}: ${sparkline(curve, 100)}` : '',
+    curve.length > 0 ? `${label(shown, 'curve')}: ${sparkline(thinned(curve), 100)}` : '',
   ]
     .map(wrapped)
     .join('');
   return measureTable(rows, samples.length, shown.texts) + (notes && `\n${notes}`);
 }
+
+/** Keeps every nth step, including the last, so that a long curve fits on one line. */
+function thinned(curve: readonly number[]): number[] {
+  const step = Math.ceil(curve.length / CURVE_COLUMNS);
+  return curve.filter((_, i) => (curve.length - 1 - i) % step === 0);
+}
+
+const CURVE_COLUMNS = 78;

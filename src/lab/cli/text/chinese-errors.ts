@@ -57,7 +57,10 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'the numbers of nodes and edges': '节点数和边数',
   'only applies to built-in protocols': '只适用于内置协议',
   'expected fewer than half of the nodes': '应少于节点数的一半',
-  'only half of the nodes are masters': '只有一半的节点是主节点',
+  '{0} nodes have only {1} masters': '{0} 个节点中只有 {1} 个主节点',
+  'at least two nodes must stay up': '至少要有两个节点正常运行',
+  "command-argument value {0} is invalid for argument 'stop'. Allowed choices are {1}.":
+    '没有名为 {0} 的站点。可选：{1}。',
   'a title': '标题',
   'the model can halve the rounds of pull and push-pull: use --engine packets':
     '模型给出的 pull 和 push-pull 轮数可能只有实际的一半：请用 --engine packets',

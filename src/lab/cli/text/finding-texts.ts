@@ -106,6 +106,7 @@ export const chineseFinding: typeof englishFinding = {
 
 /** The name of a setting as a singular noun phrase. */
 function settingSubject(name: string): string {
+  if (name === 'failed') return 'the share of failed nodes';
   if (!/^[a-z]+$/.test(name)) return `"${name}"`;
   return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
 }

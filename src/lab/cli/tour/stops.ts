@@ -120,13 +120,13 @@ export const STOPS = {
   quorum: stop({
     experiment: 'quorum',
     settings: { cutOff: '1' },
-    runs: 2,
     figures: {
       writes: ['done', { when: 'minority', operation: 'map' }],
       locks: ['done', { when: 'minority', operation: 'lock' }],
       locksBefore: ['done', { when: 'before', operation: 'lock' }],
     },
-    holds: ({ writes, locks, locksBefore }) => writes === 100 && locks === 0 && locksBefore > 0,
+    // If the last node is the leader, its lease lets it grant locks for 2 of the 30 seconds.
+    holds: ({ writes, locks, locksBefore }) => writes === 100 && locks < locksBefore / 10,
   }),
   zones: stop({
     experiment: 'zones',
@@ -153,8 +153,7 @@ export const STOPS = {
   }),
   fabric: stop({
     experiment: 'fabric',
-    settings: { fanout: '2,3' },
-    runs: 5,
+    settings: {},
     figures: {
       push: ['push', { fanout: 3 }],
       pull: ['pull', { fanout: 3 }],

@@ -17,7 +17,8 @@ const english: AllStops = {
   discovery: {
     claim: 'Discovery takes about log N rounds.',
     result: (f) =>
-      `10 agents find each other in ${f.small} rounds, 100 in ${f.medium}, and 1,000 in ${f.large}.`,
+      `With a fanout of 3, 10 agents find each other in ${f.small} rounds, ` +
+      `100 in ${f.medium}, and 1,000 in ${f.large}.`,
   },
   fanout: {
     claim: 'A larger fanout helps, with diminishing returns.',
@@ -47,6 +48,7 @@ const english: AllStops = {
   timeouts: {
     claim: 'Shorter timeouts detect failures sooner, and cause false alarms.',
     result: (f) =>
+      'This is the textbook heartbeat protocol. ' +
       `At 30 % loss, a 1.5 s timeout detects a crash in ${f.shortMs} ms, with ${f.shortAlarms} ` +
       `false suspicions per node-hour. A 5 s timeout takes ${f.longMs} ms, with ${f.longAlarms}.`,
   },
@@ -54,7 +56,8 @@ const english: AllStops = {
     claim: 'Rumors are cheap but can miss nodes; anti-entropy repairs that.',
     result: (f) =>
       `A rumor that dies out costs ${f.rumorMessages} messages per node, and misses ` +
-      `${percent(f.rumorResidue)} % of the nodes (the residue). Anti-entropy never stops: ` +
+      `${percent(f.rumorResidue)} % of the nodes (the residue). Anti-entropy keeps sending ` +
+      '(stop rule "none"): ' +
       `after ${f.repairMessages} messages per node, it has missed ${percent(f.repairResidue)} %.`,
   },
   sync: {
@@ -68,7 +71,8 @@ const english: AllStops = {
     claim: 'Gossip keeps working down to the last node, where a quorum, as in Raft, stops.',
     result: (f) =>
       `A node that has lost its four peers (the minority side) completes ${f.writes} % of its ` +
-      `gossiped writes, and ${f.locks} % of its lock requests, which need a quorum.`,
+      `gossiped writes, and ${f.locks} % of its lock requests, which need a quorum ` +
+      '(a leader\'s lease covers about 2 s more). "Done" means within 0.5 s.',
   },
   zones: {
     claim: 'Zones cut the traffic between zones, and a quiet cluster syncs less often.',
@@ -94,7 +98,8 @@ const chinese: AllStops = {
   discovery: {
     claim: '节点互相发现大约需要 log N 轮。',
     result: (f) =>
-      `10 个节点需要 ${f.small} 轮，100 个需要 ${f.medium} 轮，1,000 个需要 ${f.large} 轮。`,
+      `扇出为 3 时，10 个节点需要 ${f.small} 轮，` +
+      `100 个需要 ${f.medium} 轮，1,000 个需要 ${f.large} 轮。`,
   },
   fanout: {
     claim: '扇出越大传播越快，但收益递减。',
@@ -122,6 +127,7 @@ const chinese: AllStops = {
   timeouts: {
     claim: '超时越短，故障发现越快，误报也越多。',
     result: (f) =>
+      '这里测的是教科书式的心跳协议。' +
       `丢包 30% 时，1.5 秒的超时在 ${f.shortMs} 毫秒后发现崩溃，每节点每小时误怀疑 ` +
       `${f.shortAlarms} 次；5 秒的超时需要 ${f.longMs} 毫秒，误怀疑 ${f.longAlarms} 次。`,
   },
@@ -129,7 +135,7 @@ const chinese: AllStops = {
     claim: '谣言传播开销小，但可能漏掉节点；反熵可以补上。',
     result: (f) =>
       `会停止的谣言每节点发送 ${f.rumorMessages} 条消息，漏掉 ${percent(f.rumorResidue)}% 的节点（残留）。` +
-      `反熵从不停止：每节点发送 ${f.repairMessages} 条后，漏掉 ${percent(f.repairResidue)}%。`,
+      `反熵从不停止（none）：每节点发送 ${f.repairMessages} 条后，漏掉 ${percent(f.repairResidue)}%。`,
   },
   sync: {
     claim: '增量同步的开销取决于差异的多少，而不是数据量。',
@@ -142,7 +148,8 @@ const chinese: AllStops = {
     claim: '只剩一个节点时 gossip 仍能工作，Raft 这样的多数派协议则会停止。',
     result: (f) =>
       `与其余四个节点失联的节点（少数一侧）完成了 ${f.writes}% 的 gossip 写入，` +
-      `以及 ${f.locks}% 的加锁请求，后者需要多数票。`,
+      `以及 ${f.locks}% 的加锁请求，后者需要多数票（leader 的租约还能维持约 2 秒）。` +
+      '0.5 秒以内算作完成。',
   },
   zones: {
     claim: '按可用区传播能减少跨区流量，空闲的集群同步得更少。',

@@ -81,7 +81,7 @@ export function describeStop(name: StopName, shown: Shown): Visit {
     holds,
     result: holds ? result : `${TOUR_TEXTS[lang].unsupported} ${result}`,
     figures,
-    command: commandOf(name, runs[0]!.seed),
+    command: commandOf(name, runs[0]!.seed) + (lang === 'zh' ? ' --lang zh' : ''),
     table: settingsTable(samples, measures, texts, false),
     chart: settingCharts(samples, measures, texts, measures)[0]!,
   };

@@ -7,7 +7,7 @@ import {
   type HeartbeatConfig,
   type HeartbeatMode,
 } from '../../../systems/heartbeat/config.ts';
-import { countOfShare } from '../../basics/parameter.ts';
+import { checkFailed } from '../../basics/parameter.ts';
 import { milliseconds } from '../../basics/statistics.ts';
 import { nodesBetween } from '../../designs/list-agreement.ts';
 import { openTrial, type DesignName, type Trial } from '../../designs/trial.ts';
@@ -82,7 +82,7 @@ export function converge(options: ConvergeOptions): ObservedConvergeResult {
   const trial = open({ design, nodes, loss, seed, start, tuning, peers, latency: options.latency });
   const intervalMs = heartbeat.gossipIntervalMs ?? HEARTBEAT_DEFAULTS.gossipIntervalMs;
   const waitMs = options.untilMs ?? ROUNDS_MAX * intervalMs;
-  const down = countOfShare(nodes, options.failed);
+  const down = checkFailed(nodes, options.failed);
   const converged =
     down > 0 ? untilSurvivorsMeet(trial, nodes - down, waitMs) : untilComplete(trial, waitMs);
   return {

@@ -2,7 +2,7 @@
 import { stopRule, type StopRuleName } from '../../../systems/rumor/stop-rule.ts';
 import { UsageError } from '../../../core/index.ts';
 import type { RumorMode } from '../../../systems/rumor/config.ts';
-import { countOfShare, refuse } from '../../basics/parameter.ts';
+import { checkFailed, refuse } from '../../basics/parameter.ts';
 import { deviation, mean } from '../../basics/statistics.ts';
 import { LatencySimulation, type LatencyRange } from './latency-simulation.ts';
 import { RumorSimulation } from './rumor-simulation.ts';
@@ -82,7 +82,7 @@ export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSa
   }
   if (latency !== undefined) checkLatency(latency);
   const rule = stopRule(stop, options.k);
-  const down = countOfShare(nodes, failed);
+  const down = checkFailed(nodes, failed);
   const model = { mode, fanout, rule, nodes: nodes - down, down, loss };
   const simulation =
     latency === undefined ? new RumorSimulation(model) : new LatencySimulation(model, latency);
