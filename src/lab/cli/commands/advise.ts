@@ -154,7 +154,7 @@ async function adviseInPool(
   const search = searchKnob(options, knob);
   if (!IS_COMPILED) return runSearch(search);
   let next = search.next([]);
-  const pool = openPool('membership/detect.js', detect.name, workers);
+  const pool = openPool('studies/membership/detect.js', detect.name, workers);
   try {
     while (next.done !== true) {
       // The number of steps depends on their results, so each has its own bar.
