@@ -206,3 +206,14 @@ test('a link that heals during a partition or its merge ends neither measurement
   expect(healedMs).toBeGreaterThan(100);
   expect(withLink(80_000 + healedMs - 20).healedMs).toBeGreaterThanOrEqual(healedMs - 20);
 });
+
+test("an earlier outage doesn't delay Akka's next suspicion", () => {
+  const timeline = [
+    { atMs: '60s', type: 'partition', groups: ['n2'] },
+    { atMs: '75s', type: 'heal' },
+    { atMs: '105s', type: 'power-off', node: 'n2' },
+  ];
+  const { measures } = measureScenario(parseScenario({ design: 'akka', nodes: 6, timeline }));
+  expect(measures['crashDetectedMs']).toBeGreaterThan(3000);
+  expect(measures['crashDetectedMs']).toBeLessThan(6000);
+});
