@@ -11,7 +11,14 @@ import { isAbsolute, join } from 'node:path';
 import { build } from 'rolldown';
 import { chunkGroups, chunkName } from './bundle/chunks.mjs';
 import { bundle, dist, fileOf } from './bundle/paths.mjs';
-import { LATER, laterImports, oneFile, plainRequire, relativePaths } from './bundle/plugins.mjs';
+import {
+  LATER,
+  builtInsWithoutRequire,
+  laterImports,
+  oneFile,
+  plainRequire,
+  relativePaths,
+} from './bundle/plugins.mjs';
 import { sourceNames, traceHint, usedPartsOfZod } from './bundle/plugins.mjs';
 import { root } from './checkout.mjs';
 import { entryPoints } from './entry-points.mjs';
@@ -39,6 +46,7 @@ const { output: chunks } = await writeBundle(
   [...entryPoints, ...STARTED, ...LATER],
   { format: 'esm', ...inChunks('js') },
   laterImports(),
+  builtInsWithoutRequire(),
 );
 await writeBundle(entryPoints, { ...COMMON_JS, ...inChunks('cjs'), postFooter: traceHint });
 await writeBundle(

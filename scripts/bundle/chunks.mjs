@@ -33,6 +33,7 @@ const CHUNKS = {
   cluster: within(LIBRARY, 'features', 'cluster'),
   'live/net': within(LIBRARY, 'live/net'),
   live: within(LIBRARY, 'live', 'systems'),
+  'live/version': within(CLIENT, 'live/version'), // Otherwise the metrics would import `cli`.
   'agent/client': within(CLIENT, 'agent/client'),
   'agent/control': within(CLIENT, 'agent'),
   cli: within(CLIENT, 'cli'),

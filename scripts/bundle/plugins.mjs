@@ -48,6 +48,16 @@ export function plainRequire() {
   return { name: 'plain-require', transform: { filter: { code: line }, handler } };
 }
 
+/**
+ * Lets bundled CommonJS packages load built-in modules without `require`. Otherwise the shared
+ * runtime would create one from `import.meta.url`, which a user's CommonJS bundle doesn't have.
+ */
+export function builtInsWithoutRequire() {
+  const handler = (code) =>
+    code.replaceAll(/\brequire(?=\(['"]node:)/g, 'globalThis.process.getBuiltinModule');
+  return { name: 'built-ins', transform: { filter: { id: /node_modules/ }, handler } };
+}
+
 /** Lets the bundle leave out most of zod, which has about 100 files and 64 languages. */
 export function usedPartsOfZod() {
   const whole = "import { z } from 'zod'";

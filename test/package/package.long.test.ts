@@ -41,6 +41,19 @@ test.each(['5.4', '7'])(
   },
 );
 
+test("no import path loads code that breaks users' bundlers", () => {
+  const folder = join(root, 'dist/bundle/entries');
+  const entries = readdirSync(folder).filter((name) => /(?<!^program)\.js$/.test(name));
+  const files = new Set(entries.map((name) => join(folder, name)));
+  for (const file of files) {
+    for (const [, path] of readFileSync(file, 'utf8').matchAll(/^import .*"(\..*\.js)";$/gm))
+      files.add(join(file, '..', path!));
+  }
+  expect(files).toContain(join(folder, '../live.js'));
+  expect(files).not.toContain(join(folder, '../cli.js'));
+  expect(readFileSync(join(folder, '../rolldown-runtime.js'), 'utf8')).not.toContain('import.meta');
+});
+
 test('the declarations have their comments', () => {
   expect(project.read('node_modules/hearsay/dist/live/join-cluster.d.ts')).toMatch(
     /\*\/\nexport declare function joinCluster/,
