@@ -266,9 +266,6 @@ export const chinese: SimTexts = {
   sweep: {
     designQuestion: '各协议有什么差别？',
     question: (parameters) => `${parameters.join('、')} 会带来什么影响？`,
-    times: (what, least, most) =>
-      `${what}，最快用时 ${least.value}（${least.settings}），` +
-      `最慢用时 ${most.value}（${most.settings}）。`,
     spread: '数值为各随机种子的平均值 ± 95% 置信区间。',
     cells: (measure) => `表中是“${measure}”；可用 --measure 选择其他指标。`,
     oneRun: '每组设置只运行了一次。加上 --runs 10 可得到平均值和置信区间。',

@@ -53,12 +53,6 @@ const formulas: Readonly<Record<Formula, string>> = {
   'push-pull': 'two gossip rounds: the seed learns every node in the first, then replies',
 };
 
-/** The mean of a measure with some settings, such as `nodes 10, loss 0.1`. */
-export interface SettingValue {
-  readonly settings: string;
-  readonly value: string;
-}
-
 /** Texts of `hearsay sim`. Those of the other languages have the type of this object. */
 export const english = {
   locale: 'en',
@@ -279,9 +273,6 @@ export const english = {
   sweep: {
     designQuestion: 'How do the protocols compare?',
     question: (parameters: readonly string[]) => `What changes with ${parameters.join(' and ')}?`,
-    times: (what: string, least: SettingValue, most: SettingValue) =>
-      `${what} after ${least.value} at best (${least.settings}), ` +
-      `and after ${most.value} at worst (${most.settings}).`,
     spread: 'Mean over the seeds ± its 95 % confidence interval.',
     cells: (measure: string) => `The cells show "${measure}"; --measure selects another.`,
     oneRun: 'Each setting ran once. Add --runs 10 for means and confidence intervals.',

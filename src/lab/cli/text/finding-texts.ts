@@ -19,7 +19,11 @@ export const englishFinding = {
     bytesBetweenZonesPerSecond: 'the traffic between zones in bytes/s',
     residue: 'the share of nodes that miss the rumor',
     firstSuspectedMs: 'the time to the first suspicion',
-    allDeadMs: 'the time until all nodes detect a crash',
+    allDeadMs: 'the time until all nodes declare a failed node dead',
+    crashKnown100Ms: 'the time until all nodes declare a failed node dead',
+    joinKnown100Ms: 'the time until all nodes see a join',
+    eventKnown100Ms: 'the time until all nodes have an event',
+    healedMs: 'the time to merge after a partition',
     falseSuspicionsPerNodeHour: 'the rate of false suspicions per node-hour',
     falseDeathsPerNodeHour: 'the rate of false deaths per node-hour',
     agreedMs: 'the time until all lists agree',
@@ -44,9 +48,8 @@ export const englishFinding = {
     `${subject} ${isRising ? 'rises' : 'falls'} ${listed(changes)}.`,
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
-  enoughFanout: (fanout: number) => ` A fanout of ${fanout} already gives most of that gain.`,
+  enoughFanout: (fanout: number) => ` A fanout of ${fanout} already gives most of that drop.`,
   unclear: (changes: Texts) => ` There is no clear trend ${changes.join(' or ')}.`,
-  clearIn: (some: number, all: number) => ` The trend is clear in ${some} of ${all} series.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
     listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
@@ -73,7 +76,11 @@ export const chineseFinding: typeof englishFinding = {
     bytesBetweenZonesPerSecond: '每秒跨区的字节数',
     residue: '未得知谣言的节点比例',
     firstSuspectedMs: '首次怀疑的用时',
-    allDeadMs: '所有节点得知崩溃的用时',
+    allDeadMs: '所有节点判定故障节点死亡的用时',
+    crashKnown100Ms: '所有节点判定故障节点死亡的用时',
+    joinKnown100Ms: '所有节点得知新节点加入的用时',
+    eventKnown100Ms: '所有节点收到事件的用时',
+    healedMs: '分区后重新合并的用时',
     falseSuspicionsPerNodeHour: '每节点每小时的误怀疑次数',
     falseDeathsPerNodeHour: '每节点每小时的误判次数',
     agreedMs: '所有列表达成一致的用时',
@@ -92,9 +99,8 @@ export const chineseFinding: typeof englishFinding = {
   direction: (subject, isRising, name, span, changes) =>
     `${name}从 ${span.join(' 增加到 ')} 时，${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`,
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
-  enoughFanout: (fanout) => `扇出为 ${fanout} 时已获得大部分收益。`,
+  enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
   unclear: (changes) => `${changes.join('、')}则没有明显趋势。`,
-  clearIn: (some, all) => `${all} 组数据中有 ${some} 组趋势明显。`,
   growth: (factor, effects, dependsOn) =>
     `节点数增加到${factor === 2 ? '两' : '十'}倍，${effects.join('，')}` +
     (dependsOn.length > 0 ? `，具体取决于${dependsOn.join('、')}。` : '。'),

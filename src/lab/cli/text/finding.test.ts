@@ -161,3 +161,39 @@ test('a range of fanouts says where the gain levels off, if it does', () => {
     ),
   ).not.toContain('already');
 });
+
+test.for(['en', 'zh'] as const)('a fall is not called good or bad: %s', (lang) => {
+  const name = SIM_TEXTS[lang].parameters['fanout'] ?? 'fanout';
+  const rows = [1, 2, 4, 10].map((k): Row => [{ [name]: k }, 90 / k, 90 / k + 0.01]);
+  expect(finding('push', rows, lang)).toMatch(/already|已/);
+  expect(finding('push', rows, lang)).not.toMatch(/gain|收益/);
+  const times: Row[] = [
+    [{ design: 'a' }, 1000, 1100],
+    [{ design: 'b' }, 9000, 9100],
+  ];
+  expect(finding('crashKnown100Ms', times, lang)).not.toMatch(/best|worst|最快|最慢/);
+});
+
+test('a noisy setting does not hide a clear difference between two others', () => {
+  const rows: Row[] = [
+    [{ mode: 'a' }, 1, 1.01],
+    [{ mode: 'b' }, 5, 5.01],
+    [{ mode: 'c' }, 1, 11],
+  ];
+  expect(finding('rounds', rows)).toMatch(/ranges/);
+});
+
+test('settings are not called alike if one of them has unfinished runs', () => {
+  const rows: Row[] = [
+    [{ mode: 'a' }, 3, 5, 4, 4],
+    [{ mode: 'b' }, 4, 6, null, null],
+  ];
+  expect(finding('rounds', rows)).toMatch(/ranges.* 2 of 8 runs/);
+});
+
+test('many series give a range, instead of the trend of a few', () => {
+  const rows = [1, 2, 3, 4, 5].flatMap((k) =>
+    bySize((nodes) => (nodes < 1000 || k > 1 ? 2 : 20), { mode: `m${k}` }),
+  );
+  expect(finding('rounds', rows)).toMatch(/ranges from 2.0 .* to 20.0 /);
+});

@@ -9,7 +9,6 @@ import { unitsOf, valueText as settingText, type Units } from '../charts/setting
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
 import { numberText, spanText } from './results.ts';
-import { outcomeText } from './run-summary.ts';
 import { settingsText } from './settings-table.ts';
 
 interface Data {
@@ -25,9 +24,10 @@ interface Series {
   readonly points: readonly TrendPoint[];
 }
 
-/** More series than this aren't named one by one. */
+/** More series than this don't fit in a sentence. */
 const NAMED_SERIES_MAX = 4;
-const MOST_OF_THE_GAIN = 0.8;
+/** Well above a half, so that noise can't make "most" false. */
+const MOST_OF_THE_DROP = 0.8;
 
 /**
  * Compares the settings, and says how many runs that leaves out. It claims a trend only if no run
@@ -118,47 +118,38 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   const { finding, parameters } = data.texts;
   const moving = series.filter(({ points }) => directionOf(points) !== 0);
   const courses = moving.map(({ points }) => [directionOf(points), points[0]!.x, points.at(-1)!.x]);
-  if (new Set(courses.map(String)).size !== 1) return undefined;
+  if (series.length > NAMED_SERIES_MAX || new Set(courses.map(String)).size !== 1) return undefined;
   const [direction, ...ends] = courses[0]!;
-  const byEnd = moving.toSorted((a, b) => a.points.at(-1)!.mean - b.points.at(-1)!.mean);
-  const named = moving.length > NAMED_SERIES_MAX ? [byEnd[0]!, byEnd.at(-1)!] : moving;
   const changeOf = ({ name, points }: Series): string =>
     finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name);
-  const changes = named.map(changeOf);
   const level = series.filter((one) => !moving.includes(one)).map(changeOf);
-  const rest =
-    series.length > NAMED_SERIES_MAX
-      ? finding.clearIn(moving.length, series.length)
-      : finding.unclear(level);
   const span = ends.map((one) => settingText(one, data.units(x)));
-  const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_GAIN)));
+  const { title } = data.units(x);
+  const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_DROP)));
   const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
   return (
-    finding.direction(subjectOf(data), direction === 1, data.units(x).title, span, changes) +
+    finding.direction(subjectOf(data), direction === 1, title, span, moving.map(changeOf)) +
     (isFanout && 2 * enough <= ends[1]! ? finding.enoughFanout(enough) : '') +
-    (named.length < series.length ? rest : '')
+    (level.length > 0 ? finding.unclear(level) : '')
   );
 }
 
-/** Names the settings with the least and the most, unless their difference could be noise. */
+/** Names the settings with the least and the most, unless every difference could be noise. */
 function rangeText(data: Data): string {
-  const { measure, summaries, texts } = data;
+  const { summaries, texts } = data;
   const found = summaries.filter((one) => one.found > 0).toSorted((a, b) => a.mean - b.mean);
   if (found.length < 2) return '';
-  const [low, high] = [found[0]!, found.at(-1)!];
-  const [least, most] = [low, high].map(({ mean, settings }) => ({
+  const [least, most] = [found[0]!, found.at(-1)!].map(({ mean, settings }) => ({
     settings: settingsWithUnits(data, settings),
     value: valueText(data, mean),
   }));
-  const isNoise = low.found > 1 && high.found > 1 && !differsClearly(low, high);
-  if (isNoise || least!.value === most!.value) {
-    const span = spanText([low.mean, high.mean], (mean) => valueText(data, mean));
-    return texts.finding.noDifference(subjectOf(data), span);
-  }
-  const what = measure.digits === ANY_SCALE ? undefined : outcomeText(measure.key, texts);
-  return what === undefined
-    ? texts.finding.range(subjectOf(data), least!, most!)
-    : texts.sweep.times(what, least!, most!);
+  const isNoise =
+    summaries.every((one) => one.found === one.runs && one.runs > 1) &&
+    !found.some((a) => found.some((b) => differsClearly(a, b)));
+  if (!isNoise && least!.value !== most!.value)
+    return texts.finding.range(subjectOf(data), least!, most!);
+  const span = spanText([found[0]!.mean, found.at(-1)!.mean], (mean) => valueText(data, mean));
+  return texts.finding.noDifference(subjectOf(data), span);
 }
 
 function subjectOf({ measure, texts: { finding } }: Data): string {

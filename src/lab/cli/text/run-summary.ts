@@ -41,10 +41,13 @@ export function runSummary(
   runs: readonly Pick<MeasuredRun, 'measures'>[],
   texts: SimTexts,
 ): string {
-  const { answer, unanswered } = texts.run;
-  const key = mainMeasure(runs);
-  const what = outcomeText(key, texts);
+  const { answer, answers, unanswered } = texts.run;
+  const main = mainMeasure(runs);
+  const what = answers[main.replace(/(Known100)?Ms$/, '') as keyof typeof answers];
   if (what === undefined) return '';
+  // Akka detects a failure long before it removes the member.
+  const isEarlier = main === 'crashKnown100Ms' && 'crashUnreachableMs' in runs[0]!.measures;
+  const key = isEarlier ? 'crashUnreachableMs' : main;
   const times = sorted(runs.flatMap(({ measures }) => measures[key] ?? []));
   const missing = runs.length - times.length;
   const slowest = times.at(-1)! > times[0]! ? texts.duration(times.at(-1)!) : undefined;
@@ -52,11 +55,6 @@ export function runSummary(
     ...(times.length === 0 ? [] : [answer(what, texts.duration(median(times)), slowest)]),
     ...(missing === 0 ? [] : [unanswered(what, missing, runs.length)]),
   ].join(' ');
-}
-
-/** What has happened after the time that a measure gives. Undefined for other measures. */
-export function outcomeText(key: string, { run: { answers } }: SimTexts): string | undefined {
-  return answers[key.replace(/(Known100)?Ms$/, '') as keyof typeof answers];
 }
 
 /** Warns if something happened before the nodes knew each other: its times are too short. */

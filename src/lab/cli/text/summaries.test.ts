@@ -64,3 +64,8 @@ test.for([0, 1])('a summary counts the unfinished runs of a setting with %i fini
   const measure = shownMeasure('healedMs', SIM_TEXTS.en);
   expect(sweepSummary(summaries, measure, SIM_TEXTS.en)).toContain(`${5 - some} of 10 runs`);
 });
+
+test('a failure counts as detected once the member is unreachable, not when it is removed', () => {
+  const measures = { crashKnown100Ms: 29_000, crashUnreachableMs: 5000 };
+  expect(runSummary([{ measures }], SIM_TEXTS.en)).toContain('after 5 s');
+});
