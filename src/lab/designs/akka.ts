@@ -8,4 +8,7 @@ export const akkaAdapter = designAdapter(akka, {
   rounds: (protocol) => protocol.rounds,
 });
 
-export const akkaScenarios = modelScenarios(akkaAdapter, akkaConfig, AKKA_DEFAULTS);
+export const akkaScenarios = {
+  ...modelScenarios(akkaAdapter, akkaConfig, AKKA_DEFAULTS),
+  avoidsSuspects: true,
+};

@@ -2,7 +2,6 @@ import { isLive, type Peer, type Status } from '../../core/index.ts';
 import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { StatusChange } from '../designs/status-change.ts';
-import { systemKey } from '../designs/system-names.ts';
 import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
 import { mean } from '../basics/statistics.ts';
 
@@ -46,11 +45,11 @@ export class SpreadTracker {
   /** Nodes that run and do not leave, with the times at which they started. */
   readonly #live = new Map<number, number>();
 
-  constructor(run: ObservedRun, scenario: Scenario, hasMembers = hasMemberLists(scenario)) {
+  constructor(run: ObservedRun, scenario: Scenario, hasMembers: boolean, avoidsSuspects = false) {
     const { nodes, faults, start } = scenario;
     this.#run = run;
     this.#hasMembers = hasMembers;
-    this.#avoidsSuspects = systemKey(scenario.design) === 'akka';
+    this.#avoidsSuspects = avoidsSuspects;
     const startsMs = typeof nodes === 'number' ? [] : nodes.map(({ atMs = 0 }) => atMs);
     const initial = run.hosts.filter(({ index }) => (startsMs[index] ?? 0) === 0);
     for (const { index } of initial) this.#live.set(index, 0);

@@ -1,9 +1,11 @@
 /** Summarizes the runs of a standard comparison for each design. */
 import { ln } from '../../core/logarithm.ts';
 import { confidence95, mean, median, quantile, sorted } from '../basics/statistics.ts';
+import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
+import { systemKey } from '../designs/system-names.ts';
 import { middleOf, OBSERVED_MS, PARTITION_MS, SITUATION, WARM_UP_MS } from './compare-systems.ts';
 import type { Situation } from './compare-systems.ts';
-import type { SweepResults } from './sweep-results.ts';
+import type { SweepResults, SweepRow } from './sweep-results.ts';
 
 /**
  * A median over all seeds. Null: at least half of the runs didn't finish. Undefined: no run
@@ -78,15 +80,13 @@ export function systemSamples({ head, rows }: SweepResults): SystemSamples[] {
       const values = rows
         .filter(({ settings }) => settings['design'] === name && settings[SITUATION] === situation)
         .filter(({ settings }) => settings['nodes'] === size)
+        .filter((row) => measure !== 'crashUnreachableMs' || !lacksUnreachable(row))
         // A run that an error cut short would flatter its design with low counts.
         .map((row) => (row.violatedCheck === 'failure' ? null : row.measures[measure]) ?? Infinity);
       return { values: sorted(values), observedMs };
     };
     const phase = { observedMs: PARTITION_MS };
-    const isUnreachable = rows.some(
-      ({ measures, settings }) => settings['design'] === name && 'crashUnreachableMs' in measures,
-    );
-    const unused = isUnreachable ? 'crashUnreachableMs' : 'crashKnown100Ms';
+    const unused = avoidsSuspects(String(name)) ? 'crashUnreachableMs' : 'crashKnown100Ms';
     return {
       design: String(name),
       startMs: sample('crash', 'startKnown100Ms', { observedMs: WARM_UP_MS }),
@@ -104,6 +104,16 @@ export function systemSamples({ head, rows }: SweepResults): SystemSamples[] {
       ),
     };
   });
+}
+
+/** True for a crash that release 0.6 saved, which only measured when Akka removes the member. */
+export function lacksUnreachable({ measures, settings }: SweepRow): boolean {
+  const isMissing = 'crashKnown100Ms' in measures && !('crashUnreachableMs' in measures);
+  return isMissing && avoidsSuspects(String(settings['design']));
+}
+
+function avoidsSuspects(design: string): boolean {
+  return SCENARIO_DESIGNS[systemKey(design) ?? '']?.avoidsSuspects === true;
 }
 
 /** Unfinished runs count as the slowest. */

@@ -88,6 +88,8 @@ export interface ScenarioDesign {
   readonly nodesMax?: number;
   /** True if events report every member list change. If false, member lists aren't measured. */
   readonly hasMembers?: boolean;
+  /** True if nodes stop using a member as soon as it is suspect, before it is dead. */
+  readonly avoidsSuspects?: boolean;
   /** True for a user's file with `values()`. */
   readonly hasValues?: boolean;
   /** True if the design uses the `topology` of a scenario. */

@@ -46,6 +46,9 @@ export const chineseComparison: typeof englishComparison = {
   resolver: (seconds) =>
     `这里的 Akka 启用了默认关闭的脑裂解决器，${seconds} 秒后移除断电的机器；` +
     '不启用则不会移除或停止任何节点。',
+  oldAkka:
+    'hearsay 0.6 及更早版本保存的运行没有记录 Akka 何时停止使用故障节点，' +
+    '因此不计入它的崩溃和断电用时。重新运行对比即可测得。',
   stopped: (design, nodes) => `${design}：分区期间有 ${nodes} 个节点停止运行。`,
   unfinished: (design, column, count, runs) =>
     `${design}（${column}）：${runs} 次运行中有 ${count} 次未完成。`,

@@ -14,6 +14,7 @@ function resultsOf(times: Times, change = (row: SweepRow): SweepRow => row): Swe
   const rows = plan.runs.map(({ index, scenario: { design, seed }, settings }) => {
     const seconds = times[design]![seed] ?? null;
     const keys = ['crashKnown100Ms', 'joinKnown100Ms', 'separatedMs', 'healedMs'];
+    if (design === 'akka') keys.push('crashUnreachableMs');
     const measures = {
       ...Object.fromEntries(keys.map((key) => [key, seconds && 1000 * seconds])),
       falseDeathViews: 45,
@@ -72,4 +73,19 @@ test.for(['en', 'zh'] as const)('the ranges of all designs fit 80 columns: %s', 
   const lines = comparisonText(resultsOf(times), SIM_TEXTS[language]).split('\n');
   expect(lines.filter((line) => line.includes('7.1–9.3'))).toHaveLength(COMPARED_DESIGNS.length);
   expect(lines.filter((line) => widthOf(line) > 80)).toEqual([]);
+});
+
+test("Akka's removal time in a file of 0.6 doesn't pass for the time until it is unused", () => {
+  const savedBy06 = (seeds: readonly number[]) =>
+    resultsOf({ serf: [8, 7, 9], akka: [28, 29, 30] }, (row) => {
+      const { crashUnreachableMs: _, ...measures } = row.measures;
+      return seeds.includes(row.seed) ? { ...row, measures } : row;
+    });
+  const text = comparisonText(savedBy06([0, 1, 2]), SIM_TEXTS.en);
+  expect(text).toMatch(/^With serf, /);
+  expect(text).toMatch(/^akka +- +- +29 /m);
+  expect(text).toContain('0.6');
+  const mixed = comparisonText(savedBy06([0, 1]), SIM_TEXTS.en);
+  expect(mixed).toMatch(/^akka +30 +30 +29 /m);
+  expect(mixed).not.toMatch(/didn't\sfinish/);
 });

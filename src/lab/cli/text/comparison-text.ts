@@ -1,5 +1,5 @@
 import { middleOf, OBSERVED_MS, PARTITION_MS } from '../../sweep/compare-systems.ts';
-import { fastest, medianOf, perMinute } from '../../sweep/system-results.ts';
+import { fastest, lacksUnreachable, medianOf, perMinute } from '../../sweep/system-results.ts';
 import { systemSamples, unfinishedRuns } from '../../sweep/system-results.ts';
 import type { Sample, SystemSamples } from '../../sweep/system-results.ts';
 import type { Row } from '../../../core/table.ts';
@@ -108,7 +108,7 @@ export function comparisonSummary(results: SweepResults, texts: SimTexts): strin
 
 /** What the medians don't show: rates, stopped nodes and unfinished runs. */
 export function comparisonNotes(results: SweepResults, texts: SimTexts): string[] {
-  const { aborted, columns, rate, resolver, stopped, unfinished } = texts.comparison;
+  const { aborted, columns, oldAkka, rate, resolver, stopped, unfinished } = texts.comparison;
   const failures = results.rows.filter(({ violatedCheck }) => violatedCheck === 'failure').length;
   const notes = systemSamples(results).flatMap((system) => {
     const { design, falseDeaths } = system;
@@ -124,7 +124,8 @@ export function comparisonNotes(results: SweepResults, texts: SimTexts): string[
       }),
     ];
   });
-  return [...notes, failures > 0 ? aborted(failures) : ''].filter((note) => note !== '');
+  const old = results.rows.some(lacksUnreachable) ? oldAkka : '';
+  return [old, ...notes, failures > 0 ? aborted(failures) : ''].filter((note) => note !== '');
 }
 
 /** Empty if nodes have stopped, because they don't return. */

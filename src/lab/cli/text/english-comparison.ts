@@ -56,6 +56,9 @@ export const englishComparison = {
   resolver: (seconds: string) =>
     'Akka runs here with its split brain resolver, which is off by default. It removes a ' +
     `powered-off machine after ${seconds} s; without it, no node is removed or stopped.`,
+  oldAkka:
+    "Runs saved by hearsay 0.6 or earlier don't record when Akka stops using a failed node, so " +
+    'its crash and power times leave them out. Run the comparison again to measure it.',
   stopped: (design: string, nodes: number) =>
     `${design}: ${nodes} nodes stop during the partition.`,
   unfinished: (design: string, column: string, count: number, runs: number) =>
