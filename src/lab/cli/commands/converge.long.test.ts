@@ -83,3 +83,11 @@ test('other flags change --classic, and islands reach the maximum of rounds', as
     JSON.parse((await run(`--nodes 5 --json --heartbeat-interval ${time}`)).out)[0].events;
   expect(await events('10ms')).toBeGreaterThan(2 * (await events('1s')));
 });
+
+test('converge says so if --failed had no effect on a run', async () => {
+  const run = async (flags: string) => (await hearsay(...`sim converge ${flags}`.split(' '))).out;
+  const note = 'No node failed in 1 run';
+  expect(await run('--design hearsay --nodes 5 --failed 40%')).toContain(note);
+  expect(await run('--mode push --nodes 30 --failed 1%')).toContain(note);
+  expect(await run('--mode push --nodes 30 --failed 40%')).not.toContain('No node failed');
+});

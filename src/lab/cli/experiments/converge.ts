@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { ViewOf } from '../runner/view.ts';
 import { writeError } from '../../../cli/output.ts';
 import type { Language } from '../../../cli/text/language.ts';
+import { counted } from '../../../cli/text/quantities.ts';
 import {
   AUTO_PACKETS_MAX,
   classicRows,
@@ -12,6 +13,8 @@ import type { Goal } from '../../own/goal.ts';
 import { sizeOf } from '../../own/topology.ts';
 import { pick, type Run } from '../../runner/experiment.ts';
 import { isOwn } from '../../runner/common-settings.ts';
+import { checkFailed } from '../../basics/parameter.ts';
+import { FAILURE_MS } from '../../studies/membership/converge.ts';
 import { ownPathOf, type OwnFlags } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
 import { whereText } from '../runner/endings.ts';
@@ -42,6 +45,9 @@ const en = {
     'Use --peers 2 or --engine packets.',
   timeouts: (where: string) =>
     `Timeouts could have fired (${where}): the model ran longer than --suspect-after.`,
+  unharmed: (count: number, where: string) =>
+    `No node failed in ${counted(count, 'run')} (${where}): a run can end before the failure at ` +
+    `${FAILURE_MS} ms, and a small --failed rounds to zero nodes.`,
   remedy:
     'Isolated groups never meet, and unresponsive members are dropped: ' +
     'try more --peers, less --loss or a longer --suspect-after.',
@@ -84,6 +90,9 @@ const zh: typeof en = {
     '使用种子节点时，模型对 pull 和 push-pull 的估计偏快，扇出为 1 时最明显。' +
     '请用 --peers 2 或 --engine packets。',
   timeouts: (where) => `超时有可能触发（${where}）：模型的运行时间超过了 --suspect-after。`,
+  unharmed: (count, where) =>
+    `有 ${count} 次运行没有节点发生故障（${where}）：运行可能在第 ${FAILURE_MS} 毫秒的故障之前结束，` +
+    '--failed 太小时也会舍入为零个节点。',
   remedy:
     '孤立的几组节点永远不会相遇，久无消息的成员会被移除：' +
     '可增大 --peers 或 --suspect-after，或减小 --loss。',
@@ -190,7 +199,12 @@ Examples:
     const instant = runs.filter(
       (run) => usesDone(run) && run.result.rounds === 0 && run.result.nodes > 1,
     );
+    const unharmed = runs.filter(
+      ({ result, settings: { failed, nodes } }) =>
+        failed && (result.observedMs < FAILURE_MS || checkFailed(nodes, failed) === 0),
+    );
     return [
+      unharmed.length > 0 && texts.unharmed(unharmed.length, where(unharmed)),
       instant.length > 0 && texts.done.instant(where(instant)),
       runs.some(usesDone) && !runs.every(({ result }) => isOwn(result.design)) && texts.done.mixed,
       modelled.length > 0 &&

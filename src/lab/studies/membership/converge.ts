@@ -67,7 +67,7 @@ export interface ObservedConvergeResult extends ConvergeResult {
 const MESSAGE_BYTES = 28;
 const ENTRY_BYTES = 38;
 /** One round of the heartbeat design, so that others have heard of the nodes that fail. */
-const FAILURE_MS = 500;
+export const FAILURE_MS = 500;
 
 export function converge(options: ConvergeOptions): ObservedConvergeResult {
   const { design, nodes, fanout, loss, seed, peers, heartbeat = {}, open = openTrial } = options;
