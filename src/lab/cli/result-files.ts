@@ -108,13 +108,23 @@ export async function writeResultFiles(
       exitWithUsageError(command, flag, (error as Error).message);
     }
   };
-  await write('--csv', flags.csv, () => csv(rows));
+  await write('--csv', flags.csv, () => csv(withNewColumnsLast(rows)));
   await write('--chart', flags.chart, () => {
     const { charts, overview = charts[0]! } = report();
     const draw = extname(flags.chart!).toLowerCase() === '.png' ? chartPng : chartSvg;
     return draw(overview, SIM_TEXTS[flags.lang]);
   });
   await write('--report', flags.report, () => htmlReport(report(), SIM_TEXTS[flags.lang]));
+}
+
+/** Measures that are newer than the columns after them. Scripts may read columns by position. */
+const NEW_COLUMNS = ['crashUnreachableMs'];
+
+function withNewColumnsLast(rows: readonly Row[]): readonly Row[] {
+  const columns = new Set(rows.flatMap((row) => Object.keys(row)));
+  for (const name of NEW_COLUMNS) if (columns.delete(name)) columns.add(name);
+  const blank = Object.fromEntries(Array.from(columns, (column) => [column, null]));
+  return rows.map((row, i) => (i === 0 ? { ...blank, ...row } : row));
 }
 
 type Content = string | Uint8Array | Promise<string | Uint8Array>;

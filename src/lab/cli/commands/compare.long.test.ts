@@ -60,3 +60,11 @@ test('Akka is timed until a member is unreachable, and its resolver is labelled'
   expect(out).toMatch(/^With Akka, all nodes detect a power failure in [4-6]\.\d s/);
   expect(out).toMatch(/off by default\. It removes a powered-off machine after 2\d s/);
 });
+
+test("Akka's extra CSV column follows the released ones", async () => {
+  const compared = await compare('--design', 'akka', '--nodes', '4', '--csv', '-');
+  expect(compared).toMatch(/^run,.*,falseDeathViewsPerMinute,crashUnreachableMs\n/);
+  const run = 'sim run examples/scenarios/crash-under-loss.yaml --design akka --nodes 10 --csv -';
+  const { out } = await hearsay(...run.split(' '));
+  expect(out).toMatch(/^seed,.*,traceHash,.*,crashUnreachableMs\n/);
+});
