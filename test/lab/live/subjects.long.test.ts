@@ -15,7 +15,7 @@ const rowsOf = (page: string) =>
   );
 
 test('both pages of subjects have the same commands, valid links and figures', () => {
-  expect(rowsOf('subjects')).toHaveLength(13);
+  expect(rowsOf('subjects')).toHaveLength(17);
   expect(rowsOf('subjects.zh-CN')).toEqual(rowsOf('subjects'));
 });
 
