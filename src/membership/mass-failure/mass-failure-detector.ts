@@ -93,7 +93,7 @@ export class MassFailureDetector implements MassFailure {
   finalProbeDelayMs({ random }: MembershipEnv, slot: number): number {
     const { condition, suspicions } = this.#view;
     if (!this.isPartitioned(slot) || random.below(suspicions.live) < PROBERS) return 0;
-    return (suspicions.minMs / 2) * condition.lagFactor;
+    return suspicions.minMs * VERDICT_WAIT_SHARE * condition.lagFactor;
   }
 
   #walk(env: MembershipEnv): void {
@@ -134,6 +134,8 @@ const PARTITION_SHARE = 0.15;
 const COMEBACK_PERIODS = 120;
 /** Expected number of members that send a final probe across a partition without waiting. */
 const PROBERS = 8;
+/** 2 s with 100 members. Gossip brings a verdict within that time, or has missed this node. */
+const VERDICT_WAIT_SHARE = 0.25;
 /** Open probes while a relay searches another zone. */
 const ZONE_PROBES_MAX = 128;
 /** A suspicion is shortened a few times at most, even if hundreds of members fail at once. */

@@ -149,7 +149,7 @@ describe('deaths', () => {
     world.run(AFTER_MIN_MS + 500);
     expect(dead(world).length).toBeGreaterThan(0);
     expect(dead(world).length).toBeLessThan(20);
-    world.run(5000);
+    world.run(2000);
     expect(dead(world)).toEqual(FAR);
   });
 
