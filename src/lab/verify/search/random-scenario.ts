@@ -46,7 +46,7 @@ export interface RandomScenarioOptions {
    * `half-broken`: in a cluster of three or more, only a minority has faults, and it must not harm
    * the rest.
    * `cache`: short runs of nodes that use only a cache, with all kinds of faults.
-   * `bursts`: many of 36 to 64 members change at once, and must converge within seconds.
+   * `bursts`: many of 36 to 120 members change at once, and must converge within seconds.
    * `aged`: like `all`, in a cluster that remembers thousands of departed members.
    * Default: `all`, in which some scenarios have a broken minority, and some a cache.
    */
