@@ -44,8 +44,8 @@ export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
     rounds,
     seeds: 1,
     hasAgents: false,
-    // The start already lasts until its gossip has ended.
-    schedule: { ...scheduleOf(quick, limit), ...(!quick && { warmUpMs: 5000, idleMs: 10_000 }) },
+    // The start already lasts until its gossip has ended. After 30 s, the members are no longer new.
+    schedule: { ...scheduleOf(quick, limit), ...(!quick && { warmUpMs: 5000, idleMs: 25_000 }) },
   });
 }
 
@@ -147,11 +147,11 @@ const ROWS: readonly Row[] = [
   },
   { phase: 'event', title: 'CPU time, ms', figureOf: (p) => p.cpuMs / EVENTS },
   { phase: 'event', title: 'traffic per member, kB', figureOf: (p) => p.bytes / EVENTS / 1000 },
-  ...changeRows('tag change', 'until all have every new tag'),
   ...changeRows('crash', 'until all know'),
   ...changeRows('freeze', 'until all know'),
   ...changeRows('partition', 'until all list only their side'),
   ...changeRows('merge', 'until all list each other'),
+  ...changeRows('tag change', 'until all have every new tag'),
 ];
 
 function changeRows(phase: PhaseName, goal: string, isPredicted = true): Row[] {

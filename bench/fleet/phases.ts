@@ -111,10 +111,6 @@ export async function runPhases(
       async () => ({ ms: idleMs, unfinished: 0 }),
     ),
   );
-  if (fleet.changeTags !== undefined) {
-    tagVersion = 1;
-    record('tag change', await change([running], () => fleet.changeTags!()));
-  }
   if (agents !== undefined) {
     await agents.listen();
     await fleet.sleep(AFTERMATH_MS);
@@ -127,6 +123,11 @@ export async function runPhases(
   const halves = [0, 1].map((side) => running.filter((member) => sideOf(member) === side));
   record('partition', await change(halves, () => fleet.partition()));
   record('merge', await change([running], () => fleet.heal()));
+  // It comes last, because suspicions and deaths repeat a member's tags for a while after a change.
+  if (fleet.changeTags !== undefined) {
+    tagVersion = 1;
+    record('tag change', await change([running], () => fleet.changeTags!()));
+  }
   return phases;
 }
 
