@@ -12,7 +12,7 @@ import { ROUNDS_MAX } from '../studies/membership/converge-rounds.ts';
 import { GOALS, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
-import type { Lists, Results, Run } from '../runner/experiment.ts';
+import type { Lists, Output, Results, Run } from '../runner/experiment.ts';
 import {
   checkFailed,
   choice,
@@ -156,7 +156,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
 
 function defaults(
   given: Lists<ConvergeSetting>,
-  isShown: boolean,
+  { isExported, isShown }: Output,
 ): Lists<ConvergeSetting> & { runs?: number } {
   const { classic, design = DESIGN.defaults!, engine, loss: _, mode = [], ...others } = given;
   for (const name of ['goal', 'topology'] as const)
@@ -165,7 +165,8 @@ function defaults(
   if (classic?.[0]) return { ...SMALL_TABLE, peers: [2], ...given };
   if (design.some(isOwn)) return { nodes: SMALL_TABLE.nodes, ...given };
   const isPlain = design.join() === 'heartbeat' && mode.length < 2 && !engine?.includes('packets');
-  if (isPlain && Object.keys(others).length === 0)
+  // Programs rely on the model's large table. People only get it if they choose an engine.
+  if (isPlain && Object.keys(others).length === 0 && (isExported || engine))
     return { ...OVERVIEW, mode: BOTH_MODES, ...given, engine: ['model'] };
   const lists = (given.nodes ?? given.fanout) ? given : { ...SMALL_TABLE, ...given };
   const isTable = [lists.nodes, lists.fanout, mode].some((list = []) => list.length > 1);
@@ -280,7 +281,7 @@ function ratesOf(result: ConvergeRow): Rates {
 }
 
 function rowsOf({ given, runs, varied }: ConvergeResults): JsonRow[] {
-  const modes = defaults(given, false).mode;
+  const modes = defaults(given, { isShown: false, isExported: true }).mode;
   const times = varied.filter((name) => name in TIMES);
   const later = LATER_SETTINGS.filter((name) => name in given);
   return runs

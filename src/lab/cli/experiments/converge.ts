@@ -152,7 +152,7 @@ Examples:
       `bytes${per}`,
     ];
   },
-  extend: (command) => void command.hook('preAction', prepareFile).hook('preAction', preferPackets),
+  extend: (command) => void command.hook('preAction', prepareFile),
   unwrap: 'without-runs',
   isModel: ({ engine }) => engine === 'model',
   table(results) {
@@ -219,16 +219,6 @@ Examples:
 
 function usesDone({ settings }: Run<{ readonly goal?: Goal | undefined }>): boolean {
   return settings.goal === 'done';
-}
-
-/** Without settings, programs get the model's large table, which they rely on. People don't. */
-function preferPackets(command: Command): void {
-  const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
-  const names = [...Object.keys(converge.parameters), 'json', 'csv', 'out'];
-  if (names.some((name) => isGiven(name) && !['design', 'loss', 'mode'].includes(name))) return;
-  if (isGiven('design') && String(command.getOptionValue('design')) !== 'heartbeat') return;
-  command.setOptionValueWithSource('engine', ['packets'], 'cli');
-  if (!isGiven('mode')) command.setOptionValueWithSource('mode', ['push', 'push-pull'], 'cli');
 }
 
 /** Adds the settings that follow from the user's file, as if they had been passed as flags. */

@@ -50,7 +50,10 @@ export async function runStop(
   const parameters: Readonly<Record<string, Parameter>> = { ...view.experiment.parameters };
   const given = mapValues(stop.settings, (text, key) => readList(parameters[key]!, text));
   const request = { name: stop.experiment, given, runs: stop.runs, seed };
-  const { runs: planned, varied } = planExperiment(view.experiment, request, true);
+  const { runs: planned, varied } = planExperiment(view.experiment, request, {
+    isShown: true,
+    isExported: false,
+  });
   const work = experimentWork(view.experiment, planned, { cpuMs });
   const runs = await measureRuns(work, { lang, workers, remedy: 'smaller' });
   return { given, varied, runs, view, lang, texts: SIM_TEXTS[lang] };
