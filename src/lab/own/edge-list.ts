@@ -39,7 +39,8 @@ const SEPARATORS = [/<?-+>|--|\s[-–—]\s/, DELIMITER, /\s/, /(?<=\d)[-–—]
 export function parseEdges(text: string, path: string, options: EdgeOptions = {}): Edge[] {
   const all = linesOf(text.normalize('NFKC'), path);
   const columns = options.ignoreWeights ? 2 : undefined;
-  const lines = hasHeader(all)
+  const isTable = hasHeader(all);
+  const lines = isTable
     ? nodeFields(all[0]!, all.slice(1), path)
     : all
         .filter(({ fields }) => fields.length > 1 || !options.largestComponent)
@@ -52,8 +53,7 @@ export function parseEdges(text: string, path: string, options: EdgeOptions = {}
   const pairs = lines.map((line) => {
     const place = line.number > 0 ? `${path}:${line.number}` : path;
     const problem = problemIn(line, hasNumbers);
-    const advice = adviceFor(line, line.number === 1);
-    if (problem !== undefined) throw new FileError(place, `${problem}: ${advice}`);
+    if (problem !== undefined) throw new FileError(place, `${problem}: ${adviceFor(line)}`);
     const pair = line.fields.map(labelOf);
     for (const label of pair) if (!places.has(label)) places.set(label, place);
     if (places.size > NODES_MAX)
@@ -63,13 +63,13 @@ export function parseEdges(text: string, path: string, options: EdgeOptions = {}
   const labels = [...places.keys()];
   if (hasNumbers) labels.sort((a, b) => Number(a) - Number(b));
   const [first = []] = pairs;
-  const heading = hasHeader(all) ? undefined : headingKind(pairs);
+  const heading = isTable ? undefined : headingKind(pairs);
   if (heading !== undefined) {
     const doubt = `"${first.join(' ').slice(0, 30)}" is read as an edge, but looks like ${heading}`;
     options.warn?.(`${places.get(first[0]!)}: ${doubt}. To skip the line, start it with #`);
   }
   const edges = edgesAmong(labels, pairs);
-  const components = componentsOf(neighboursOf(edges, labels.length)!);
+  const components = componentsOf(neighboursOf(edges, labels.length), labels.length);
   if (components.length === 1) return edges;
   const largest = components.reduce((a, b) => (b.length > a.length ? b : a));
   if (options.largestComponent)
@@ -86,9 +86,9 @@ export function parseEdges(text: string, path: string, options: EdgeOptions = {}
   );
 }
 
-function adviceFor({ fields }: Line, isFirst: boolean): string {
+function adviceFor({ fields, number }: Line): string {
   if (Number.isFinite(Number(fields[2]))) return `${ADVICE}, or pass --ignore-weights`;
-  return isFirst ? `${ADVICE}, or start a heading with #` : ADVICE;
+  return number === 1 ? `${ADVICE}, or start a heading with #` : ADVICE;
 }
 
 /** Numbers the nodes in the order of `labels`, and drops the pairs of other components. */

@@ -34,33 +34,38 @@ export function sizeOf(topology: Topology | undefined): number | undefined {
   return topology.reduce((size, [a, b]) => Math.max(size, a + 1, b + 1), 0);
 }
 
-/** Returns two nodes with no path between them, after removing some nodes and one link. */
+/** Nodes and one link to remove from a topology. */
+interface Damage {
+  readonly down?: readonly number[];
+  readonly cut?: Edge;
+}
+
+/** Returns two nodes with no path between them. */
 export function separatedPair(
   neighbours: Neighbours,
   count: number,
-  { down = [], cut }: { readonly down?: readonly number[]; readonly cut?: Edge } = {},
+  damage?: Damage,
 ): Edge | undefined {
-  const nodes = Array.from({ length: count }, (_, i) => i).filter((i) => !down.includes(i));
-  const reached = new Set(nodes.slice(0, 1));
-  for (const node of reached) {
-    if (reached.size === nodes.length) break;
-    for (const other of neighbours?.[node] ?? nodes) {
-      const isCut = cut?.includes(node) && cut.includes(other);
-      if (!isCut && !down.includes(other)) reached.add(other);
-    }
-  }
-  const lost = nodes.find((node) => !reached.has(node));
-  return lost === undefined ? undefined : [nodes[0]!, lost];
+  const [first, second] = componentsOf(neighbours, count, damage);
+  return second && [first![0]!, second[0]!];
 }
 
 /** The connected components, ordered by their lowest node. Each is in ascending order. */
-export function componentsOf(neighbours: NonNullable<Neighbours>): number[][] {
-  const unvisited = new Set(neighbours.keys());
+export function componentsOf(
+  neighbours: Neighbours,
+  count: number,
+  { down = [], cut }: Damage = {},
+): number[][] {
+  const unvisited = new Set(Array.from({ length: count }, (_, node) => node));
+  for (const node of down) unvisited.delete(node);
   return Array.from(unvisited, (first) => {
     const component = [first];
     unvisited.delete(first);
     for (const node of component)
-      for (const other of neighbours[node]!) if (unvisited.delete(other)) component.push(other);
+      for (const other of neighbours?.[node] ?? unvisited) {
+        const isCut = cut?.includes(node) && cut.includes(other);
+        if (!isCut && unvisited.delete(other)) component.push(other);
+      }
     return component.sort((a, b) => a - b);
   });
 }

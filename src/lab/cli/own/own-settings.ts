@@ -26,20 +26,21 @@ export function workloadOptions(): Option[] {
   ];
 }
 
+/** By command and path, because a sweep asks for its file with each setting. */
+const edgeFiles = new WeakMap<Command, Map<string, Topology>>();
+
 export function readTopology(text: string, command: Command): Topology {
-  const name = TOPOLOGIES.find((one) => one === text);
-  if (name === undefined && !existsSync(text))
+  const files = edgeFiles.get(command) ?? new Map<string, Topology>();
+  const known = TOPOLOGIES.find((one) => one === text) ?? files.get(text);
+  if (known !== undefined) return known;
+  if (!existsSync(text))
     refuse(`topology: ${text} is neither a file nor one of ${TOPOLOGIES.join(', ')}`);
-  const options = { ...command.opts<EdgeOptions>(), warn: warnOnce };
-  return name ?? parseEdges(readTextFile(text, FILE_BYTES_MAX), text, options);
-}
-
-/** A sweep reads the file for each of its settings. */
-const warnings = new Set<string>();
-
-function warnOnce(message: string): void {
-  if (!warnings.has(message)) warn(`topology: ${message}`);
-  warnings.add(message);
+  const edges = parseEdges(readTextFile(text, FILE_BYTES_MAX), text, {
+    ...command.opts<EdgeOptions>(),
+    warn: (message) => warn(`topology: ${message}`),
+  });
+  edgeFiles.set(command, files.set(text, edges));
+  return edges;
 }
 
 /** Returns the function that applies one combination of settings to a scenario. */
