@@ -30,8 +30,12 @@ export class ObservedCrash {
   knownSinceMs(): number | null {
     const spread = this.#spread;
     // A member may leave before it learns of the crash.
-    while (spread.uninformed !== undefined && !this.#lists(spread.uninformed))
-      spread.setInformed(spread.uninformed, true, this.#cluster.trial.elapsedMs);
+    for (
+      let one = spread.uninformed;
+      one !== undefined && !this.#lists(one);
+      one = spread.uninformed
+    )
+      spread.setInformed(one, true, this.#cluster.trial.elapsedMs);
     return spread.allKnowMs === null ? null : this.atMs + spread.allKnowMs;
   }
 
