@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
-import { nodesOption } from '../lab/cli/flags.ts';
+import { nodesOption } from '../lab/cli/options/flags.ts';
 import { addOwnFlags } from '../lab/cli/own/own-flags.ts';
 import { repeatedFlagWarnings, watchRepeatedFlags } from './repeated-flags.ts';
 

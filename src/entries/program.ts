@@ -6,7 +6,7 @@ import { loadCommands, underHeadings, type CommandModules } from '../cli/load-co
 import { runCommand, runProgram, type ProgramOptions } from '../cli/run-program.ts';
 import { wantsChinese } from '../cli/text/language.ts';
 import { loadSim, registerSim } from '../lab/cli/commands/sim.ts';
-import { understood, withSimHint } from '../lab/cli/guesses.ts';
+import { understood, withSimHint } from '../lab/cli/commands/guesses.ts';
 
 const EXAMPLES = `Try:
   hearsay demo                         five processes, a crash and a partition
@@ -66,7 +66,7 @@ await runProgram({ wanted, run, ...(wanted === 'sim' && (await simTexts())) });
 async function run(program: Command): Promise<void> {
   const design =
     wanted === 'sim' || wanted === 'demo'
-      ? (await import('../lab/cli/own/design-path.ts')).designPathIn(process.argv)
+      ? (await import('../lab/cli/options/design-path.ts')).designPathIn(process.argv)
       : undefined;
   if (design !== undefined && (await import('node:worker_threads')).isMainThread) {
     // This program starts again in a worker, which can be ended if the user's file hangs.

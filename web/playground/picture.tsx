@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import { brokenLinks, isAboutData } from '../../src/lab/playground/lessons/scenes.ts';
+import { brokenLinks, isAboutData } from '../../src/lab/playground/scenes.ts';
 import { NodeState } from '../../src/lab/playground/node-history.ts';
 import { isCloseUp } from '../../src/lab/playground/settings.ts';
 import { language, textsOf } from '../shared/language.ts';

@@ -1,4 +1,4 @@
-import { watchedNodes } from '../../src/lab/playground/lessons/scenes.ts';
+import { watchedNodes } from '../../src/lab/playground/scenes.ts';
 import { flightMsMax } from '../../src/lab/playground/packet-log.ts';
 import type { Recording } from '../../src/lab/playground/recording.ts';
 import { advanceToEnd, plannedEndMs, wholeScenarioFile } from '../../src/lab/playground/run-end.ts';

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { isAboutData } from '../../src/lab/playground/lessons/scenes.ts';
+import { isAboutData } from '../../src/lab/playground/scenes.ts';
 import { language } from '../shared/language.ts';
 import { NodeLegend } from '../shared/node-legend.tsx';
 import { ClickList } from './click-list.tsx';

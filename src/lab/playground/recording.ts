@@ -2,8 +2,8 @@
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { RedisClusterMessage } from '../../systems/redis-cluster/messages.ts';
 import { EventLog } from './event-log.ts';
-import { Readings } from './lessons/readings.ts';
-import { isAboutData } from './lessons/scenes.ts';
+import { Readings } from './readings.ts';
+import { isAboutData } from './scenes.ts';
 import { MemberTables } from './member-tables.ts';
 import { packetDesign, PacketLog } from './packet-log.ts';
 import { isCloseUp, sceneIn, type PlaygroundSettings } from './settings.ts';

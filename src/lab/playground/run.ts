@@ -3,7 +3,7 @@ import type { SteeredRun } from '../../sim/scenario/scenario-design.ts';
 import { faultsOf, type Action, type Click } from './clicks.ts';
 import { historyOf, type NodeHistory } from './node-history.ts';
 import { PLAYGROUND_DESIGNS } from './designs.ts';
-import { sceneOf } from './lessons/scenes.ts';
+import { sceneOf } from './scenes.ts';
 import { record, type Recording } from './recording.ts';
 import { scenarioFileOf, scenarioOf } from './scenario.ts';
 import type { PlaygroundSettings } from './settings.ts';

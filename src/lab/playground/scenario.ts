@@ -1,6 +1,6 @@
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { faultsOf, timelineEntryOf, type Click } from './clicks.ts';
-import { sceneOf } from './lessons/scenes.ts';
+import { sceneOf } from './scenes.ts';
 import { PRESETS, type PlaygroundPreset } from './presets.ts';
 import { latencyOf, roomOf, stopOf, type PlaygroundSettings } from './settings.ts';
 

@@ -1,4 +1,4 @@
-import { REPAIR } from '../../../src/lab/playground/lessons/scenes.ts';
+import { REPAIR } from '../../../src/lab/playground/scenes.ts';
 import { NOTHING, type Row } from '../../../src/lab/playground/packet-words.ts';
 import { textsOf } from '../../shared/language.ts';
 import type { Tag } from '../overlay.ts';

@@ -13,7 +13,7 @@ import {
   STEPS,
 } from '../../../src/lab/playground/lessons/lessons.ts';
 import type { LessonChoice } from '../../../src/lab/playground/lessons/lessons.ts';
-import { WRITE_DEFAULT } from '../../../src/lab/playground/lessons/scenes.ts';
+import { WRITE_DEFAULT } from '../../../src/lab/playground/scenes.ts';
 import { textsOf } from '../../shared/language.ts';
 import { freeLink } from '../address.ts';
 import { ClickList } from '../click-list.tsx';

@@ -1,4 +1,4 @@
-import { sceneOf } from '../../../src/lab/playground/lessons/scenes.ts';
+import { sceneOf } from '../../../src/lab/playground/scenes.ts';
 import type { PlaygroundSettings } from '../../../src/lab/playground/settings.ts';
 import type { ScenarioFault } from '../../../src/sim/scenario/scenario.ts';
 import { textsOf } from '../../shared/language.ts';

@@ -5,9 +5,9 @@ import { scratch } from '../../../../test/support/sim-command.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { lineChart } from './setting-charts.ts';
 import { sizeOf } from './frame.ts';
-import { htmlReport } from '../html-report.ts';
+import { htmlReport } from '../reports/html-report.ts';
 import { pngProblem, chartSvg } from './render-chart.ts';
-import { checkOutputFlags, writeResultFiles, type OutputFlags } from '../result-files.ts';
+import { checkOutputFlags, writeResultFiles, type OutputFlags } from '../runner/result-files.ts';
 
 const samples = [5, 50].flatMap((nodes) =>
   [2, 3].map((fanout) => ({ settings: { nodes, fanout }, measures: { rounds: nodes / fanout } })),

@@ -5,7 +5,7 @@ import type { ShownMeasure } from '../text/measures.ts';
 import { PAPER } from './chart.ts';
 import { scalesOf, symlogTicks, xScaleOf, type Scale, type Scales } from './scales.ts';
 import { byLine, type Point } from './setting-points.ts';
-import type { Unit } from './setting-units.ts';
+import type { Unit } from '../text/setting-units.ts';
 
 /** The size of the palette. */
 export const COLOURS_MAX = 8;

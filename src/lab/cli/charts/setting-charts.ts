@@ -7,7 +7,7 @@ import { settingsText } from '../text/settings-table.ts';
 import type { Chart } from './chart.ts';
 import { COLOURS_MAX, lineView } from './line-view.ts';
 import { inPanels, pointsOf, withFittedSlopes, type Samples } from './setting-points.ts';
-import { unitsOf } from './setting-units.ts';
+import { unitsOf } from '../text/setting-units.ts';
 import { barChart, heatMap } from './value-charts.ts';
 
 /** More lines than this are split into panels, if several settings make them. */

@@ -4,7 +4,7 @@ import { bySetting } from '../../runner/experiment.ts';
 import { mean as meanOf, sorted } from '../../basics/statistics.ts';
 import { dimensionsOf, summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { panelsBy, type Chart } from './chart.ts';
-import { inUnit, valueText, type Units } from './setting-units.ts';
+import { inUnit, valueText, type Units } from '../text/setting-units.ts';
 
 export type Samples = readonly SettingResult[];
 

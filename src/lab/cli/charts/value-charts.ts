@@ -5,7 +5,7 @@ import { numberText } from '../text/results.ts';
 import type { Chart } from './chart.ts';
 import { BAR_SHARE, ROW_HEIGHT } from './row-charts.ts';
 import { inPanels, MODEL_KEY, pointsOf, type Point, type Samples } from './setting-points.ts';
-import type { Units } from './setting-units.ts';
+import type { Units } from '../text/setting-units.ts';
 
 /** A cell for each pair of values, shaded by the measure. */
 export function heatMap(

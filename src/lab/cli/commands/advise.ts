@@ -3,19 +3,25 @@ import { ADVICE_RUNS, runSearch, searchKnob } from '../../studies/advice/advise.
 import type { Advice, AdviceOptions } from '../../studies/advice/advise.ts';
 import { detectCost } from '../../runner/run-cost.ts';
 import { adviceChart } from '../charts/advice-chart.ts';
-import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
-import { answerEach, type Answer } from '../answer-each.ts';
-import type { OutputFlags } from '../result-files.ts';
-import type { ResultReport } from '../html-report.ts';
+import { addOutputFlags, checkOutputFlags } from '../runner/result-files.ts';
+import { answerEach, type Answer } from '../scenario/answer-each.ts';
+import type { OutputFlags } from '../runner/result-files.ts';
+import type { ResultReport } from '../reports/html-report.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { integerBetween, parseMilliseconds } from '../../../cli/flags.ts';
 import { adviceSummary, adviceText } from '../text/advice-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { designOption, listOption, nodesOption, seedOption, workersOption } from '../flags.ts';
+import {
+  designOption,
+  listOption,
+  nodesOption,
+  seedOption,
+  workersOption,
+} from '../options/flags.ts';
 import { LOSS } from '../../basics/parameter.ts';
 import { fittingRuns } from '../../pool/memory.ts';
-import { Progress } from '../progress.ts';
+import { Progress } from '../progress/progress.ts';
 import { detect, type DetectResult } from '../../studies/membership/detect.ts';
 import { IS_COMPILED, openPool } from '../../pool/open-pool.ts';
 import {
@@ -26,7 +32,7 @@ import {
   type AdvisedSettings,
   type Knob,
 } from '../../studies/advice/knobs.ts';
-import { announceTime } from '../check-cost.ts';
+import { announceTime } from '../progress/check-cost.ts';
 import type { Language } from '../../../cli/text/language.ts';
 
 interface AdviseFlags extends OutputFlags {

@@ -6,10 +6,15 @@ import { designKey } from '../../../sim/scenario/find-design.ts';
 import { SCENARIO_DESIGNS } from '../../designs/scenario-designs.ts';
 import { DESIGN_OPTIONS } from '../../designs/design-options.ts';
 import { SYSTEM_NAMES, type SystemKey } from '../../designs/system-names.ts';
-import { designOption } from '../flags.ts';
+import { designOption } from '../options/flags.ts';
 import { alignedTable, wrapped } from '../text/results.ts';
-import { addTableFlags, checkOutputFlags, printText, writeResultFiles } from '../result-files.ts';
-import type { OutputFlags } from '../result-files.ts';
+import {
+  addTableFlags,
+  checkOutputFlags,
+  printText,
+  writeResultFiles,
+} from '../runner/result-files.ts';
+import type { OutputFlags } from '../runner/result-files.ts';
 import type { Language } from '../../../cli/text/language.ts';
 
 interface DesignsFlags extends OutputFlags {

@@ -2,13 +2,18 @@ import { Option, type Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { integerBetween } from '../../../cli/flags.ts';
 import { writeJson, writeText } from '../../../cli/output.ts';
-import { addOutputFlags, checkOutputFlags, printText, writeResultFiles } from '../result-files.ts';
-import type { OutputFlags } from '../result-files.ts';
+import {
+  addOutputFlags,
+  checkOutputFlags,
+  printText,
+  writeResultFiles,
+} from '../runner/result-files.ts';
+import type { OutputFlags } from '../runner/result-files.ts';
 import type { Language } from '../../../cli/text/language.ts';
-import { findingText, searchReport } from '../text/search-text.ts';
+import { findingText, searchReport } from '../reports/search-text.ts';
 import { LOCK_RUN_KINDS, runLockSeed } from '../../verify/locks/lock-search.ts';
 import type { LockRun, LockRunKind } from '../../verify/locks/lock-search.ts';
-import { Progress } from '../progress.ts';
+import { Progress } from '../progress/progress.ts';
 
 interface LocksFlags extends OutputFlags {
   readonly seeds?: number;

@@ -4,7 +4,7 @@ import { writeError } from '../../../cli/output.ts';
 import type { Run } from '../../runner/experiment.ts';
 import type { SweepResults, SweepRow } from '../../sweep/sweep-results.ts';
 import { VIEWS } from '../experiments/views.ts';
-import { addOutputFlags, checkOutputFlags } from '../result-files.ts';
+import { addOutputFlags, checkOutputFlags } from '../runner/result-files.ts';
 import { printExperiment } from '../runner/experiment-command.ts';
 import { readResults, warnIfMisnamed, warnIfMixed, writeResults } from '../runner/results-file.ts';
 import type { PlanFlags } from '../runner/run-plan.ts';

@@ -38,7 +38,7 @@ Examples:
   hearsay playground --out public/gossip`,
     )
     .action(async ({ design, open = false, out, port, run }: PlaygroundFlags) => {
-      const { servePlayground, writePlayground } = await import('../playground-server.ts');
+      const { servePlayground, writePlayground } = await import('./playground-server.ts');
       if (design !== undefined && out !== undefined)
         exitWithUsageError(command, '--out', 'a --design file cannot be exported as static files');
       const own = design === undefined ? undefined : await routesFor(command, design, run);
@@ -51,7 +51,7 @@ Examples:
 }
 
 async function routesFor(command: Command, path: string, run: string | undefined) {
-  const { readScenarioFile } = await import('../scenario-file.ts');
+  const { readScenarioFile } = await import('../scenario/scenario-file.ts');
   const { ownRoutes } = await import('../own/playground-routes.ts');
   const scenarioOf = (data: object): object =>
     'scenario' in data ? (data.scenario as object) : data;

@@ -10,12 +10,17 @@ import {
 } from '../../../sim/scenario/replay.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { writeJson } from '../../../cli/output.ts';
-import { replayReport } from '../text/replay-text.ts';
+import { replayReport } from '../reports/replay-text.ts';
 import { BUILD } from '../../../live/version.ts';
-import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
-import { addTableFlags, checkOutputFlags, printText, writeResultFiles } from '../result-files.ts';
-import type { OutputFlags } from '../result-files.ts';
-import { checkCost } from '../check-cost.ts';
+import { readScenarioFile, scenarioIn } from '../scenario/scenario-file.ts';
+import {
+  addTableFlags,
+  checkOutputFlags,
+  printText,
+  writeResultFiles,
+} from '../runner/result-files.ts';
+import type { OutputFlags } from '../runner/result-files.ts';
+import { checkCost } from '../progress/check-cost.ts';
 import { scenarioCost } from '../../runner/run-cost.ts';
 import { designKey } from '../../../sim/scenario/find-design.ts';
 import { knownDesigns, ownDesign } from '../own/loaded-design.ts';

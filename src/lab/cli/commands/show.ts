@@ -4,20 +4,25 @@ import { recordTimeline, type Opinion } from '../../scenario/timeline.ts';
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { eventRouteChart } from '../charts/event-route-chart.ts';
-import type { ResultReport } from '../html-report.ts';
-import { addOutputFlags, checkOutputFlags, printText, writeResultFiles } from '../result-files.ts';
-import type { OutputFlags } from '../result-files.ts';
+import type { ResultReport } from '../reports/html-report.ts';
+import {
+  addOutputFlags,
+  checkOutputFlags,
+  printText,
+  writeResultFiles,
+} from '../runner/result-files.ts';
+import type { OutputFlags } from '../runner/result-files.ts';
 import { timelineChart } from '../charts/timeline-chart.ts';
 import { integerBetween } from '../../../cli/flags.ts';
 import { writeJson } from '../../../cli/output.ts';
 import type { SimTexts } from '../text/english.ts';
-import { faultMarks } from '../text/replay-text.ts';
+import { faultMarks } from '../reports/replay-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { causesText, timelineText } from '../text/timeline-text.ts';
 import { SEED_MAX } from '../../basics/parameter.ts';
-import { readScenarioFile, scenarioIn } from '../scenario-file.ts';
+import { readScenarioFile, scenarioIn } from '../scenario/scenario-file.ts';
 import { alignedTable, wrapped } from '../text/results.ts';
-import { checkCost } from '../check-cost.ts';
+import { checkCost } from '../progress/check-cost.ts';
 import { scenarioCost } from '../../runner/run-cost.ts';
 import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
 import { addOwnDesign } from '../own/own-flags.ts';

@@ -1,9 +1,14 @@
 import { Argument, type Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { writeJson } from '../../../cli/output.ts';
-import { seedOption, workersOption } from '../flags.ts';
-import { addTableFlags, checkOutputFlags, printText, writeResultFiles } from '../result-files.ts';
-import type { OutputFlags } from '../result-files.ts';
+import { seedOption, workersOption } from '../options/flags.ts';
+import {
+  addTableFlags,
+  checkOutputFlags,
+  printText,
+  writeResultFiles,
+} from '../runner/result-files.ts';
+import type { OutputFlags } from '../runner/result-files.ts';
 import { wrapped } from '../text/results.ts';
 import { STOP_NAMES, type StopName } from '../tour/stops.ts';
 import { TOUR_TEXTS } from '../tour/tour-texts.ts';

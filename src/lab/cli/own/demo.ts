@@ -8,7 +8,7 @@ import { demoSteps, PAUSE_MS, predictDemo, type StepName } from '../../own/demo-
 import { configsOf } from '../../own/own-config.ts';
 import { sorted } from '../../basics/statistics.ts';
 import { seedsOf } from '../../runner/plan.ts';
-import { Progress } from '../progress.ts';
+import { Progress } from '../progress/progress.ts';
 import { wrapped } from '../text/results.ts';
 import { DemoProcesses } from './demo-processes.ts';
 import { ownDesign } from './loaded-design.ts';

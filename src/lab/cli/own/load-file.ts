@@ -15,7 +15,7 @@ import {
   type OwnFile,
 } from '../../own/own-file.ts';
 import { Activity } from './activity.ts';
-import { fileOf } from './design-path.ts';
+import { fileOf } from '../options/design-path.ts';
 import { freshUrls } from './fresh-modules.ts';
 import { watchPromises, watchRealWorld } from './real-world.ts';
 

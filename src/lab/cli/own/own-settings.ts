@@ -11,7 +11,7 @@ import { sizeOf } from '../../own/topology.ts';
 import { readOption, refuse } from '../../basics/parameter.ts';
 import { withSettings } from '../../sweep/sweep-plan.ts';
 import { optionNames } from '../../runner/common-settings.ts';
-import { listOption, warn } from '../flags.ts';
+import { listOption, warn } from '../options/flags.ts';
 
 export const OWN_SETTINGS = ['topology', 'rounds', 'rate'];
 

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { foreignHost, foreignOrigin } from '../../../agent/http/http-app.ts';
 import type { PageChoice } from '../../own/shown-scenario.ts';
-import { fileOf } from './design-path.ts';
+import { fileOf } from '../options/design-path.ts';
 import { checkedUrl } from './load-file.ts';
 import { supervise } from './supervise.ts';
 import type { PageTask } from './worker.ts';

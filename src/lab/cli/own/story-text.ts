@@ -5,7 +5,7 @@ import type { Finding } from '../../own/own-search.ts';
 import { secondsOf } from '../../own/own-file.ts';
 import type { OwnRecording } from '../../own/own-recording.ts';
 import { assumptionOf, storyOf } from '../../own/story.ts';
-import { scenarioText } from '../text/replay-text.ts';
+import { scenarioText } from '../reports/replay-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { OWN_TEXTS } from './own-texts.ts';
 import { wrapped } from '../text/results.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { hearsay } from '../../../../test/support/sim-command.ts';
 import { PAPER } from '../charts/chart.ts';
 import { pointsOf, slopeKey, theoryKey, withFittedSlopes } from '../charts/setting-points.ts';
-import { unitsOf } from '../charts/setting-units.ts';
+import { unitsOf } from '../text/setting-units.ts';
 import { view as rumor } from '../experiments/rumor.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { measuresOf, theoryLabel } from './shown.ts';

@@ -4,7 +4,7 @@ import { groupBy } from '../../../core/group-by.ts';
 import { pick, type Results } from '../../runner/experiment.ts';
 import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { theoryKey } from '../charts/setting-points.ts';
-import type { ResultReport } from '../html-report.ts';
+import type { ResultReport } from '../reports/html-report.ts';
 import { findingText } from '../text/finding.ts';
 import { measureTable } from '../text/measure-table.ts';
 import type { ShownMeasure } from '../text/measures.ts';

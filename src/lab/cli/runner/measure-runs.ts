@@ -1,7 +1,7 @@
 import type { Language } from '../../../cli/text/language.ts';
 import { runAll, usableWorkers, type Batch, type PoolWork } from '../../pool/run-all.ts';
-import { announceTime, forecast } from '../check-cost.ts';
-import { Progress } from '../progress.ts';
+import { announceTime, forecast } from '../progress/check-cost.ts';
+import { Progress } from '../progress/progress.ts';
 import type { Remedy } from '../text/progress-texts.ts';
 
 interface MeasureOptions<R> {

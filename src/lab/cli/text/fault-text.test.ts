@@ -3,7 +3,7 @@ import { parseScenario, type ScenarioFault } from '../../../entries/sim.ts';
 import { chineseFaults } from './chinese-faults.ts';
 import { englishFaults } from './english-faults.ts';
 import { faultText } from './fault-text.ts';
-import { faultMarks } from './replay-text.ts';
+import { faultMarks } from '../reports/replay-text.ts';
 
 type Untimed<F = ScenarioFault> = F extends unknown ? Omit<F, 'atMs'> : never;
 

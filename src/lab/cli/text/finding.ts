@@ -5,7 +5,7 @@ import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import { differsClearly, directionOf, growthOf, xAtShare } from '../../sweep/trend.ts';
 import type { TrendPoint } from '../../sweep/trend.ts';
-import { unitsOf, valueText as settingText, type Units } from '../charts/setting-units.ts';
+import { unitsOf, valueText as settingText, type Units } from './setting-units.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
 import { numberText, spanText } from './results.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { detect } from '../../studies/membership/detect.ts';
 import { measureScenario } from '../../scenario/measure-scenario.ts';
-import { scenarioIn } from '../scenario-file.ts';
+import { scenarioIn } from '../scenario/scenario-file.ts';
 import { english } from './english.ts';
 import { detectReasons, scenarioReasons } from './reasons.ts';
 

@@ -9,7 +9,7 @@ import { RUMOR_ROUNDS } from '../settings.ts';
 import { COST_SIZES, EXPERIMENTS, RUNS, SIZES } from './experiments.ts';
 import { newerAt } from './key-exchange.ts';
 import { CALM_MS, type LessonChoice, type StepName } from './lessons.ts';
-import { LAST_WRITE_MS, LOCK_MS, REPAIR, SPLIT_MS } from './scenes.ts';
+import { LAST_WRITE_MS, LOCK_MS, REPAIR, SPLIT_MS } from '../scenes.ts';
 
 export type Words = Readonly<Record<'en' | 'zh', string>>;
 

@@ -2,7 +2,7 @@
 import type { PushSumOptions } from '../../experiments/push-sum.ts';
 import { parseLink, type LinkedRun } from '../link.ts';
 import type { Scene } from '../settings.ts';
-import { REPAIR, SLOT_MOVES_MS, SPLIT_MS } from './scenes.ts';
+import { REPAIR, SLOT_MOVES_MS, SPLIT_MS } from '../scenes.ts';
 
 export const LESSONS = {
   discovery: ['tables'],

@@ -10,7 +10,7 @@ import { lessonRun, type LessonChoice, type StepName } from './lessons.ts';
 import { keysStory, pushSumStory } from './model-stories.ts';
 import { at, type Moment } from './moment.ts';
 import { NEVER, RunSearch } from './run-search.ts';
-import { LOCK_MS, REPAIR, SERVICE_BREAKS_MS, SLOT_MOVES_MS, SPLIT_MS } from './scenes.ts';
+import { LOCK_MS, REPAIR, SERVICE_BREAKS_MS, SLOT_MOVES_MS, SPLIT_MS } from '../scenes.ts';
 
 /** Returns the moments in the order of time. Sentences of the same millisecond share a moment. */
 export function lessonMoments(choice: LessonChoice): readonly Moment[] {

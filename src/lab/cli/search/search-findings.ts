@@ -2,14 +2,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import type { Command } from 'commander';
-import { exitWithUsageError } from '../../cli/flags.ts';
-import type { Violation } from '../../sim/checkers/checker.ts';
-import { recordReplay } from '../../sim/scenario/replay.ts';
-import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
-import type { SearchCoverage } from '../verify/search/search-coverage.ts';
-import type { ShrinkOptions, Shrunk } from '../verify/search/shrink.ts';
-import type { Progress } from './progress.ts';
-import type { OutputFlags } from './result-files.ts';
+import { exitWithUsageError } from '../../../cli/flags.ts';
+import type { Violation } from '../../../sim/checkers/checker.ts';
+import { recordReplay } from '../../../sim/scenario/replay.ts';
+import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
+import type { SearchCoverage } from '../../verify/search/search-coverage.ts';
+import type { ShrinkOptions, Shrunk } from '../../verify/search/shrink.ts';
+import type { Progress } from '../progress/progress.ts';
+import type { OutputFlags } from '../runner/result-files.ts';
 
 export interface SearchFlags extends OutputFlags {
   readonly seeds: number;

@@ -1,6 +1,6 @@
 /** Finds the tables and paragraphs in terminal output, so that each command has them in HTML. */
-import { fit, widthOf } from '../../cli/text/width.ts';
-import { printable } from '../../core/printable.ts';
+import { fit, widthOf } from '../../../cli/text/width.ts';
+import { printable } from '../../../core/printable.ts';
 
 export interface TableBlock {
   readonly type: 'table';

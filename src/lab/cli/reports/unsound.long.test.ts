@@ -5,8 +5,8 @@ import { YamlFile } from '../../../live/files/yaml-file.ts';
 import { measureScenario, recordTimeline } from '../../../entries/lab.ts';
 import { parseScenario, type Scenario } from '../../../entries/sim.ts';
 import { scenarioRunText } from './scenario-run-text.ts';
-import { SIM_TEXTS } from './texts.ts';
-import { timelineText } from './timeline-text.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { timelineText } from '../text/timeline-text.ts';
 
 const file = join(root, 'examples', 'scenarios', 'half-broken-members.yaml');
 const halfBroken = parseScenario(new YamlFile(file).data);

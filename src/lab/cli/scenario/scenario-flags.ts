@@ -1,11 +1,11 @@
 /** The settings of experiments, as flags that change a scenario. */
 import type { Command } from 'commander';
-import type { Parameter } from '../basics/parameter.ts';
-import type { SweepParameter, SweepValue } from '../sweep/sweep-plan.ts';
-import { ignoredSettings, SCENARIO_PARAMETERS } from '../runner/common-settings.ts';
-import { listOption, warn } from './flags.ts';
-import { ownPathOf } from './own/own-flags.ts';
-import { OWN_SETTINGS } from './own/own-settings.ts';
+import type { Parameter } from '../../basics/parameter.ts';
+import type { SweepParameter, SweepValue } from '../../sweep/sweep-plan.ts';
+import { ignoredSettings, SCENARIO_PARAMETERS } from '../../runner/common-settings.ts';
+import { listOption, warn } from '../options/flags.ts';
+import { ownPathOf } from '../own/own-flags.ts';
+import { OWN_SETTINGS } from '../own/own-settings.ts';
 
 export function addScenarioFlags(command: Command): Command {
   command.optionsGroup('Settings that override the scenario (each takes a list or a range):');

@@ -1,10 +1,10 @@
 /** Says in advance how long runs will take. */
 import type { Command } from 'commander';
-import { writeError } from '../../cli/output.ts';
-import type { Language } from '../../cli/text/language.ts';
-import { fittingRuns } from '../pool/memory.ts';
-import type { RunCost } from '../runner/run-cost.ts';
-import { PROGRESS_TEXTS, type Remedy } from './text/progress-texts.ts';
+import { writeError } from '../../../cli/output.ts';
+import type { Language } from '../../../cli/text/language.ts';
+import { fittingRuns } from '../../pool/memory.ts';
+import type { RunCost } from '../../runner/run-cost.ts';
+import { PROGRESS_TEXTS, type Remedy } from '../text/progress-texts.ts';
 
 /** A shorter time is not announced. */
 const ANNOUNCED_MS = 5000;

@@ -1,13 +1,13 @@
 /** What the run of a lesson has beside settings and clicks: roles, zones, commands, cut links. */
-import type { ObservedRun } from '../../../sim/scenario/scenario-design.ts';
-import type { Scenario, ScenarioFault, ScenarioNode } from '../../../sim/scenario/scenario.ts';
-import { addressOf } from '../../../sim/simulation.ts';
-import { keySlot } from '../../../systems/redis-cluster/slots.ts';
-import { drawPeers } from '../../designs/draw-peers.ts';
-import type { heartbeatAdapter } from '../../designs/heartbeat.ts';
-import { redisRole } from '../../designs/redis-role.ts';
-import { isCrash, type Click } from '../clicks.ts';
-import { sceneIn, type PlaygroundSettings, type SceneName } from '../settings.ts';
+import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { Scenario, ScenarioFault, ScenarioNode } from '../../sim/scenario/scenario.ts';
+import { addressOf } from '../../sim/simulation.ts';
+import { keySlot } from '../../systems/redis-cluster/slots.ts';
+import { drawPeers } from '../designs/draw-peers.ts';
+import type { heartbeatAdapter } from '../designs/heartbeat.ts';
+import { redisRole } from '../designs/redis-role.ts';
+import { isCrash, type Click } from './clicks.ts';
+import { sceneIn, type PlaygroundSettings, type SceneName } from './settings.ts';
 
 interface Additions extends Partial<Pick<Scenario, 'nodes' | 'start' | 'config' | 'faults'>> {
   /** Does before the start what a scenario cannot say. */

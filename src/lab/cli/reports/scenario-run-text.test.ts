@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { english } from './english.ts';
+import { english } from '../text/english.ts';
 import { parseScenario } from '../../../entries/sim.ts';
 import { comparisonText, scenarioRunText } from './scenario-run-text.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { hearsay, scratch } from '../../../test/support/sim-command.ts';
+import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
 
 const sim = (words: string, ...more: string[]) => hearsay('sim', ...words.split(' '), ...more);
 

@@ -1,11 +1,11 @@
 import { EXCEPTION } from '../../verify/search/search.ts';
 import type { Language } from '../../../cli/text/language.ts';
-import type { ResultReport } from '../html-report.ts';
-import { SIM_TEXTS } from './texts.ts';
+import type { ResultReport } from './html-report.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
 import { barRows } from '../charts/row-charts.ts';
 import type { Row } from '../../../core/table.ts';
 import type { RowValue } from '../charts/row-charts.ts';
-import { alignedTable } from './results.ts';
+import { alignedTable } from '../text/results.ts';
 import type { Shrunk } from '../../verify/search/shrink.ts';
 import { scenarioText } from './replay-text.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';

@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
-import { YamlFile } from '../../live/files/yaml-file.ts';
-import { UsageError } from '../../core/index.ts';
-import { FieldError } from '../../sim/scenario/field-error.ts';
-import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
-import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { exitWithUsageError } from '../../cli/flags.ts';
-import { usualScenario } from '../own/own-scenarios.ts';
-import { knownDesigns, ownDesign } from './own/loaded-design.ts';
-import { systemKey } from '../designs/system-names.ts';
+import { YamlFile } from '../../../live/files/yaml-file.ts';
+import { UsageError } from '../../../core/index.ts';
+import { FieldError } from '../../../sim/scenario/field-error.ts';
+import { parseScenario } from '../../../sim/scenario/parse-scenario.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import { exitWithUsageError } from '../../../cli/flags.ts';
+import { usualScenario } from '../../own/own-scenarios.ts';
+import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
+import { systemKey } from '../../designs/system-names.ts';
 
 /** Enough for 10,000 nodes with names and addresses. */
 const FILE_BYTES_MAX = 4 * 2 ** 20;
@@ -60,7 +60,7 @@ export function readScenarioFile<T>(
 /** Returns the path of an example in the installed package if `path` does not exist. */
 function installedExample(path: string): string | undefined {
   if (!path.startsWith('examples/') || existsSync(path)) return undefined;
-  const file = fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+  const file = fileURLToPath(new URL(`../../../../${path}`, import.meta.url));
   return existsSync(file) ? relative('', file) : undefined;
 }
 

@@ -7,14 +7,14 @@ import { FileError } from '../../own/own-file.ts';
 import { OwnSearch, type Finding } from '../../own/own-search.ts';
 import { examine } from '../../own/problems.ts';
 import { storyOf } from '../../own/story.ts';
-import type { Progress } from '../progress.ts';
-import { printText } from '../result-files.ts';
-import { saveFinding, shrinkOptions } from '../search-findings.ts';
-import type { SavedFinding, SearchFlags, SearchResult } from '../search-findings.ts';
+import type { Progress } from '../progress/progress.ts';
+import { printText } from '../runner/result-files.ts';
+import { saveFinding, shrinkOptions } from './search-findings.ts';
+import type { SavedFinding, SearchFlags, SearchResult } from './search-findings.ts';
 import { wrapped } from '../text/results.ts';
-import { withFreshFile } from './loaded-design.ts';
-import { OWN_TEXTS } from './own-texts.ts';
-import { ownFindingText } from './story-text.ts';
+import { withFreshFile } from '../own/loaded-design.ts';
+import { OWN_TEXTS } from '../own/own-texts.ts';
+import { ownFindingText } from '../own/story-text.ts';
 
 export async function searchFile(
   command: Command,

@@ -2,14 +2,14 @@
 import { existsSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { csv, type Row } from '../../core/table.ts';
-import { exitWithUsageError } from '../../cli/flags.ts';
-import { languageOption, type Language } from '../../cli/text/language.ts';
-import { SIM_TEXTS } from './text/texts.ts';
-import { htmlReport, type ResultReport } from './html-report.ts';
-import { pngProblem, chartPng, chartSvg } from './charts/render-chart.ts';
-import { ownPathOf, type OwnFlags } from './own/own-flags.ts';
-import { writeText } from '../../cli/output.ts';
+import { csv, type Row } from '../../../core/table.ts';
+import { exitWithUsageError } from '../../../cli/flags.ts';
+import { languageOption, type Language } from '../../../cli/text/language.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { htmlReport, type ResultReport } from '../reports/html-report.ts';
+import { pngProblem, chartPng, chartSvg } from '../charts/render-chart.ts';
+import { ownPathOf, type OwnFlags } from '../own/own-flags.ts';
+import { writeText } from '../../../cli/output.ts';
 
 export interface OutputFlags {
   readonly json?: boolean;

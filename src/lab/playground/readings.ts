@@ -1,18 +1,14 @@
 /** What a lesson shows of each node, read from its protocol over time. */
-import type { HearsayProtocol } from '../../../cluster/protocol/protocol.ts';
-import {
-  SERVICE_PREFIX,
-  UNCHECKED,
-  type ServiceEntry,
-} from '../../../features/services/instance.ts';
-import { fromHeld } from '../../../features/state/api/changes.ts';
-import type { ObservedHost, ObservedRun } from '../../../sim/scenario/scenario-design.ts';
-import type { RedisClusterProtocol } from '../../../systems/redis-cluster/protocol.ts';
-import type { RumorProtocol } from '../../../systems/rumor/protocol.ts';
-import { LOGGED_FIELDS, type EventLog } from '../event-log.ts';
-import { NOTHING, type Row } from '../packet-words.ts';
-import type { SceneName } from '../settings.ts';
-import { countUntil } from '../time-series.ts';
+import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
+import { SERVICE_PREFIX, UNCHECKED, type ServiceEntry } from '../../features/services/instance.ts';
+import { fromHeld } from '../../features/state/api/changes.ts';
+import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import type { RedisClusterProtocol } from '../../systems/redis-cluster/protocol.ts';
+import type { RumorProtocol } from '../../systems/rumor/protocol.ts';
+import { LOGGED_FIELDS, type EventLog } from './event-log.ts';
+import { NOTHING, type Row } from './packet-words.ts';
+import type { SceneName } from './settings.ts';
+import { countUntil } from './time-series.ts';
 import { SCENE_KEY, SCENE_SERVICE } from './scenes.ts';
 
 /** Shorter than the flight of a packet in a lesson. */

@@ -1,10 +1,10 @@
 /** A report as one HTML file that opens without a network. */
 import { html, raw } from 'hono/html';
-import { BUILD } from '../../live/version.ts';
-import { printable } from '../../core/printable.ts';
-import type { SimTexts } from './text/english.ts';
-import type { Chart } from './charts/chart.ts';
-import { pageSvgs } from './charts/render-chart.ts';
+import { BUILD } from '../../../live/version.ts';
+import { printable } from '../../../core/printable.ts';
+import type { SimTexts } from '../text/english.ts';
+import type { Chart } from '../charts/chart.ts';
+import { pageSvgs } from '../charts/render-chart.ts';
 import { textBlocks, type TableBlock, type TextBlock } from './text-blocks.ts';
 
 export interface ResultReport {

@@ -1,6 +1,6 @@
-import type { Language } from '../../cli/text/language.ts';
-import { fit, padEnd } from '../../cli/text/width.ts';
-import { PROGRESS_TEXTS, type ProgressTexts } from './text/progress-texts.ts';
+import type { Language } from '../../../cli/text/language.ts';
+import { fit, padEnd } from '../../../cli/text/width.ts';
+import { PROGRESS_TEXTS, type ProgressTexts } from '../text/progress-texts.ts';
 
 /** A progress bar on stderr. Without a terminal, it is one line a minute. */
 export class Progress {

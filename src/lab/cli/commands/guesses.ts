@@ -1,5 +1,5 @@
 /** Understands likely guesses at the commands and flags of `sim`. */
-import { SIM_COMMANDS } from './commands/sim.ts';
+import { SIM_COMMANDS } from './sim.ts';
 
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['--agents', '--nodes'],

@@ -1,11 +1,11 @@
 import type { Replay, ReplayResult } from '../../../sim/scenario/replay.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { APPLICATION } from '../../verify/application/application-scenario.ts';
-import { english, type SimTexts } from './english.ts';
-import { faultText } from './fault-text.ts';
+import { english, type SimTexts } from '../text/english.ts';
+import { faultText } from '../text/fault-text.ts';
 import type { Language } from '../../../cli/text/language.ts';
-import type { ResultReport } from '../html-report.ts';
-import { SIM_TEXTS } from './texts.ts';
+import type { ResultReport } from './html-report.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
 import { printable } from '../../../core/printable.ts';
 
 /** `3 nodes, 2 faults, 1 command, 60 s` */

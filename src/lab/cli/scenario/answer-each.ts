@@ -1,17 +1,17 @@
 /** Prints a whole report for each setting, for the commands whose answer is not a row. */
 import type { Command } from 'commander';
-import { writeJson } from '../../cli/output.ts';
-import type { Row } from '../../core/table.ts';
-import { combinations } from '../basics/combinations.ts';
-import type { ResultReport } from './html-report.ts';
-import { printText, writeResultFiles, type OutputFlags } from './result-files.ts';
-import { alignedTable } from './text/results.ts';
-import { SIM_TEXTS } from './text/texts.ts';
-import { flagsText } from './text/settings-table.ts';
-import { pick } from '../runner/experiment.ts';
-import { checkSize } from '../runner/plan.ts';
-import type { SettingResult } from '../sweep/sweep-summary.ts';
-import { roundCharts } from './own/round-report.ts';
+import { writeJson } from '../../../cli/output.ts';
+import type { Row } from '../../../core/table.ts';
+import { combinations } from '../../basics/combinations.ts';
+import type { ResultReport } from '../reports/html-report.ts';
+import { printText, writeResultFiles, type OutputFlags } from '../runner/result-files.ts';
+import { alignedTable } from '../text/results.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { flagsText } from '../text/settings-table.ts';
+import { pick } from '../../runner/experiment.ts';
+import { checkSize } from '../../runner/plan.ts';
+import type { SettingResult } from '../../sweep/sweep-summary.ts';
+import { roundCharts } from '../reports/round-report.ts';
 
 type Setting = Row;
 

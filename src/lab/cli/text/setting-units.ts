@@ -1,6 +1,6 @@
 /** Shows the values of settings with their units: 1 s and 10 %, instead of 1000 and 0.1. */
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
-import type { SimTexts } from '../text/english.ts';
+import type { SimTexts } from './english.ts';
 
 export interface Unit {
   /** The name of the setting, without a unit. */

@@ -8,17 +8,17 @@ import {
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { messageName } from '../../../cluster/counter-names.ts';
-import type { SimTexts } from './english.ts';
-import { measureTable, type MeasuredValues } from './measure-table.ts';
-import { needsRow, shownMeasure, shownMeasures } from './measures.ts';
-import { scenarioReasons } from './reasons.ts';
+import type { SimTexts } from '../text/english.ts';
+import { measureTable, type MeasuredValues } from '../text/measure-table.ts';
+import { needsRow, shownMeasure, shownMeasures } from '../text/measures.ts';
+import { scenarioReasons } from '../text/reasons.ts';
 import { scenarioText } from './replay-text.ts';
-import { alignedTable, numberText, runLabel, wrapped } from './results.ts';
-import { curvesText, earlyFaultText, runSummary } from './run-summary.ts';
+import { alignedTable, numberText, runLabel, wrapped } from '../text/results.ts';
+import { curvesText, earlyFaultText, runSummary } from '../text/run-summary.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { printable } from '../../../core/printable.ts';
 import { happenedFaults } from '../../measures/lasting-faults.ts';
-import { roundsText } from '../own/round-report.ts';
+import { roundsText } from './round-report.ts';
 
 const VIOLATIONS_SHOWN = 5;
 /** Smaller shares of the bytes are shown together. */

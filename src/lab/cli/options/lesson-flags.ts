@@ -1,12 +1,12 @@
 /** `hearsay sim run --lesson`: prints the answer that the playground shows for a step. */
 import { Option, type Command } from 'commander';
-import { exitWithUsageError } from '../../cli/flags.ts';
-import { writeJson, writeText } from '../../cli/output.ts';
-import type { Language } from '../../cli/text/language.ts';
-import { lessonAnswer, type LessonAnswer } from '../playground/lessons/answers.ts';
-import { LESSON_SEED_MAX } from '../playground/lessons/lesson-link.ts';
-import { COURSE, STEPS, type StepName } from '../playground/lessons/lessons.ts';
-import { alignedTable } from './text/results.ts';
+import { exitWithUsageError } from '../../../cli/flags.ts';
+import { writeJson, writeText } from '../../../cli/output.ts';
+import type { Language } from '../../../cli/text/language.ts';
+import { lessonAnswer, type LessonAnswer } from '../../playground/lessons/answers.ts';
+import { LESSON_SEED_MAX } from '../../playground/lessons/lesson-link.ts';
+import { COURSE, STEPS, type StepName } from '../../playground/lessons/lessons.ts';
+import { alignedTable } from '../text/results.ts';
 
 interface LessonFlags {
   readonly lesson?: StepName;

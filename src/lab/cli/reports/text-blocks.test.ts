@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { textBlocks } from './text-blocks.ts';
-import { alignedTable, wrapped } from './text/results.ts';
+import { alignedTable, wrapped } from '../text/results.ts';
 
 test('a table has its cells again, between the lines around it', () => {
   const table = alignedTable([

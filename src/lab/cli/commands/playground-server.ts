@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { httpSettings } from '../../agent/http/http-options.ts';
-import { HttpServer } from '../../agent/http/http-server.ts';
-import { PAGES_FOLDER, WebPages } from '../../agent/http/web-pages.ts';
-import { HearsayError, UsageError } from '../../core/index.ts';
+import { httpSettings } from '../../../agent/http/http-options.ts';
+import { HttpServer } from '../../../agent/http/http-server.ts';
+import { PAGES_FOLDER, WebPages } from '../../../agent/http/web-pages.ts';
+import { HearsayError, UsageError } from '../../../core/index.ts';
 
 /** Serves the page until the process is stopped, and prints its address. */
 export async function servePlayground(

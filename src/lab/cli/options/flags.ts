@@ -1,18 +1,26 @@
 /** Options that several commands of `sim` have. */
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
-import { integerBetween } from '../../cli/flags.ts';
-import { kebabCase } from '../../cli/flag-names.ts';
-import { writeError } from '../../cli/output.ts';
-import { wantsChinese } from '../../cli/text/language.ts';
-import { nearestName } from '../../core/setting-text.ts';
-import { EXAMPLES_ADVICE } from '../own/examples.ts';
-import { usableCores } from '../pool/cgroup.ts';
-import { NODES_MAX, readList, readValue, refuse, RUNS, SEED, sizes } from '../basics/parameter.ts';
-import type { Parameter } from '../basics/parameter.ts';
-import { systemKey } from '../designs/system-names.ts';
-import { isDesignPath, splitDesigns } from './own/design-path.ts';
-import { chineseError } from './text/chinese-errors.ts';
+import { integerBetween } from '../../../cli/flags.ts';
+import { kebabCase } from '../../../cli/flag-names.ts';
+import { writeError } from '../../../cli/output.ts';
+import { wantsChinese } from '../../../cli/text/language.ts';
+import { nearestName } from '../../../core/setting-text.ts';
+import { EXAMPLES_ADVICE } from '../../own/examples.ts';
+import { usableCores } from '../../pool/cgroup.ts';
+import {
+  NODES_MAX,
+  readList,
+  readValue,
+  refuse,
+  RUNS,
+  SEED,
+  sizes,
+} from '../../basics/parameter.ts';
+import type { Parameter } from '../../basics/parameter.ts';
+import { systemKey } from '../../designs/system-names.ts';
+import { isDesignPath, splitDesigns } from './design-path.ts';
+import { chineseError } from '../text/chinese-errors.ts';
 
 /** The flag of a parameter. Its value is a list, except for a switch. */
 export function listOption(name: string, parameter: Parameter): Option {
