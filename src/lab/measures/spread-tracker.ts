@@ -45,7 +45,12 @@ export class SpreadTracker {
   /** Nodes that run and do not leave, with the times at which they started. */
   readonly #live = new Map<number, number>();
 
-  constructor(run: ObservedRun, scenario: Scenario, hasMembers: boolean, avoidsSuspects = false) {
+  constructor(
+    run: ObservedRun,
+    scenario: Scenario,
+    hasMembers = hasMemberLists(scenario),
+    avoidsSuspects = false,
+  ) {
     const { nodes, faults, start } = scenario;
     this.#run = run;
     this.#hasMembers = hasMembers;
