@@ -72,6 +72,22 @@ const LAB_LAYERS: readonly (readonly string[])[] = [
   ['api', 'cli'],
 ];
 
+/** The subfolders of those that have layers of their own. */
+const LAB_SUBLAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
+  designs: [['hearsay'], ['.']],
+  playground: [['.'], ['lessons']],
+  cli: [
+    ['text'],
+    ['charts', 'options', 'progress', 'live'],
+    ['reports'],
+    ['own'],
+    ['runner'],
+    ['experiments', 'scenario', 'search'],
+    ['tour'],
+    ['commands'],
+  ],
+};
+
 /** A file belongs to the first part that matches, or else to its top folder. */
 const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
   [/^features\/(?!(kit|channel)\/)/, 'features/*'],
@@ -195,9 +211,17 @@ function membershipObjection(path: string, target: string): string | undefined {
 }
 
 function labObjection(path: string, target: string): string | undefined {
-  const [from, to] = [path, target].map((file) => /^src\/lab\/([^/]+)\//.exec(file)?.[1]);
-  if (from === undefined || to === undefined || from === to) return undefined;
-  return isBelow(LAB_LAYERS, to, from) ? undefined : `lab/${from} may not import lab/${to}`;
+  const [own, other] = [path, target].map((file) =>
+    /^src\/lab\/([^/]+)\/(?:([^/]+)\/)?/.exec(file),
+  );
+  if (!own || !other) return undefined;
+  const [[, from = '', inner = '.'], [, to = '', otherInner = '.']] = [own, other];
+  if (from !== to)
+    return isBelow(LAB_LAYERS, to, from) ? undefined : `lab/${from} may not import lab/${to}`;
+  const layers = LAB_SUBLAYERS[from];
+  if (layers === undefined || inner === otherInner || isBelow(layers, otherInner, inner))
+    return undefined;
+  return `lab/${from}/${inner} may not import lab/${to}/${otherInner}`;
 }
 
 function isBelow(layers: readonly (readonly string[])[], lower: string, upper: string): boolean {
