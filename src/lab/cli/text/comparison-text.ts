@@ -81,7 +81,7 @@ export function comparisonAnswer(results: SweepResults, texts: SimTexts): string
     );
     return sentences(texts, [
       unclear(span(systems), seedCount(results)),
-      best ? ahead(best.design) : '',
+      best && seedCount(results) > 1 ? ahead(best.design) : '',
     ]);
   }
   return leaders(designsOf(first), span(first), designsOf(others), span(others));
