@@ -37,6 +37,9 @@ export type RumorSpread = Record<RumorMeasure, number> & { readonly known: reado
 const MS_PER_NODE = { withStop: 0.0001, withLatency: 0.002 };
 const MS_PER_RUN = 0.05;
 
+/** The formulas are limits for large clusters. Among 10 nodes, they can say 100 % for 63 %. */
+const RESIDUE_NODES_MIN = 100;
+
 export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
   parameters: {
     mode: choice('direction', RUMOR_MODES, ['push']),
@@ -82,7 +85,10 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
     const hasFormula = stop === 'none' && !isLate(setting);
     return {
       rounds: hasFormula ? roundsInTheory(mode, fanout, nodes, loss) : undefined,
-      residue: residueInTheory(mode, fanout, stop, messagesPerNode, loss),
+      residue:
+        nodes >= RESIDUE_NODES_MIN
+          ? residueInTheory(mode, fanout, stop, messagesPerNode, loss)
+          : undefined,
     };
   },
   json: ({ given, runs }) =>

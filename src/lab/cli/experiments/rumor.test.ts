@@ -68,3 +68,9 @@ test('rumor --references compares each published value', async () => {
   expect(rows).toHaveLength(20 + 4 * 2 + 10 * 3);
   expect(process.exitCode ?? 0).toBe(rows.every(({ agrees }) => agrees) ? 0 : 1);
 });
+
+test('a small cluster has no asymptotic prediction of the residue', async () => {
+  const flags = 'sim rumor --stop infect-and-die --fanout 1,2 --runs 2 --measure residue --nodes';
+  expect((await hearsay(...flags.split(' '), '10')).out).not.toContain('theory');
+  expect((await hearsay(...flags.split(' '), '100')).out).toContain('theory');
+});
