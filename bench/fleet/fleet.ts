@@ -49,11 +49,12 @@ export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
   });
 }
 
+/** The idle phase is long enough to include Serf's full syncs, which come every 30 to 60 s. */
 function scheduleOf(quick: boolean, limitSeconds: number): Schedule {
   const limitMs = 1000 * limitSeconds;
   return quick
     ? { warmUpMs: 1000, idleMs: 3000, limitMs }
-    : { warmUpMs: 60_000, idleMs: 20_000, limitMs };
+    : { warmUpMs: 60_000, idleMs: 60_000, limitMs };
 }
 
 interface Column {
