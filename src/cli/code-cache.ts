@@ -8,6 +8,7 @@ import type { Stats } from 'node:fs';
 import type { Script } from 'node:vm';
 
 // Faster than imports, which evaluate every lazy export of a built-in module.
+const { isAscii } = process.getBuiltinModule('node:buffer');
 const fs = process.getBuiltinModule('node:fs');
 const modules = process.getBuiltinModule('node:module');
 const paths = process.getBuiltinModule('node:path');
@@ -28,28 +29,37 @@ export function cacheModules(): void {
 /** Like `require`, for a CommonJS file that doesn't call `import()`. */
 export function loadScript(url: URL): LoadedScript {
   const path = process.getBuiltinModule('node:url').fileURLToPath(url);
-  const require = modules.createRequire(path);
+  const source = Buffer.concat([WRAPPER_START, fs.readFileSync(path), WRAPPER_END]);
   const folder = cacheFolder();
-  if (folder === undefined) return { exports: require(path), saveCache() {} };
+  if (folder === undefined) return { exports: run(compile(source, path), path), saveCache() {} };
 
-  const source = fs.readFileSync(path);
   const file = paths.join(folder, cacheName(path));
   // V8 only compares the length of the source, and crashes on damaged data.
   const sourceSum = crc32(source);
   const cachedData = readCache(file, sourceSum);
-  const code = `(function (exports, require, __filename) {${source.toString()}\n})`;
-  const script = new (process.getBuiltinModule('node:vm').Script)(code, {
-    filename: path,
-    cachedData,
-  });
-  const exports = {};
-  (script.runInThisContext() as (...args: unknown[]) => void)(exports, require, path);
+  const script = compile(source, path, cachedData);
   const isCached = cachedData !== undefined && script.cachedDataRejected !== true;
   // A closure would keep the file's bytes in memory.
   return {
-    exports,
+    exports: run(script, path),
     saveCache: isCached ? () => {} : writeCache.bind(undefined, file, sourceSum, script),
   };
+}
+
+/**
+ * Node.js keeps a large Latin-1 string outside the heap. This also beats `require` without a cache:
+ * there, glibc usually keeps all 10 MB that the parser has freed, and here half of it or less.
+ */
+function compile(source: Buffer, filename: string, cachedData?: Buffer): Script {
+  const code = source.toString(isAscii(source) ? 'latin1' : 'utf8');
+  return new (process.getBuiltinModule('node:vm').Script)(code, { filename, cachedData });
+}
+
+function run(script: Script, path: string): unknown {
+  const exports = {};
+  const wrapper = script.runInThisContext() as (...args: unknown[]) => void;
+  wrapper(exports, modules.createRequire(path), path);
+  return exports;
 }
 
 function cacheFolder(): string | undefined {
@@ -108,3 +118,6 @@ function crc32(data: Buffer | string, start?: number): number {
 
 /** Keeps the data aligned, which saves V8 a copy. */
 const HEADER_BYTES = 8;
+/** Has no line break, so that line numbers in stack traces match the file. */
+const WRAPPER_START = Buffer.from('(function (exports, require, __filename) {');
+const WRAPPER_END = Buffer.from('\n})');
