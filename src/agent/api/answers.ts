@@ -34,14 +34,6 @@ export const listedMember = z
 
 export const historyEntry = z.looseObject({ at: milliseconds, life: z.string(), type: z.string() });
 
-export const missingProcess = z.object({
-  address: z.string(),
-  name: z.string().nullable().describe('Null if it has never been a member'),
-  sign: z
-    .enum(['accepts', 'renews'])
-    .describe('Evidence that it is running: it accepts connections or renews its referee entry'),
-});
-
 export const memberView = z.object({
   from: z.string().describe('Member that observed these changes'),
   changes: z.array(z.object({ at: milliseconds, status: memberFields.status })),

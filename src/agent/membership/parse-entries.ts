@@ -7,51 +7,59 @@ export function parseEntries(items: readonly unknown[]): HistoryEntry[] {
   return items.filter((item): item is HistoryEntry => entry.safeParse(item).success);
 }
 
-const [text, number, flag] = [z.string(), z.number(), z.boolean()];
-/** A `Date` cannot show a later time. */
-const time = number.min(0).max(8.64e15);
-const met = z.enum(['silence', 'refused', 'gone']);
-const accusers = z.array(z.object({ by: text, met }));
-const expired = z.object({ at: time, by: z.enum(['certificate', 'until']) }).optional();
-const path = z.object({
-  tookMs: number,
-  stream: met.or(z.enum(['open', 'untried'])),
-  helpers: z.array(z.object({ name: text, met: met.optional(), tookMs: number.optional() })),
-  rttMs: number.optional(),
-  health: number,
-});
-
-const FIELDS: Record<HistoryEntry['type'], z.ZodRawShape> = {
-  joined: { address: text },
-  rejoined: {
-    address: text,
-    why: z.enum(['restarted', 'returned']),
-    before: z.object({ status: text, life: text }),
-  },
-  suspected: {
-    accuser: text,
-    accusers,
-    path: path.optional(),
-    again: flag,
-    suspects: number,
-    members: number,
-    refusing: number.optional(),
+const entry = z.lazy(() => {
+  const [text, number, flag] = [z.string(), z.number(), z.boolean()];
+  /** A `Date` cannot show a later time. */
+  const time = number.min(0).max(8.64e15);
+  const met = z.enum(['silence', 'refused', 'gone']);
+  const accusers = z.array(z.object({ by: text, met }));
+  const expired = z.object({ at: time, by: z.enum(['certificate', 'until']) }).optional();
+  const path = z.object({
+    tookMs: number,
+    stream: met.or(z.enum(['open', 'untried'])),
+    helpers: z.array(z.object({ name: text, met: met.optional(), tookMs: number.optional() })),
+    rttMs: number.optional(),
     health: number,
-    expired,
-  },
-  refuted: { afterMs: number },
-  failed: { accusers, own: flag, afterMs: number, expired },
-  left: {},
-  evicted: {},
-  unsound: {},
-  sound: {},
-  updated: { address: text, changed: z.array(z.enum(['address', 'streams', 'tags'])) },
-  accused: { status: z.enum(['suspect', 'dead']), accusers, health: number },
-  slept: { forMs: number },
-};
+  });
 
-const entry = z.union(
-  Object.entries(FIELDS).map(([type, fields]) =>
-    z.object({ type: z.literal(type), at: time, life: text, address: text.optional(), ...fields }),
-  ),
-);
+  const fieldsByType: Record<HistoryEntry['type'], z.ZodRawShape> = {
+    joined: { address: text },
+    rejoined: {
+      address: text,
+      why: z.enum(['restarted', 'returned']),
+      before: z.object({ status: text, life: text }),
+    },
+    suspected: {
+      accuser: text,
+      accusers,
+      path: path.optional(),
+      again: flag,
+      suspects: number,
+      members: number,
+      refusing: number.optional(),
+      health: number,
+      expired,
+    },
+    refuted: { afterMs: number },
+    failed: { accusers, own: flag, afterMs: number, expired },
+    left: {},
+    evicted: {},
+    unsound: {},
+    sound: {},
+    updated: { address: text, changed: z.array(z.enum(['address', 'streams', 'tags'])) },
+    accused: { status: z.enum(['suspect', 'dead']), accusers, health: number },
+    slept: { forMs: number },
+  };
+
+  return z.union(
+    Object.entries(fieldsByType).map(([type, fields]) =>
+      z.object({
+        type: z.literal(type),
+        at: time,
+        life: text,
+        address: text.optional(),
+        ...fields,
+      }),
+    ),
+  );
+});

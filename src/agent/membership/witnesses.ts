@@ -1,4 +1,5 @@
 /** A guest has only just joined, so it asks the oldest members what happened before. */
+import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { NamedHistoryEntry } from '../../cluster/events/history-entry.ts';
 import {
@@ -11,7 +12,6 @@ import { MEMBER_TIMES, type MemberHistory } from '../../live/history/member-hist
 import { liveClusterOf, MISSING_QUERY } from '../../live/live-cluster.ts';
 import { isLive } from '../../membership/api/member.ts';
 import { isGuest } from '../../membership/members/guest.ts';
-import { missingProcess } from '../api/answers.ts';
 import type { MemberDetails, MissingProcess } from '../client/messages.ts';
 import { parseEntries } from './parse-entries.ts';
 
@@ -53,6 +53,16 @@ export async function adoptLatest(cluster: Cluster, history: MemberHistory): Pro
       .map((entry) => (entry.type === 'failed' ? { ...entry, own: false } : entry)),
   );
 }
+
+export const missingProcess = z.lazy(() =>
+  z.object({
+    address: z.string(),
+    name: z.string().nullable().describe('Null if it has never been a member'),
+    sign: z
+      .enum(['accepts', 'renews'])
+      .describe('Evidence that it is running: it accepts connections or renews its referee entry'),
+  }),
+);
 
 /** A guest adds what the witnesses miss, because it may not have their source of discovery. */
 export async function missingProcesses(cluster: Cluster): Promise<MissingProcess[]> {

@@ -11,7 +11,7 @@ import { agentStatus } from '../membership/agent-status.ts';
 import { findObstacles } from '../membership/obstacles.ts';
 import { collectViews } from '../membership/member-views.ts';
 import { askForPauses } from '../membership/own-pauses.ts';
-import { missingProcesses, witnessedHistory } from '../membership/witnesses.ts';
+import { missingProcess, missingProcesses, witnessedHistory } from '../membership/witnesses.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import * as answers from '../api/answers.ts';
 import { dottedMember, flag } from '../api/fields.ts';
@@ -72,7 +72,7 @@ export const memberRoutes = [
   route('GET', '/v1/missing', {
     role: 'read',
     summary: 'List the processes that are running but are not live members',
-    answer: z.array(answers.missingProcess),
+    answer: z.array(missingProcess),
     handle: async ({ agent }) => missingProcesses(agent.cluster),
   }),
   route('GET', '/v1/history', {

@@ -30,33 +30,37 @@ export interface ServiceConfig extends Omit<OfferOptions, 'check'> {
   readonly check?: { readonly [K in CheckKind]?: string | undefined } | undefined;
 }
 
-const checkSchema = settingsObject({
-  http: checkedTextSetting(
-    (text) => /^https?:\/\//i.test(text) && URL.canParse(text),
-    'a URL such as http://127.0.0.1:8080/health',
+const checkSchema = z.lazy(() =>
+  settingsObject({
+    http: checkedTextSetting(
+      (text) => /^https?:\/\//i.test(text) && URL.canParse(text),
+      'a URL such as http://127.0.0.1:8080/health',
+    ),
+    tcp: checkedTextSetting((text) => parseHostPort(text) !== undefined, 'host:port'),
+    command: textSetting,
+  }).refine(
+    (check) => Object.values(check).filter(Boolean).length === 1,
+    'set one of http, tcp, command',
   ),
-  tcp: checkedTextSetting((text) => parseHostPort(text) !== undefined, 'host:port'),
-  command: textSetting,
-}).refine(
-  (check) => Object.values(check).filter(Boolean).length === 1,
-  'set one of http, tcp, command',
 );
 
 /** `checkOffer` checks the ranges. */
 export const servicesSetting = groupSetting(
-  z.array(
-    settingsObject({
-      name: requiredText('give the service a name'),
-      port: numberSetting.pipe(z.number('specify the service port')),
-      host: textSetting,
-      tags: tagsSetting,
-      weight: numberSetting,
-      check: checkSchema.optional(),
-      intervalMs: durationSetting(),
-      timeoutMs: durationSetting(),
-      failures: numberSetting,
-      successes: numberSetting,
-    }),
+  z.lazy(() =>
+    z.array(
+      settingsObject({
+        name: requiredText('give the service a name'),
+        port: numberSetting.pipe(z.number('specify the service port')),
+        host: textSetting,
+        tags: tagsSetting,
+        weight: numberSetting,
+        check: checkSchema.optional(),
+        intervalMs: durationSetting(),
+        timeoutMs: durationSetting(),
+        failures: numberSetting,
+        successes: numberSetting,
+      }),
+    ),
   ),
 );
 

@@ -134,18 +134,20 @@ function withMethods<T>(methods: readonly string[], what: string): z.ZodType<T> 
 }
 
 /** `hearsayConfig` checks the ranges. */
-const tuningSchema = settingsObject(
-  Object.fromEntries(
-    Object.entries(PRESETS.lan)
-      .filter(([option]) => !NOT_TUNABLE.some((name) => name === option))
-      .map(([option, value]) => [
-        option,
-        typeof value === 'boolean'
-          ? switchSetting
-          : option.endsWith('Ms')
-            ? durationSetting()
-            : numberSetting,
-      ]),
+const tuningSchema = z.lazy(() =>
+  settingsObject(
+    Object.fromEntries(
+      Object.entries(PRESETS.lan)
+        .filter(([option]) => !NOT_TUNABLE.some((name) => name === option))
+        .map(([option, value]) => [
+          option,
+          typeof value === 'boolean'
+            ? switchSetting
+            : option.endsWith('Ms')
+              ? durationSetting()
+              : numberSetting,
+        ]),
+    ),
   ),
 );
 

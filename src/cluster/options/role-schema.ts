@@ -13,19 +13,20 @@ export const BUILT_IN_ROLES = {
   reader: { ...BLANK_ROLE, jobs: [], rings: [], adapters: [] },
 } as const satisfies Record<string, Role>;
 
-const pattern = z.string().regex(/^[^*]*\*?$/, '* is only allowed at the end');
-const [granted, limited] = [listSetting(pattern), protectingList(pattern)];
-
 /** `publish`, `write` and `evict` grant nothing if they are left out. The others allow all. */
-export const roleSchema = settingsObject({
-  publish: granted,
-  write: granted,
-  evict: switchSetting,
-  send: limited,
-  query: limited,
-  jobs: limited,
-  rings: limited,
-  adapters: limited,
-} satisfies Record<keyof Role, z.ZodType>).transform(
-  (given): Role => ({ ...BLANK_ROLE, ...definedOnly(given) }) as Role,
-);
+export const roleSchema = z.lazy(() => {
+  const pattern = z.string().regex(/^[^*]*\*?$/, '* is only allowed at the end');
+  const [granted, limited] = [listSetting(pattern), protectingList(pattern)];
+  return settingsObject({
+    publish: granted,
+    write: granted,
+    evict: switchSetting,
+    send: limited,
+    query: limited,
+    jobs: limited,
+    rings: limited,
+    adapters: limited,
+  } satisfies Record<keyof Role, z.ZodType>).transform(
+    (given): Role => ({ ...BLANK_ROLE, ...definedOnly(given) }) as Role,
+  );
+});
