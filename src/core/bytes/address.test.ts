@@ -75,6 +75,9 @@ test('names, default ports and port 0 are valid only in host:port', () => {
   expect(parseHostPort('a b:80')).toBeUndefined();
   expect(parseHostPort('web.1.example:80')).toEqual({ host: 'web.1.example', port: 80 });
   expect(parseHostPort('4f1c2a9b7d30:80')?.host).toBe('4f1c2a9b7d30'); // As Docker names hosts.
+  expect(parseHostPort('bücher.example:80')?.host).toBe('bücher.example');
+  for (const bad of ['bücher..example:80', '-a:80', 'a✓:80'])
+    expect(parseHostPort(bad)).toBeUndefined();
   for (const mistyped of ['256.1.1.1:80', '10.0.0.1234:80', '01.2.3.4:80', '1.2.3:80']) {
     expect(parseHostPort(mistyped)).toBeUndefined();
   }

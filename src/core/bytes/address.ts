@@ -45,8 +45,11 @@ export function parseHostPort(text: string, portDefault?: number): HostPort | un
   return isHost ? { host, port } : undefined;
 }
 
-/** Accepts underscores, which container names have, and names in any script. */
-const HOST_NAME = /^[\p{L}\p{N}_][\p{L}\p{M}\p{N}_-]*(?:\.[\p{L}\p{N}_][\p{L}\p{M}\p{N}_-]*)*\.?$/u;
+/** Accepts underscores, which container names have. */
+const ASCII_HOST_NAME = /^\w[\w-]*(?:\.\w[\w-]*)*\.?$/;
+/** The same in any script. As a literal, it would take 3 ms to parse in every process. */
+const LABEL = String.raw`[\p{L}\p{N}_][\p{L}\p{M}\p{N}_-]*`;
+let hostName: RegExp | undefined;
 const HOST_CHARACTERS_MAX = 254;
 
 /** Systems read up to ten digits as an IPv4 address. A longer number can be a container's name. */
@@ -55,7 +58,9 @@ const NUMERIC_HOST = /^(?:[0-9]{1,10}|[0-9]+(?:\.[0-9]+)+)\.?$/;
 /** True for a host name or an IPv4 address. */
 function isHostName(host: string): boolean {
   if (NUMERIC_HOST.test(host)) return parseIpv4(host) !== undefined;
-  return host.length <= HOST_CHARACTERS_MAX && HOST_NAME.test(host);
+  if (host.length > HOST_CHARACTERS_MAX) return false;
+  if (ASCII_HOST_NAME.test(host)) return true;
+  return (hostName ??= new RegExp(String.raw`^${LABEL}(?:\.${LABEL})*\.?$`, 'u')).test(host);
 }
 
 /** Returns undefined if `ip` is not an IP address, or the port not 1 … 65535. */
