@@ -15,6 +15,7 @@ import {
   LATER,
   builtInsWithoutRequire,
   laterImports,
+  lruCacheOnFirstUse,
   oneFile,
   plainRequire,
   relativePaths,
@@ -58,6 +59,7 @@ await writeBundle(
     codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] },
   },
   oneFile(),
+  lruCacheOnFirstUse(),
 );
 for (const name of ['vega.js', 'LICENSES.txt'])
   copyFileSync(join(dist, 'lab', 'cli', 'charts', name), join(bundle, name));
