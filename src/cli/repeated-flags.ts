@@ -1,7 +1,9 @@
 /** Finds values that a later flag replaces. The last one wins, but never silently. */
-import { isDeepStrictEqual } from 'node:util';
 import type { Command, Option } from 'commander';
 import { parseTagEntries } from '../core/setting-text.ts';
+
+// Commands load this file, and an import would evaluate every lazy export of the module.
+const { isDeepStrictEqual } = process.getBuiltinModule('node:util');
 
 /** Options that have lost a value. */
 const replaced = new WeakSet<Option>();

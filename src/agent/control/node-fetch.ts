@@ -1,6 +1,5 @@
 import type { IncomingMessage, RequestOptions } from 'node:http';
 import { Readable, type Duplex } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
 import type { FetchLike, FetchResponse } from '../client/fetch.ts';
 import { connectTo } from '../../live/disk/local-socket.ts';
@@ -47,7 +46,13 @@ function fetchResponse(response: IncomingMessage): FetchResponse {
     status: response.statusCode ?? 0,
     headers: { get: (name) => response.headersDistinct[name]?.join(', ') ?? null },
     body: { getReader: () => Readable.toWeb(response).getReader() },
-    text: async () => (await buffer(response)).toString(),
-    arrayBuffer: async () => new Uint8Array(await buffer(response)).buffer,
+    text: async () => (await bodyOf(response)).toString(),
+    arrayBuffer: async () => new Uint8Array(await bodyOf(response)).buffer,
   };
+}
+
+async function bodyOf(response: IncomingMessage): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of response) chunks.push(chunk as Buffer);
+  return Buffer.concat(chunks);
 }

@@ -1,7 +1,7 @@
 /** File operations that survive a kill or a power failure. They throw system errors. */
-import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname } from 'node:path';
+import { loadCrypto } from '../net/load-crypto.ts';
 
 /**
  * Also creates the parents. The option `recursive` of Node.js hangs in /proc, and reports a
@@ -46,7 +46,7 @@ export function createFile(path: string, data: Uint8Array, mode = 0o600): void {
 export function replaceFile(path: string, data: Uint8Array): void {
   const file = fs.realpathSync(path);
   const { gid, mode, uid } = fs.statSync(file);
-  const temporary = `${file}.${randomUUID()}`;
+  const temporary = `${file}.${loadCrypto().randomUUID()}`;
   try {
     createFile(temporary, data);
     fs.chownSync(temporary, uid, gid);

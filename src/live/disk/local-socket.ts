@@ -5,7 +5,6 @@
  * - If too many connections wait for a paused process, macOS refuses the next one, and Windows
  *   lets it wait for 30 s. There, the process also holds a file, and others look at that first.
  */
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { connect, type Server, type Socket } from 'node:net';
@@ -14,13 +13,14 @@ import { codeOf } from '../net/sockets.ts';
 import { retryWhileBusy } from './disk.ts';
 import { holdFile, isHeld } from './held-file.ts';
 import { shortPathTo } from './short-path.ts';
+import { loadCrypto } from '../net/load-crypto.ts';
 
 /**
  * Listens at once, also in a worker of node:cluster. Returns a function that deletes the files:
  * call it when the server closes. Throws a system error, or the server emits one.
  */
 export function listenAt(server: Server, path: string, platform = process.platform): () => void {
-  const address = addressOf(path, platform, () => randomBytes(16).toString('hex'));
+  const address = addressOf(path, platform, () => loadCrypto().randomBytes(16).toString('hex'));
   try {
     server.listen({ path: address.path, exclusive: true });
   } finally {

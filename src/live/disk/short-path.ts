@@ -4,10 +4,10 @@
  * The socket stays where it is. The link is needed only while a process binds or connects, so
  * processes need not share /tmp, and cleaning /tmp does no harm.
  */
-import { createHash, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { isPrivateFolder, makeFolder, userId } from './disk.ts';
+import { loadCrypto } from '../net/load-crypto.ts';
 
 interface ShortPath {
   readonly path: string;
@@ -46,12 +46,12 @@ export function boundIn(folder: string, paths: readonly string[]): string[] {
 }
 
 function drawLink(folder: string): string {
-  return linkStart(folder) + randomBytes(4).toString('hex');
+  return linkStart(folder) + loadCrypto().randomBytes(4).toString('hex');
 }
 
 /** Not in TMPDIR, which takes half of the allowed length on macOS. */
 function linkStart(folder: string): string {
-  const hash = createHash('sha256').update(folder).digest('hex').slice(0, 10);
+  const hash = loadCrypto().createHash('sha256').update(folder).digest('hex').slice(0, 10);
   return `/tmp/hearsay-${userId()}/${hash}`;
 }
 

@@ -1,13 +1,13 @@
 /** Keys and certificates of signed identities as text. Readers throw BAD_IDENTITY or BAD_OPTION. */
-import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { UsageError } from '../../core/index.ts';
 import { decodeCertificate, encodeCertificate } from '../../membership/trust/certificate.ts';
 import type { Certificate } from '../../membership/trust/certificate.ts';
 import { placeOf, readPem } from './pem-file.ts';
+import { loadCrypto } from '../net/load-crypto.ts';
 
 /** Returns a new private key in PEM, as `openssl genpkey -algorithm ed25519` does. */
 export function drawPrivateKey(): string {
-  return generateKeyPairSync('ed25519', {
+  return loadCrypto().generateKeyPairSync('ed25519', {
     privateKeyEncoding: { format: 'pem', type: 'pkcs8' },
     publicKeyEncoding: { format: 'pem', type: 'spki' },
   }).privateKey;
@@ -17,7 +17,7 @@ export function drawPrivateKey(): string {
 export function readPrivateKey(given: string): Uint8Array {
   const text = readPem(given, 'a private key');
   try {
-    const { crv, d = '' } = createPrivateKey(text).export({ format: 'jwk' });
+    const { crv, d = '' } = loadCrypto().createPrivateKey(text).export({ format: 'jwk' });
     if (crv === 'Ed25519') return new Uint8Array(Buffer.from(d, 'base64url'));
   } catch {
     // The message of OpenSSL does not say what to do.

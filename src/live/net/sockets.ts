@@ -1,8 +1,8 @@
-import { randomInt } from 'node:crypto';
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, isIPv4, type Server } from 'node:net';
 import { HearsayError, type Address, formatAddress, ipOf, portOf } from '../../core/index.ts';
+import { loadCrypto } from './load-crypto.ts';
 
 /**
  * Large enough for packets of hundreds of nodes at once. Linux limits it to `net.core.rmem_max`.
@@ -61,7 +61,7 @@ export async function openSockets(
       if (!mayRetry || !isTaken || attempt >= ATTEMPTS_MAX)
         throw bindError(error, opener.current, platform);
       // Hyper-V reserves hundreds of ports in a row, and Windows would offer the next of them.
-      if (platform === 'win32') anyPort = randomInt(DYNAMIC_PORT_MIN, 2 ** 16);
+      if (platform === 'win32') anyPort = loadCrypto().randomInt(DYNAMIC_PORT_MIN, 2 ** 16);
     }
   }
 }

@@ -1,6 +1,8 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { Status } from '../../core/index.ts';
 import type { ObservedEvent, ObservedMember } from './observed-member.ts';
+
+// Commands load this file, and an import would evaluate every lazy export of the module.
+const { isDeepStrictEqual } = process.getBuiltinModule('node:util');
 
 /** Returns the events that lead from one member list to the next one. */
 export function memberChanges(

@@ -8,7 +8,6 @@
  * | `referee-BOOT/N`       | the record of the locks, see `file-referee.ts`                   |
  * | `HASH.app`             | an application that has run here, so that commands find it       |
  */
-import { createHash, randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -19,6 +18,7 @@ import { ownerText, refusalText } from '../../disk/access.ts';
 import { expandHome } from '../../files/text-file.ts';
 import type { Application } from '../application.ts';
 import type { Variables } from '../plan.ts';
+import { loadCrypto } from '../../net/load-crypto.ts';
 
 /** A cluster in which an application runs, or has run. */
 export interface KnownCluster {
@@ -84,7 +84,7 @@ export class ClusterFolder {
   noteApplication(): void {
     const { root, environment } = this.known.application;
     const path = join(this.path, `${hashOf([root, environment, this.known.source])}.app`);
-    const temporary = join(this.path, randomUUID());
+    const temporary = join(this.path, loadCrypto().randomUUID());
     fs.writeFileSync(temporary, JSON.stringify(this.known));
     renameFile(temporary, path);
   }
@@ -156,7 +156,7 @@ function homeOf(variables: Variables): string {
 
 /** The first of several processes wins, and no process reads half a file. */
 function createOnce(path: string, text: string): void {
-  const temporary = `${path}.${randomUUID()}`;
+  const temporary = `${path}.${loadCrypto().randomUUID()}`;
   try {
     // The flag `s` waits for the disk, and is allowed under `node --permission`.
     fs.writeFileSync(temporary, `${text}\n`, { flag: 'as', mode: 0o600 });
@@ -178,5 +178,5 @@ export function pathsIn(folder: string): string[] {
 
 /** Short, because the path of a socket is limited. */
 function hashOf(parts: readonly string[]): string {
-  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
+  return loadCrypto().createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
 }
