@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { statSync, truncateSync, writeFileSync } from 'node:fs';
+import { renameSync, statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -61,6 +61,46 @@ describe.skipIf(process.platform === 'win32')('the code cache', () => {
     const { folder, run, write } = cached();
     write('2');
     expect([run(), readdirSync(folder).length]).toEqual(['2', 1]);
+  });
+
+  test('is kept apart from that of another engine, and replaced if it comes from one', () => {
+    const { file, folder, run } = cached();
+    run({ NODE_OPTIONS: '--disallow-code-generation-from-strings' }); // Flags are part of V8's tag.
+    const others = readdirSync(folder).filter((name) => join(folder, name) !== file);
+    expect(others).toHaveLength(1);
+    renameSync(join(folder, others[0]!), file);
+    const { ino } = statSync(file);
+    expect(run()).toBe('1');
+    expect(statSync(file).ino).not.toBe(ino);
+  });
+
+  test.for<[string, (cache: ReturnType<typeof cached>) => void]>([
+    ['file', ({ file }) => chmodSync(file, 0o666)],
+    ['folder', ({ folder }) => chmodSync(folder, 0o777)],
+    ['home', ({ home }) => chmodSync(home, 0o777)],
+    [
+      'link',
+      ({ file, home }) => {
+        renameSync(file, join(home, 'target'));
+        symlinkSync(join(home, 'target'), file);
+      },
+    ],
+  ])('does not run code with a valid checksum from an unsafe %s', ([, expose]) => {
+    const cache = cached();
+    const preload = join(cache.home, 'same-checksum.cjs');
+    writeFileSync(preload, `require('node:zlib').crc32 = () => 0;`);
+    const run = () => cache.run({ NODE_OPTIONS: `--require ${JSON.stringify(preload)}` });
+    run();
+    cache.write('2');
+    expect(run()).toBe('1'); // The cache now holds other code than the script.
+    expose({ ...cache, file: join(cache.folder, `script-${process.version}-0`) });
+    expect(run()).toBe('2');
+  });
+
+  test('reads a script that is not ASCII', () => {
+    const { run, write } = cached();
+    write(`'é✓'`);
+    expect([run(), run(), run({ XDG_CACHE_HOME: '' })]).toEqual(['é✓', 'é✓', 'é✓']);
   });
 
   test('leaves nothing behind if it cannot be written', () => {

@@ -111,6 +111,16 @@ export function testRuntime(project: PackageProject, { name, version, flags = []
     expect(await b.ended()).toBe(0);
   });
 
+  test.concurrent('an agent starts, answers a command and leaves', async (context) => {
+    const main = 'node_modules/hearsay/dist/cli/main.js';
+    const socket = `--socket=${join(project.folder, `${name}.sock`)}`;
+    const agent = start(context, main, 'agent', '--name=a', '--bind=127.0.0.1:0', socket);
+    await agent.line(/is up/);
+    await start(context, main, 'members', socket).line(/ a +alive /);
+    await agent.kill('SIGTERM');
+    expect(await agent.ended()).toBe(0);
+  });
+
   test.concurrent('import and require share their classes', async (context) => {
     project.writeSharingProgram();
     const app = start(context, 'same.cjs');

@@ -1,12 +1,17 @@
 /** Counts the code that each kind of command loads, because that decides its startup time. */
+import { execFile, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { ControlClient } from '../../src/agent/control/control-client.ts';
 import { AppProcess } from '../support/app-process.ts';
 import { root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
+import { skipWithout } from '../support/required-tool.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const program = new Program();
@@ -63,6 +68,56 @@ test('agents that start together leave one cache, which the next one accepts', a
   const before = files();
   await run('g');
   expect([files(), before.length]).toEqual([before, 1]);
+});
+
+test('40 processes that write the cache together leave one valid file', async () => {
+  const home = temporaryFolder();
+  const [script, folder] = [join(home, 'script.cjs'), join(home, 'hearsay')];
+  writeFileSync(script, 'exports.result = 1;');
+  const loader = pathToFileURL(join(root, 'dist/cli/code-cache.js')).href;
+  const code = `import { loadScript } from '${loader}';
+    const { exports, saveCache } = loadScript(new URL('${pathToFileURL(script).href}'));
+    console.log(exports.result);
+    process.stdin.on('end', saveCache).resume();`;
+  const run = async (count: number) => {
+    const options = { env: { XDG_CACHE_HOME: home } };
+    const runs = Array.from({ length: count }, () =>
+      promisify(execFile)(process.execPath, ['--input-type=module', '-e', code], options),
+    );
+    await Promise.all(runs.map(({ child }) => once(child.stdout!, 'data')));
+    for (const { child } of runs) child.stdin!.end();
+    for (const done of await Promise.all(runs)) expect(done).toEqual({ stdout: '1\n', stderr: '' });
+    return readdirSync(folder).map((name) => statSync(join(folder, name)).ino);
+  };
+  const files = await run(40);
+  expect([await run(1), files.length]).toEqual([files, 1]);
+});
+
+test.for([
+  ['full', 'size=64k'],
+  ['read-only', 'ro'],
+] as const)('an agent runs without a warning if the cache disk is %s', ([, option], context) => {
+  const canMount = () => spawnSync('unshare', ['--mount', 'true']).status === 0;
+  skipWithout(context, 'unshare --mount (as root)', canMount);
+  const [cache, socket] = [temporaryFolder(), join(temporaryFolder(), 'a.sock')];
+  const script = `set -e
+    mount -t tmpfs -o mode=700 none "$XDG_CACHE_HOME"
+    mkdir -m 700 "$XDG_CACHE_HOME/hearsay"
+    mount -o remount,${option} "$XDG_CACHE_HOME"
+    "$@" agent --bind 127.0.0.1:0 | { read -r ready; "$@" leave > /dev/null; }
+    ls -A "$XDG_CACHE_HOME/hearsay"`;
+  const main = [process.execPath, join(root, 'dist/cli/main.js')];
+  const done = spawnSync(
+    'unshare',
+    ['--mount', 'bash', '--norc', '-o', 'pipefail', '-c', script, '-', ...main],
+    {
+      env: { PATH: process.env['PATH'], XDG_CACHE_HOME: cache, HEARSAY_SOCKET: socket },
+      encoding: 'utf8',
+      timeout: 60_000,
+    },
+  );
+  expect(done).toMatchObject({ status: 0, stderr: '' });
+  expect(done.stdout).not.toContain('script-');
 });
 
 test('an agent answers its first request after its package was removed', async (context) => {

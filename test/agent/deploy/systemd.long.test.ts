@@ -1,6 +1,6 @@
 /** The agent as a service of systemd: `examples/deploy/hearsay.service`. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { root } from '../../support/ensure-built.ts';
@@ -45,4 +45,15 @@ test('the manual puts the key where the unit lets the agent rotate it', async ()
   await program.agent('a', ['--data-dir', state, '--secret-file', file]);
   expect(program.run(['keys', 'rotate', '--name', 'a'])).toMatchObject({ code: 0 });
   expect(readFileSync(file, 'utf8')).not.toContain(key);
+});
+
+test('the agent caches its code in the folder that the unit creates', async () => {
+  const unit = readFileSync(join(root, 'examples/deploy/hearsay.service'), 'utf8');
+  const cache = join(folder, 'var/cache', /^CacheDirectory=(.*)/m.exec(unit)![1]!);
+  mkdirSync(cache, { recursive: true, mode: 0o755 });
+  const env = { XDG_CACHE_HOME: join(folder, /XDG_CACHE_HOME=(\S+)/.exec(unit)![1]!) };
+  const { child, ended } = await program.agent('a', [], { env });
+  child.kill();
+  await ended;
+  expect(readdirSync(join(cache, 'hearsay'))).toHaveLength(1);
 });
