@@ -44,7 +44,7 @@ export function packedFleet(options: BenchOptions): AsyncIterable<Measurement> {
     rounds,
     seeds: 1,
     hasAgents: false,
-    // The start already lasts until its gossip has ended. After 30 s, the members are no longer new.
+    // The start lasts until its gossip has ended. After 30 s, the members are no longer new.
     schedule: { ...scheduleOf(quick, limit), ...(!quick && { warmUpMs: 5000, idleMs: 25_000 }) },
   });
 }
