@@ -13,6 +13,7 @@ function comparison(sizes: readonly number[]): SweepResults {
     startKnown100Ms: 900,
     joinKnown100Ms: 300,
     crashKnown100Ms: design === 'serf' ? null : 7000,
+    ...(design === 'akka' && { crashUnreachableMs: 7000 }),
     falseDeathViews: 3,
     separatedMs: 5000,
     healedMs: 700,
