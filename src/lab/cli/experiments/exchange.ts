@@ -1,19 +1,19 @@
 import { exchange } from '../../experiments/exchange.ts';
 import type { ViewOf } from '../runner/view.ts';
-import { mean } from '../../basics/statistics.ts';
-import { bySetting } from '../../runner/experiment.ts';
 import { listed } from '../text/finding-texts.ts';
 
 const ANSWERS = {
   en: {
-    mode: (mode: string, rounds: string, kB: number) => `${rounds} rounds with ${mode} (${kB} kB)`,
-    all: (modes: readonly string[]) =>
-      `An entry reaches all nodes in ${listed(modes)}. Sizes are what each node sends.`,
+    mode: (mode: string, rounds: string, kB: number) =>
+      `${rounds} rounds with ${mode} (${kB} kB per node)`,
+    finished: (modes: readonly string[]) => `An entry reaches all nodes in ${listed(modes)}.`,
+    unfinished: (modes: readonly string[]) => `Some runs of ${listed(modes)} didn't finish.`,
   },
   zh: {
-    mode: (mode: string, rounds: string, kB: number) => `${mode} 需要 ${rounds} 轮（${kB} kB）`,
-    all: (modes: readonly string[]) =>
-      `一条数据到达所有节点：${modes.join('，')}。括号内为每个节点的发送量。`,
+    mode: (mode: string, rounds: string, kB: number) =>
+      `${mode} 需要 ${rounds} 轮（每节点 ${kB} kB）`,
+    finished: (modes: readonly string[]) => `一条数据到达所有节点：${modes.join('，')}。`,
+    unfinished: (modes: readonly string[]) => `${modes.join('、')} 有未完成的运行。`,
   },
 };
 
@@ -30,18 +30,27 @@ Examples:
   hearsay sim exchange
   hearsay sim exchange --nodes 300 --loss 20% --chart modes.svg`,
   curve: { percents: (rounds) => rounds.map(({ known }) => 100 * known) },
-  summary({ runs, varied }, lang) {
-    const isFinished = runs.every(({ result }) => result.at(-1)!.known === 1);
-    if (varied.join() !== 'mode' || !isFinished) return undefined;
-    const modes = bySetting(runs).map((same) => {
-      const samples = same.flatMap(({ result }) => exchange.samples!(result));
-      const meanOf = (key: string): number => mean(samples.map((one) => Number(one[key])));
-      const kB = Number((meanOf('bytes') / 1000).toPrecision(2));
-      return { mode: same[0]!.settings.mode, rounds: meanOf('rounds'), kB };
-    });
-    const texts = ANSWERS[lang];
-    modes.sort((a, b) => a.rounds - b.rounds);
-    return texts.all(modes.map(({ kB, mode, rounds }) => texts.mode(mode, rounds.toFixed(1), kB)));
+  answer: {
+    across: ['mode'],
+    text(meansOf, lang) {
+      const texts = ANSWERS[lang];
+      const modes = meansOf('rounds').map(({ found, mean, runs, settings }, i) => ({
+        mode: String(settings['mode']),
+        rounds: mean,
+        kB: Number((meansOf('bytes')[i]!.mean / 1000).toPrecision(2)),
+        isFinished: found === runs,
+      }));
+      if (modes.length < 2) return undefined;
+      const finished = modes
+        .filter(({ isFinished }) => isFinished)
+        .toSorted((a, b) => a.rounds - b.rounds)
+        .map(({ kB, mode, rounds }) => texts.mode(mode, rounds.toFixed(1), kB));
+      const unfinished = modes.flatMap(({ isFinished, mode }) => (isFinished ? [] : mode));
+      return [
+        ...(finished.length > 0 ? [texts.finished(finished)] : []),
+        ...(unfinished.length > 0 ? [texts.unfinished(unfinished)] : []),
+      ].join(' ');
+    },
   },
   en: {
     question: 'Push, pull or push-pull?',

@@ -1,5 +1,4 @@
 import { load } from '../../experiments/load.ts';
-import { mean } from '../../basics/statistics.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { listed } from '../text/finding-texts.ts';
@@ -23,21 +22,22 @@ hearsay sim compare observes longer, so it also counts rare full syncs.
 Examples:
   hearsay sim load --chart load.svg
   hearsay sim load --design hearsay --nodes 10,100,1000,10000 --runs 1`,
-  summary({ runs, varied }, lang) {
-    if (!varied.includes('nodes') || varied.includes('loss')) return undefined;
-    const { finding, system } = SIM_TEXTS[lang];
-    const rows = runs.map(({ result }) => result).toSorted((a, b) => a.nodes - b.nodes);
-    const sizes = [rows[0]!.nodes, rows.at(-1)!.nodes];
-    const changes = Array.from(
-      groupBy(rows, ({ design }) => design),
-      ([design, same]) => {
-        const [from, to] = sizes.map((size) =>
-          mean(same.filter(({ nodes }) => nodes === size).map((one) => one.bytesPerNodePerSecond)),
-        );
-        return finding.change(from!.toFixed(0), to!.toFixed(0), system(design));
-      },
-    );
-    return ANSWERS[lang](sizes, changes);
+  answer: {
+    across: ['design', 'nodes'],
+    text(meansOf, lang) {
+      const { finding, system } = SIM_TEXTS[lang];
+      const rows = meansOf('bytesPerNodePerSecond')
+        .map(({ mean, settings: { design, nodes } }) => ({ design, nodes: Number(nodes), mean }))
+        .toSorted((a, b) => a.nodes - b.nodes);
+      const sizes = [rows[0]!.nodes, rows.at(-1)!.nodes];
+      if (sizes[0] === sizes[1]) return undefined;
+      const changes = Array.from(
+        groupBy(rows, ({ design }) => String(design)),
+        ([design, same]) =>
+          finding.change(same[0]!.mean.toFixed(0), same.at(-1)!.mean.toFixed(0), system(design)),
+      );
+      return ANSWERS[lang](sizes, changes);
+    },
   },
   en: {
     question: "Does a node's load grow with the cluster?",

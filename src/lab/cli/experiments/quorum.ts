@@ -31,7 +31,6 @@ const en = {
     (writes > 0 && locks === 0 ? "The minority can write but can't lock: it" : 'The minority') +
     ` completes ${writes} % of its map writes and ${locks} % of its lock requests. ` +
     `The majority gets ${majorityLocks} % of its locks.`,
-  pooled: ' These are averages over all settings.',
   merged: (merged: number, all: number): string =>
     `A minute after the last write, ${merged} of ${all} writes are on all nodes.` +
     (merged < all ? ' The rest await repair over TCP, which is slow at this loss rate.' : ''),
@@ -60,7 +59,6 @@ const zh: typeof en = {
   answer: (writes, locks, majorityLocks) =>
     (writes > 0 && locks === 0 ? '少数一侧能写入，但不能加锁：' : '少数一侧') +
     `完成了 ${writes}% 的写入和 ${locks}% 的加锁。多数一侧完成了 ${majorityLocks}% 的加锁。`,
-  pooled: '以上为所有设置的平均值。',
   merged: (merged, all) =>
     `最后一次写入一分钟后，${all} 次写入中有 ${merged} 次到达所有节点。` +
     (merged < all ? '其余的在等待 TCP 修复，在此丢包率下修复很慢。' : ''),
@@ -83,15 +81,18 @@ Examples:
   hearsay sim quorum --nodes 3 --chart partition.svg`,
   en,
   zh,
-  summary({ runs, varied }, lang) {
-    const attempts = runs.flatMap(({ result }) => result).filter(({ phase }) => phase === 'apart');
-    const percent = (side: string, operation: string): number => {
-      const same = attempts.filter((one) => one.side === side && one.operation === operation);
-      return Math.round(mean(same.map(({ delayMs }) => (delayMs === null ? 0 : 100))));
-    };
-    const { answer, pooled } = { en, zh }[lang];
-    const [writes, locks] = [percent('minority', 'map'), percent('minority', 'lock')];
-    return answer(writes, locks, percent('majority', 'lock')) + (varied.length > 0 ? pooled : '');
+  answer: {
+    across: ['when', 'operation'],
+    text(meansOf, lang) {
+      const percent = (side: string, kind: string): number =>
+        Math.round(
+          meansOf('done').find(
+            ({ settings: { operation, when } }) => when === side && operation === kind,
+          )!.mean,
+        );
+      const [writes, locks] = [percent('minority', 'map'), percent('minority', 'lock')];
+      return { en, zh }[lang].answer(writes, locks, percent('majority', 'lock'));
+    },
   },
   notes({ runs }, lang) {
     const writes = runs.flatMap(({ result }) => result).filter((one) => one.operation === 'map');

@@ -1,7 +1,7 @@
 import { sync } from '../../experiments/sync.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { counted } from '../../../cli/text/quantities.ts';
-import { mean } from '../../basics/statistics.ts';
+import { listed } from '../text/finding-texts.ts';
 import { cheapestFrom, sweepSync } from '../../studies/state/sync-sweep.ts';
 
 /** With more entries, the comparison by number of differences takes minutes. */
@@ -18,10 +18,9 @@ const en = {
     string,
     string
   >,
-  among: (entries: string) => `Among ${entries} entries, `,
-  answer: (differences: number, strategy: string, bytes: string, fullBytes: string) =>
-    `finding ${counted(differences, 'difference')} takes the fewest bytes with ${strategy}: ` +
-    `${bytes}${strategy === 'full' ? '' : `, compared with ${fullBytes} for sending everything`}.`,
+  answer: (strategies: readonly string[], bytes: string, fullBytes: string | undefined) =>
+    `Finding the differences takes the fewest bytes with ${listed(strategies)}: ${bytes}` +
+    (fullBytes === undefined ? '.' : `, compared with ${fullBytes} for sending everything.`),
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
     `Fewest bytes: ${parts.join(', ')}. These thresholds are rough, as few values were tried.`,
@@ -44,9 +43,9 @@ const zh: typeof en = {
     symbols: '符号',
     cpuMs: 'CPU 毫秒',
   },
-  among: (entries) => `在 ${entries} 条数据中`,
-  answer: (differences, strategy, bytes, fullBytes) =>
-    `找出 ${differences} 处差异，${strategy} 最省：${bytes} 字节；发送全部条目需要 ${fullBytes} 字节。`,
+  answer: (strategies, bytes, fullBytes) =>
+    `找出差异最省的是 ${strategies.join('、')}：${bytes} 字节` +
+    (fullBytes === undefined ? '。' : `；发送全部条目需要 ${fullBytes} 字节。`),
   from: (strategy, count) => `从 ${count} 起为 ${strategy}`,
   cheapest: (parts) =>
     `按差异数，字节最少的策略：${parts.join('，')}。这些界限只是粗略值，只试了少数几种差异数。`,
@@ -75,22 +74,18 @@ Examples:
   en,
   zh,
   unwrap: 'without-runs',
-  summary({ runs, varied }, lang) {
-    if (varied.includes('mode') || varied.includes('owners')) return undefined;
-    // Strategies differ most with the most entries.
-    const facts = runs.reduce((most, { settings }) => Math.max(most, settings.facts), 0);
-    const { differences } = runs[0]!.settings;
-    const all = runs
-      .flatMap(({ result }) => result)
-      .filter((one) => one.facts === facts && one.differences === differences);
-    const names = [...new Set(all.map(({ strategy }) => strategy))];
-    if (names.length < 2 || !names.includes('full')) return undefined;
-    const bytesOf = (name: string): number =>
-      Math.round(mean(all.filter((one) => one.strategy === name).map(({ bytes }) => bytes)));
-    const best = names.toSorted((a, b) => bytesOf(a) - bytesOf(b))[0]!;
-    const text = (name: string): string => bytesOf(name).toLocaleString('en');
-    const { among, answer } = { en, zh }[lang];
-    return among(facts.toLocaleString('en')) + answer(differences, best, text(best), text('full'));
+  answer: {
+    across: ['strategy'],
+    text(meansOf, lang) {
+      const costs = new Map(
+        meansOf('bytes').map(({ mean, settings }) => [`${settings['strategy']}`, Math.round(mean)]),
+      );
+      if (costs.size < 2) return undefined;
+      const least = Math.min(...costs.values());
+      const best = [...costs.keys()].filter((strategy) => costs.get(strategy) === least);
+      const full = best.includes('full') ? undefined : costs.get('full');
+      return { en, zh }[lang].answer(best, least.toLocaleString('en'), full?.toLocaleString('en'));
+    },
   },
   notes({ given, runs, varied }, lang) {
     const load = { ...runs[0]!.settings, seed: runs[0]!.seed };

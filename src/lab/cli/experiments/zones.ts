@@ -1,6 +1,14 @@
 import { zones } from '../../experiments/zones.ts';
 import type { ViewOf } from '../runner/view.ts';
 
+const ANSWERS = {
+  en: (off: number, on: number, percent: number) =>
+    `Zones ${on <= off ? 'cut' : 'raise'} the traffic between zones by ${percent} %, ` +
+    `from ${off} to ${on} bytes/s.`,
+  zh: (off: number, on: number, percent: number) =>
+    `可用区感知使跨区流量${on <= off ? '减少' : '增加'} ${percent}%：每秒从 ${off} 字节变为 ${on} 字节。`,
+};
+
 export const view: ViewOf<typeof zones> = {
   experiment: zones,
   description: 'traffic saved by zones, and by syncing less when quiet',
@@ -12,6 +20,18 @@ interval whenever it finds no difference, up to a limit.
 Examples:
   hearsay sim zones
   hearsay sim zones --nodes 20,50,200 --chart zones.svg`,
+  answer: {
+    across: ['zones'],
+    text(meansOf, lang) {
+      const means = meansOf('bytesBetweenZonesPerSecond');
+      const [off, on] = ['off', 'on'].map(
+        (value) => means.find(({ settings }) => settings['zones'] === value)?.mean,
+      );
+      if (!off || on === undefined) return undefined;
+      const percent = Math.round(100 * Math.abs(1 - on / off));
+      return ANSWERS[lang](Math.round(off), Math.round(on), percent);
+    },
+  },
   en: {
     question: 'How much traffic do zones save?',
     about:

@@ -12,6 +12,7 @@ import { runLabel, wrapped } from '../text/results.ts';
 import { curvesText, settingsTable } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
+import { answersText } from './answers.ts';
 import { endingText, noneFinishedText, unfinishedText } from './endings.ts';
 import { experimentCharts } from './experiment-charts.ts';
 import { curveSamples, firstRuns, formulas, label, labelled, measuresOf } from './shown.ts';
@@ -44,7 +45,7 @@ export function experimentReport(
       ? singleTable(shown, samples)
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));
   const summary =
-    (measure === undefined ? view.summary?.(results, lang) : undefined) ??
+    (measure === undefined ? (view.summary?.(results, lang) ?? answersText(shown)) : undefined) ??
     findingsOf(shown, samples, main, measure === undefined ? view.tradeOff : []);
   const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
     (one) => one || [],

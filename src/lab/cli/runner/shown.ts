@@ -49,7 +49,8 @@ export function firstRuns({ runs }: Results): Results['runs'] {
 
 export function samplesOf(shown: Shown, names: readonly string[]): SettingResult[] {
   const { experiment } = shown.view;
-  return shown.runs.flatMap(({ result, settings }) => {
+  return shown.runs.flatMap((run) => {
+    const { result, settings } = run;
     const theory = Object.entries(experiment.theory?.(settings, result) ?? {});
     const predicted = Object.fromEntries(
       theory.flatMap(([key, one]) => [
@@ -58,11 +59,23 @@ export function samplesOf(shown: Shown, names: readonly string[]): SettingResult
       ]),
     );
     const origin = { [MODEL_KEY]: Number(shown.view.isModel?.(result) ?? false) };
-    return (experiment.samples?.(result) ?? [result as Row].flat()).map((sample) => ({
-      settings: labelled(shown, { ...settings, ...pick(sample, experiment.by ?? []) }, names),
-      measures: { ...sample, ...predicted, ...origin } as SettingResult['measures'],
+    return rawSamplesOf(experiment, run, names).map((sample) => ({
+      settings: labelled(shown, sample.settings, names),
+      measures: { ...sample.measures, ...predicted, ...origin } as SettingResult['measures'],
     }));
   });
+}
+
+/** The samples of one run, with these settings under the names that programs use. */
+export function rawSamplesOf(
+  experiment: View['experiment'],
+  { result, settings }: Results['runs'][number],
+  names: readonly string[],
+): SettingResult[] {
+  return (experiment.samples?.(result) ?? [result as Row].flat()).map((sample) => ({
+    settings: pick({ ...settings, ...pick(sample, experiment.by ?? []) }, names),
+    measures: sample,
+  })) as SettingResult[];
 }
 
 /** The heading for the predicted values of these measures. It says if they give only a slope. */

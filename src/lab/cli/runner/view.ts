@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { Language } from '../../../cli/text/language.ts';
 import type { Experiment, Results } from '../../runner/experiment.ts';
+import type { SettingSummary } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 
 /** An experiment as a command: its words, and where it departs from the standard output. */
@@ -28,12 +29,21 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   notes?(results: Results<S, R>, lang: Language): readonly (string | false)[];
   /** Notes that the chart must show too. */
   caveats?(results: Results<S, R>, lang: Language): readonly (string | false)[];
+  /** Replaces the standard headline with an answer to the experiment's question. */
+  readonly answer?: Answer;
   /** These three replace the standard part, unless they return undefined. */
   table?(results: Results<S, R>, lang: Language): string | undefined;
   summary?(results: Results<S, R>, lang: Language): string | undefined;
   chart?(results: Results<S, R>, lang: Language): Chart['spec'] | undefined;
   /** Adds to the command. `measure` is its standard action. */
   extend?(command: Command, measure: () => Promise<void>): void;
+}
+
+interface Answer {
+  /** The settings that the question compares. Each value of the others gets its own answer. */
+  readonly across: readonly string[];
+  /** Returns undefined if the runs don't have what the question compares. */
+  text(meansOf: (measure: string) => SettingSummary[], lang: Language): string | undefined;
 }
 
 interface ViewTexts {

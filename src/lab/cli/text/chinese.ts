@@ -331,7 +331,7 @@ export const chinese: SimTexts = {
     },
     tight: '这样留给应答的时间不到往返时间的三倍，繁忙的成员很容易被怀疑。',
     falseDeaths: (count) => `注意：这些运行中，健康成员被误判失效 ${count} 次。`,
-    tooCostly: (bytes) => `无法满足：每秒 ${bytes} 字节不够用。使用最接近的设置，`,
+    tooCostly: (bytes) => `无法满足：每秒 ${bytes} 字节不够用。使用下面标出的设置，`,
     chart: {
       title: (nodes) => `${nodesText(nodes)}的检测时间与流量`,
       caption: '每个点是一种设置。大的点是建议值，虚线是你给出的限制。',

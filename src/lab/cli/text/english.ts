@@ -353,7 +353,7 @@ export const english = {
     falseDeaths: (count: number) =>
       `Warning: these runs had ${counted(count, 'false death')} of healthy members.`,
     tooCostly: (bytes: number) =>
-      `Not possible: ${bytes} bytes per second is not enough. With the closest settings, `,
+      `Not possible: ${bytes} bytes per second is not enough. With the settings marked below, `,
     chart: {
       title: (nodes: number) => `Detection time and traffic with ${nodes} nodes`,
       caption: 'Each point is a setting; the large one is recommended. Dashed: your limits.',

@@ -41,15 +41,20 @@ export const englishFinding = {
       `${subject} ranges from ${least.value} (${least.settings}) ` +
         `to ${most.value} (${most.settings})`,
     ),
-  noDifference: (subject: string, span: string) =>
-    `These runs show no clear difference in ${subject} (${span}).`,
+  noDifference: (subject: string, span: string, needsRuns: boolean) =>
+    needsRuns
+      ? `With so few runs, there is no clear difference in ${subject} (${span}). Raise --runs.`
+      : `These runs show no clear difference in ${subject} (${span}).`,
+  /** Limits a sentence to some settings, if there are any. */
+  at: (settings: string, text: string) =>
+    settings ? `With ${settings}, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text,
   direction: (subject: string, isRising: boolean, name: string, span: Texts, changes: Texts) =>
     `As ${settingSubject(name)} goes from ${span.join(' to ')}, ` +
     `${subject} ${isRising ? 'rises' : 'falls'} ${listed(changes)}.`,
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
   enoughFanout: (fanout: number) => ` A fanout of ${fanout} already gives most of that drop.`,
-  unclear: (changes: Texts) => ` There is no clear trend ${changes.join(' or ')}.`,
+  unclear: (settings: Texts) => ` There is no clear trend with ${settings.join(' or ')}.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
     listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
@@ -95,12 +100,16 @@ export const chineseFinding: typeof englishFinding = {
     `${subject}${isMean ? '平均' : ''}为 ${value}${settings && `（${settings}）`}。`,
   range: (subject, least, most) =>
     `${subject}最低为 ${least.value}（${least.settings}），最高为 ${most.value}（${most.settings}）。`,
-  noDifference: (subject, span) => `在这些运行中，${subject}没有明显差别（${span}）。`,
+  noDifference: (subject, span, needsRuns) =>
+    needsRuns
+      ? `运行次数太少，看不出${subject}是否有差别（${span}）。请增大 --runs。`
+      : `在这些运行中，${subject}没有明显差别（${span}）。`,
+  at: (settings, text) => (settings ? `${settings} 时，${text}` : text),
   direction: (subject, isRising, name, span, changes) =>
     `${name}从 ${span.join(' 增加到 ')} 时，${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`,
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
-  unclear: (changes) => `${changes.join('、')}则没有明显趋势。`,
+  unclear: (settings) => `${settings.join('、')} 时则没有明显趋势。`,
   growth: (factor, effects, dependsOn) =>
     `节点数增加到${factor === 2 ? '两' : '十'}倍，${effects.join('，')}` +
     (dependsOn.length > 0 ? `，具体取决于${dependsOn.join('、')}。` : '。'),
@@ -113,6 +122,7 @@ export const chineseFinding: typeof englishFinding = {
 /** The name of a setting as a singular noun phrase. */
 function settingSubject(name: string): string {
   if (name === 'failed') return 'the share of failed nodes';
+  if (name.length === 1) return name;
   if (!/^[a-z]+$/.test(name)) return `"${name}"`;
   return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
 }

@@ -141,7 +141,7 @@ test('each series keeps its own start and end, and a level one is not said to ri
     finding('rounds', [...step('a', 4, 20), ...step('b', 1, 3), ...step('c', 2, 2)]),
   ).toContain(
     'from 4.0 to 20.0 (mode a) and from 1.0 to 3.0 (mode b). ' +
-      'There is no clear trend from 2.0 to 2.0 (mode c).',
+      'There is no clear trend with mode c.',
   );
 });
 
@@ -196,4 +196,25 @@ test('many series give a range, instead of the trend of a few', () => {
     bySize((nodes) => (nodes < 1000 || k > 1 ? 2 : 20), { mode: `m${k}` }),
   );
   expect(finding('rounds', rows)).toMatch(/ranges from 2.0 .* to 20.0 /);
+});
+
+test('a range varies one setting, and holds the others fixed', () => {
+  const rows: Row[] = [
+    [{ mode: 'a', size: 'small' }, 1],
+    [{ mode: 'b', size: 'small' }, 3],
+    [{ mode: 'a', size: 'large' }, 4],
+    [{ mode: 'b', size: 'large' }, 20],
+  ];
+  expect(finding('rounds', rows)).toMatch(
+    /^With mode b, .* 3.0 \(size small\) to 20.0 \(size large\)/,
+  );
+});
+
+test('asks for more runs only if there are few', () => {
+  const rows = (...values: number[]): Row[] => [
+    [{ mode: 'a' }, ...values],
+    [{ mode: 'b' }, ...values.map((value) => value + 1)],
+  ];
+  expect(finding('rounds', rows(1, 9))).toMatch(/no clear difference.*--runs/);
+  expect(finding('rounds', rows(1, 9, 1, 9, 5))).not.toContain('--runs');
 });

@@ -1,15 +1,18 @@
 /** States the result of an experiment or a sweep in a sentence. */
 import { groupBy } from '../../../core/group-by.ts';
-import type { Row } from '../../../core/table.ts';
 import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import { differsClearly, directionOf, growthOf, xAtShare } from '../../sweep/trend.ts';
 import type { TrendPoint } from '../../sweep/trend.ts';
-import { unitsOf, valueText as settingText, type Units } from './setting-units.ts';
+import {
+  settingsWithUnits,
+  unitsOf,
+  valueText as settingText,
+  type Units,
+} from './setting-units.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
 import { numberText, spanText } from './results.ts';
-import { settingsText } from './settings-table.ts';
 
 interface Data {
   readonly summaries: readonly SettingSummary[];
@@ -26,6 +29,8 @@ interface Series {
 
 /** More series than this don't fit in a sentence. */
 const NAMED_SERIES_MAX = 4;
+/** With fewer runs, confidence intervals are wide enough to hide large differences. */
+const ENOUGH_RUNS = 5;
 /** Well above a half, so that noise can't make "most" false. */
 const MOST_OF_THE_DROP = 0.8;
 
@@ -58,7 +63,7 @@ export function findingText(
   const compared = sweepSummary(summaries, measure, texts);
   if (found.length > 1) return compared;
   const { mean, runs, settings } = found[0]!;
-  const where = summaries.length > 1 ? settingsWithUnits(data, settings) : '';
+  const where = summaries.length > 1 ? settingsWithUnits(settings, data.units) : '';
   const value = texts.finding.value(subjectOf(data), valueText(data, mean), runs > 1, where);
   return `${value} ${compared}`.trim();
 }
@@ -67,24 +72,16 @@ function trendText(data: Data): string | undefined {
   const { summaries, texts } = data;
   const x = xAxisOf(summaries);
   if (x === undefined) return undefined;
-  const others = dimensionsOf(summaries).flatMap(({ name }) => (name === x ? [] : name));
-  const groups = groupBy(summaries, ({ settings }) =>
-    settingsWithUnits(data, pick(settings, others)),
-  );
-  const series = Array.from(groups, ([name, same]) => ({
+  const series = Array.from(alongDimension(data, summaries, x), ([name, same]) => ({
     name,
     points: same.map((one) => ({ ...one, x: Number(one.settings[x]) })).sort((a, b) => a.x - b.x),
   }));
   const isSize = x === (texts.parameters['nodes'] ?? 'nodes');
-  return (isSize ? growthText(data, series, others) : undefined) ?? directionText(data, series, x);
+  return (isSize ? growthText(data, series, x) : undefined) ?? directionText(data, series, x);
 }
 
 /** Says what a larger cluster changes, if each series follows a logarithm or a power. */
-function growthText(
-  data: Data,
-  series: readonly Series[],
-  others: readonly string[],
-): string | undefined {
+function growthText(data: Data, series: readonly Series[], x: string): string | undefined {
   const { finding } = data.texts;
   // A claim about ten times as many needs sizes that are as far apart.
   const factor = series.every(({ points }) => points.at(-1)!.x >= 10 * points[0]!.x) ? 10 : 2;
@@ -105,7 +102,7 @@ function growthText(
     return finding.growth(
       factor,
       [effect(growths)],
-      isSame ? [] : others.map((name) => data.units(name).title),
+      isSame ? [] : othersThan(data, x).map((name) => data.units(name).title),
     );
   }
   if (series.length > NAMED_SERIES_MAX) return undefined;
@@ -122,7 +119,7 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   const [direction, ...ends] = courses[0]!;
   const changeOf = ({ name, points }: Series): string =>
     finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name);
-  const level = series.filter((one) => !moving.includes(one)).map(changeOf);
+  const level = series.filter((one) => !moving.includes(one)).map(({ name }) => name);
   const span = ends.map((one) => settingText(one, data.units(x)));
   const { title } = data.units(x);
   const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_DROP)));
@@ -134,22 +131,49 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   );
 }
 
-/** Names the settings with the least and the most, unless every difference could be noise. */
+/** Names the setting that matters most, with all others fixed, unless it could all be noise. */
 function rangeText(data: Data): string {
-  const { summaries, texts } = data;
+  const { summaries, texts, units } = data;
   const found = summaries.filter((one) => one.found > 0).toSorted((a, b) => a.mean - b.mean);
   if (found.length < 2) return '';
-  const [least, most] = [found[0]!, found.at(-1)!].map(({ mean, settings }) => ({
-    settings: settingsWithUnits(data, settings),
-    value: valueText(data, mean),
-  }));
+  const span = spanText([found[0]!.mean, found.at(-1)!.mean], (mean) => valueText(data, mean));
   const isNoise =
     summaries.every((one) => one.found === one.runs && one.runs > 1) &&
     !found.some((a) => found.some((b) => differsClearly(a, b)));
-  if (!isNoise && least!.value !== most!.value)
-    return texts.finding.range(subjectOf(data), least!, most!);
-  const span = spanText([found[0]!.mean, found.at(-1)!.mean], (mean) => valueText(data, mean));
-  return texts.finding.noDifference(subjectOf(data), span);
+  const [least, most] = [found[0]!, found.at(-1)!].map(({ mean }) => valueText(data, mean));
+  if (isNoise || least === most) {
+    const needsRuns = least !== most && found[0]!.runs < ENOUGH_RUNS;
+    return texts.finding.noDifference(subjectOf(data), span, needsRuns);
+  }
+  const comparisons = dimensionsOf(summaries).flatMap(({ name }) =>
+    Array.from(alongDimension(data, found, name), ([fixed, same]) => ({ fixed, same, of: [name] })),
+  );
+  // Settings that follow from each other can't be varied one at a time.
+  const all = { fixed: '', same: found, of: Object.keys(found[0]!.settings) };
+  const width = ({ same }: typeof all): number => same.at(-1)!.mean - same[0]!.mean;
+  const [widest] = comparisons.filter(width).toSorted((a, b) => width(b) - width(a));
+  const { fixed, of, same } = widest ?? all;
+  const [from, to] = [same[0]!, same.at(-1)!].map(({ mean, settings }) => ({
+    settings: settingsWithUnits(pick(settings, of), units),
+    value: valueText(data, mean),
+  }));
+  return texts.finding.at(fixed, texts.finding.range(subjectOf(data), from!, to!));
+}
+
+/** Groups the summaries that differ only in one dimension, by the text of their other settings. */
+function alongDimension(
+  data: Data,
+  summaries: readonly SettingSummary[],
+  name: string,
+): Map<string, SettingSummary[]> {
+  const others = othersThan(data, name);
+  return groupBy(summaries, ({ settings }) =>
+    settingsWithUnits(pick(settings, others), data.units),
+  );
+}
+
+function othersThan({ summaries }: Data, dimension: string): string[] {
+  return dimensionsOf(summaries).flatMap(({ name }) => (name === dimension ? [] : name));
 }
 
 function subjectOf({ measure, texts: { finding } }: Data): string {
@@ -160,12 +184,4 @@ function subjectOf({ measure, texts: { finding } }: Data): string {
 function valueText({ measure: { digits, key }, texts }: Data, value: number): string {
   if (digits !== ANY_SCALE && key.endsWith('Ms')) return texts.duration(value);
   return numberText(value, digits < 5 ? digits : ANY_SCALE)!;
-}
-
-function settingsWithUnits({ units }: Data, settings: Row): string {
-  const entries = Object.entries(settings).map(([name, value]) => [
-    units(name).title,
-    settingText(value, units(name)),
-  ]);
-  return settingsText(Object.fromEntries(entries) as Row);
 }

@@ -1,6 +1,8 @@
 /** Shows the values of settings with their units: 1 s and 10 %, instead of 1000 and 0.1. */
+import type { Row } from '../../../core/table.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
+import { settingsText } from './settings-table.ts';
 
 export interface Unit {
   /** The name of the setting, without a unit. */
@@ -39,4 +41,13 @@ export function inUnit(value: number, { factor }: Unit): number {
 
 export function valueText(value: unknown, unit: Unit): string {
   return typeof value === 'number' ? `${inUnit(value, unit)}${unit.suffix}` : String(value);
+}
+
+/** `loss 10 %, interval 1 s` */
+export function settingsWithUnits(settings: Row, units: Units): string {
+  const entries = Object.entries(settings).map(([name, value]) => [
+    units(name).title,
+    valueText(value, units(name)),
+  ]);
+  return settingsText(Object.fromEntries(entries) as Row);
 }

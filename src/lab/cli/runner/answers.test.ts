@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { hearsay } from '../../../../test/support/sim-command.ts';
+
+/** The sentences between the question and the first empty line. */
+async function headline(command: string): Promise<string> {
+  const { out } = await hearsay('sim', ...command.split(' '));
+  return out.split('\n\n')[0]!.split('\n').slice(1).join(' ');
+}
+
+test('each varied setting gets its own answer, and ties are named', async () => {
+  const answers = (await headline('sync --facts 300 --differences 0,10')).split('With ').slice(1);
+  expect(answers).toEqual([
+    expect.stringMatching(/^differences 0, .* with checksum and rateless: /),
+    expect.stringMatching(/^differences 10, .* with rateless: /),
+  ]);
+});
+
+test('of many settings, only the first and the last are answered', async () => {
+  const text = await headline('sync --facts 100 --differences 1,2,3,4,5');
+  expect(text.match(/With differences \d/g)).toEqual(['With differences 1', 'With differences 5']);
+});
+
+test('a mode with unfinished runs is not ranked', async () => {
+  const text = await headline('exchange --nodes 20 --loss 85% --runs 1');
+  expect(text).toMatch(/rounds with push \(.*Some runs of pull and push-pull didn't finish/);
+});
+
+test('push-sum is judged by its last round', async () => {
+  const text = await headline('aggregate --nodes 10,20 --rounds 30 --runs 2');
+  expect(text.match(/With nodes \d+, the error after round 30 is [\d.]+ % with 0 %/g)).toHaveLength(
+    2,
+  );
+});
+
+test('zones are compared within one cluster size, or else left to the general headline', async () => {
+  expect(await headline('zones --nodes 10 --runs 1')).toMatch(/^Zones cut .* by \d+ %/);
+  expect(await headline('zones --nodes 4 --zones on --runs 1')).toMatch(/^The traffic .* is \d+/);
+});

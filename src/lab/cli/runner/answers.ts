@@ -1,0 +1,28 @@
+/** Answers an experiment's fixed question, separately for each setting that the user varied. */
+import { groupBy } from '../../../core/group-by.ts';
+import { pick } from '../../runner/experiment.ts';
+import { summarize } from '../../sweep/sweep-summary.ts';
+import { settingsWithUnits, unitsOf } from '../text/setting-units.ts';
+import { labelled, rawSamplesOf, type Shown } from './shown.ts';
+
+/** More would bury the table, so only the first and the last are answered then. */
+const ANSWERS_MAX = 4;
+
+/** Undefined if the view has no answer for these results. */
+export function answersText(shown: Shown): string | undefined {
+  const { lang, runs, texts, view } = shown;
+  const { answer, experiment } = view;
+  if (answer === undefined) return undefined;
+  const others = shown.varied.filter((name) => !answer.across.includes(name));
+  const all = [...groupBy(runs, ({ settings }) => JSON.stringify(pick(settings, others))).values()];
+  const groups = (all.length > ANSWERS_MAX ? [all[0]!, all.at(-1)!] : all).map((same) => {
+    const samples = same.flatMap((run) => rawSamplesOf(experiment, run, answer.across));
+    const text = answer.text((measure) => summarize(samples, measure), lang);
+    return { settings: labelled(shown, same[0]!.settings, others), text };
+  });
+  if (groups.some(({ text }) => text === undefined)) return undefined;
+  const units = unitsOf(groups, texts);
+  return groups
+    .map(({ settings, text }) => texts.finding.at(settingsWithUnits(settings, units), text!))
+    .join(' ');
+}
