@@ -24,7 +24,7 @@ Examples:
   hearsay sim aggregate --nodes 10000 --loss 20% --chart error.svg`,
   extend: (command) => void command.alias('push-sum'),
   answer: {
-    across: ['loss', 'round'],
+    across: ['loss', 'rounds', 'round'],
     text(meansOf, lang) {
       const means = meansOf('error');
       const last = Math.max(...means.map(({ settings }) => Number(settings['round'])));

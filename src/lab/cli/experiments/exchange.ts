@@ -5,7 +5,7 @@ import { listed } from '../text/finding-texts.ts';
 const ANSWERS = {
   en: {
     mode: (mode: string, rounds: string, kB: number) =>
-      `${rounds} rounds with ${mode} (${kB} kB per node)`,
+      `${rounds} rounds with ${mode} (${kB} kB/node)`,
     finished: (modes: readonly string[]) => `An entry reaches all nodes in ${listed(modes)}.`,
     unfinished: (modes: readonly string[]) => `Some runs of ${listed(modes)} didn't finish.`,
   },

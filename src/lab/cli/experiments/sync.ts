@@ -1,7 +1,6 @@
 import { sync } from '../../experiments/sync.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { counted } from '../../../cli/text/quantities.ts';
-import { listed } from '../text/finding-texts.ts';
 import { cheapestFrom, sweepSync } from '../../studies/state/sync-sweep.ts';
 
 /** With more entries, the comparison by number of differences takes minutes. */
@@ -19,8 +18,8 @@ const en = {
     string
   >,
   answer: (strategies: readonly string[], bytes: string, fullBytes: string | undefined) =>
-    `Finding the differences takes the fewest bytes with ${listed(strategies)}: ${bytes}` +
-    (fullBytes === undefined ? '.' : `, compared with ${fullBytes} for sending everything.`),
+    `The cheapest is ${strategies.join(' or ')} at ${bytes} bytes` +
+    (fullBytes === undefined ? '.' : `; sending everything takes ${fullBytes}.`),
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
     `Fewest bytes: ${parts.join(', ')}. These thresholds are rough, as few values were tried.`,

@@ -10,8 +10,8 @@ async function headline(command: string): Promise<string> {
 test('each varied setting gets its own answer, and ties are named', async () => {
   const answers = (await headline('sync --facts 300 --differences 0,10')).split('With ').slice(1);
   expect(answers).toEqual([
-    expect.stringMatching(/^differences 0, .* with checksum and rateless: /),
-    expect.stringMatching(/^differences 10, .* with rateless: /),
+    expect.stringMatching(/^differences 0, .* is checksum or rateless at /),
+    expect.stringMatching(/^differences 10, .* is rateless at /),
   ]);
 });
 

@@ -6,7 +6,7 @@ import { settingsWithUnits, unitsOf } from '../text/setting-units.ts';
 import { labelled, rawSamplesOf, type Shown } from './shown.ts';
 
 /** More would bury the table, so only the first and the last are answered then. */
-const ANSWERS_MAX = 4;
+const ANSWERS_MAX = 3;
 
 /** Undefined if the view has no answer for these results. */
 export function answersText(shown: Shown): string | undefined {
