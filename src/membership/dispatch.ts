@@ -212,7 +212,7 @@ function handleGossipTimer(parts: Parts, env: MembershipEnv, number: number): vo
   const isCrashInBurst = parts.view.broadcasts.roundsAtOnce > 1 && parts.scheduler.isInBurst;
   const newcomers = isCrashInBurst ? parts.joinServer.lists?.newcomers(env.now) : undefined;
   if (sendGossip(env, parts.view, newcomers)) return;
-  parts.scheduler.noteEmptyQueue(env);
+  parts.scheduler.noteEmptyQueue(env, parts.massFailure.takeEndedOutage());
   parts.lifecycle.handleEmptyQueue(env);
 }
 

@@ -181,3 +181,18 @@ test('a flood of referrals gets a bounded number of digests', () => {
     world.receive('m0', { type: 'referral', address: world.address('m1'), nodeId });
   expect(world.sent).toHaveLength(64);
 });
+
+test.for([
+  { lost: 1, syncs: 0 },
+  { lost: 4, syncs: 1 },
+])('after $lost of 50 members have failed, $syncs push-pulls follow', ({ lost, syncs }) => {
+  const world = among(49);
+  const names = namesTo(lost);
+  for (const name of names) world.responsive.delete(name);
+  world.gossip('m40', ...names.map((name) => world.suspicion(name, ['m40'])));
+  world.run(5000);
+  expect(world.sentOf('sync')).toEqual([]);
+  world.gossip('m40', ...names.map((name) => world.update(name, 'dead')));
+  world.run(60_000);
+  expect(world.sentOf('sync')).toHaveLength(syncs);
+});

@@ -83,9 +83,9 @@ export class PushPullScheduler {
     this.#setTimer(env, this.#pauseMs(this.#plan)!);
   }
 
-  /** Updates that have competed for room in packets may not have reached this node. */
-  noteEmptyQueue(env: MembershipEnv): void {
-    if (this.#view.broadcasts.isCrowded && !this.isInBurst)
+  /** Updates may have missed this node if they competed for room, or went to failed members. */
+  noteEmptyQueue(env: MembershipEnv, isAfterOutage: boolean): void {
+    if ((this.#view.broadcasts.isCrowded || isAfterOutage) && !this.isInBurst)
       this.#pushPull.sendRequestToRandomMember(env);
   }
 

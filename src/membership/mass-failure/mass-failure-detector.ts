@@ -8,6 +8,7 @@
  * - When the partition heals, the other side's reports of deaths are ignored (`merge.ts`).
  */
 import type { MembershipEnv } from '../contract/env.ts';
+import { maySlowDown } from '../contract/pace.ts';
 import { hasOnlyTimeouts } from '../members/accusation.ts';
 import type { MassFailure } from '../swim/advisers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
@@ -75,6 +76,15 @@ export class MassFailureDetector implements MassFailure {
     this.#partitionMs = -Infinity;
   }
 
+  /** True once after each outage, when its last suspicion has ended. */
+  takeEndedOutage(): boolean {
+    const { config, roster, suspicions } = this.#view;
+    if (suspicions.size > 0) return false;
+    const liveBefore = this.#liveMax;
+    this.#liveMax = 0;
+    return maySlowDown(config, liveBefore) && roster.live <= liveBefore * UNCHANGED_SHARE;
+  }
+
   isPartitioned(slot: number): boolean {
     const suspicion = this.#view.suspicions.get(slot);
     if (suspicion === undefined || this.#partitionMs < suspicion.sinceMs) return false;
@@ -140,5 +150,5 @@ const VERDICT_WAIT_SHARE = 0.25;
 const ZONE_PROBES_MAX = 128;
 /** A suspicion is shortened a few times at most, even if hundreds of members fail at once. */
 const SHORTENED_SHARE = 0.75;
-/** With more of the members left, a suspicion would be at most a few percent shorter. */
+/** With more of the members left, a suspicion is hardly shorter, and little gossip is lost. */
 const UNCHANGED_SHARE = 0.95;

@@ -234,4 +234,12 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     text: "suspicions.get(slot)?.state === 'probed'",
     instead: 'false',
   },
+  {
+    id: 'eviction-missed-in-outage',
+    what: 'no push-pull follows an outage, in which much of the gossip goes to failed members',
+    checker: 'convergence',
+    file: 'membership/dispatch.ts',
+    text: 'parts.massFailure.takeEndedOutage()',
+    instead: 'false',
+  },
 ];
