@@ -1,9 +1,22 @@
 import { redis } from '../../experiments/redis.ts';
 import type { ViewOf } from '../runner/view.ts';
+import type { SettingSummary } from '../../sweep/sweep-summary.ts';
+import { counted } from '../../../cli/text/quantities.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
 
-const NO_MAJORITY = {
-  en: 'If half of the masters or more fail, the rest lack a majority, so there is no failover.',
-  zh: '半数或更多主节点故障时，其余主节点不足多数，因此不会发生故障转移。',
+const ANSWERS = {
+  en: {
+    time: (duration: string, count: number) =>
+      `All nodes see the failover after ${duration} if ${counted(count, 'master')} ` +
+      `${count === 1 ? 'fails' : 'fail'}.`,
+    stuck:
+      'If half of the masters or more fail, the rest lack a majority, so there is no failover.',
+  },
+  zh: {
+    time: (duration: string, count: number) =>
+      `${count} 个主节点故障时，所有节点在 ${duration}后得知故障转移。`,
+    stuck: '半数或更多主节点故障时，其余主节点不足多数，因此不会发生故障转移。',
+  },
 };
 
 export const view: ViewOf<typeof redis> = {
@@ -22,12 +35,20 @@ Examples:
     'replicaKnownMs',
     ...(given.failedMasters ? ['suspectedMs', 'failedMs'] : ['slotKnownMs']),
   ],
-  summary({ runs }, lang) {
-    const stuck = runs.filter(
-      ({ settings: { failedMasters = 1, nodes } }) => 2 * failedMasters >= nodes >> 1,
-    );
-    const isConfirmed = stuck.length > 0 && stuck.every(({ result }) => result.promotedMs === null);
-    return isConfirmed ? NO_MAJORITY[lang] : undefined;
+  answer: {
+    across: ['failedMasters'],
+    text(meansOf, lang, { nodes }) {
+      const { stuck, time } = ANSWERS[lang];
+      const failedOf = ({ settings }: SettingSummary): number =>
+        Number(settings['failedMasters'] ?? 1);
+      const lacksMajority = (one: SettingSummary): boolean => 2 * failedOf(one) >= nodes >> 1;
+      const hopeless = meansOf('promotedMs').filter(lacksMajority);
+      if (hopeless.length === 0 || hopeless.some(({ found }) => found > 0)) return undefined;
+      const times = meansOf('replicaKnownMs')
+        .filter(({ found, runs }) => found === runs)
+        .map((one) => time(SIM_TEXTS[lang].duration(one.mean), failedOf(one)));
+      return [...times, stuck].join(' ');
+    },
   },
   en: {
     question: 'Redis Cluster: how long does a failover take?',

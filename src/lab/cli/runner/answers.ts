@@ -17,8 +17,9 @@ export function answersText(shown: Shown): string | undefined {
   const all = [...groupBy(runs, ({ settings }) => JSON.stringify(pick(settings, others))).values()];
   const groups = (all.length > ANSWERS_MAX ? [all[0]!, all.at(-1)!] : all).map((same) => {
     const samples = same.flatMap((run) => rawSamplesOf(experiment, run, answer.across));
-    const text = answer.text((measure) => summarize(samples, measure), lang);
-    return { settings: labelled(shown, same[0]!.settings, others), text };
+    const { settings } = same[0]!;
+    const text = answer.text((measure) => summarize(samples, measure), lang, settings);
+    return { settings: labelled(shown, settings, others), text };
   });
   if (groups.some(({ text }) => text === undefined)) return undefined;
   const units = unitsOf(groups, texts);

@@ -30,7 +30,7 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   /** Notes that the chart must show too. */
   caveats?(results: Results<S, R>, lang: Language): readonly (string | false)[];
   /** Replaces the standard headline with an answer to the experiment's question. */
-  readonly answer?: Answer;
+  readonly answer?: Answer<S>;
   /** These three replace the standard part, unless they return undefined. */
   table?(results: Results<S, R>, lang: Language): string | undefined;
   summary?(results: Results<S, R>, lang: Language): string | undefined;
@@ -39,11 +39,15 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   extend?(command: Command, measure: () => Promise<void>): void;
 }
 
-interface Answer {
+interface Answer<S> {
   /** The settings that the question compares. Each value of the others gets its own answer. */
   readonly across: readonly string[];
   /** Returns undefined if the runs don't have what the question compares. */
-  text(meansOf: (measure: string) => SettingSummary[], lang: Language): string | undefined;
+  text(
+    meansOf: (measure: string) => SettingSummary[],
+    lang: Language,
+    others: S,
+  ): string | undefined;
 }
 
 interface ViewTexts {

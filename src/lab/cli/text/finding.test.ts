@@ -217,4 +217,15 @@ test('asks for more runs only if there are few', () => {
   ];
   expect(finding('rounds', rows(1, 9))).toMatch(/no clear difference.*--runs/);
   expect(finding('rounds', rows(1, 9, 1, 9, 5))).not.toContain('--runs');
+  expect(finding('rounds', rows(101, 109))).not.toContain('--runs');
+});
+
+test('a clear difference is preferred to a larger one that could be noise', () => {
+  const rows: Row[] = [
+    [{ mode: 'a', size: 'small' }, 1, 9],
+    [{ mode: 'b', size: 'small' }, 20, 60],
+    [{ mode: 'a', size: 'large' }, 10, 10.1],
+    [{ mode: 'b', size: 'large' }, 20, 20.1],
+  ];
+  expect(finding('rounds', rows)).toMatch(/^With size large, /);
 });

@@ -31,6 +31,8 @@ interface Series {
 const NAMED_SERIES_MAX = 4;
 /** With fewer runs, confidence intervals are wide enough to hide large differences. */
 const ENOUGH_RUNS = 5;
+/** A smaller gap between the means isn't worth more runs. */
+const WIDE_RATIO = 1.1;
 /** Well above a half, so that noise can't make "most" false. */
 const MOST_OF_THE_DROP = 0.8;
 
@@ -141,9 +143,14 @@ function rangeText(data: Data): string {
     summaries.every((one) => one.found === one.runs && one.runs > 1) &&
     !found.some((a) => found.some((b) => differsClearly(a, b)));
   const [least, most] = [found[0]!, found.at(-1)!].map(({ mean }) => valueText(data, mean));
-  if (isNoise || least === most) {
-    const needsRuns = least !== most && found[0]!.runs < ENOUGH_RUNS;
-    return texts.finding.noDifference(subjectOf(data), span, needsRuns);
+  if (least === most) return texts.finding.value(subjectOf(data), least!, found[0]!.runs > 1, '');
+  if (isNoise) {
+    const isWide = found.at(-1)!.mean > WIDE_RATIO * found[0]!.mean;
+    return texts.finding.noDifference(
+      subjectOf(data),
+      span,
+      isWide && found[0]!.runs < ENOUGH_RUNS,
+    );
   }
   const comparisons = dimensionsOf(summaries).flatMap(({ name }) =>
     Array.from(alongDimension(data, found, name), ([fixed, same]) => ({ fixed, same, of: [name] })),
@@ -151,8 +158,9 @@ function rangeText(data: Data): string {
   // Settings that follow from each other can't be varied one at a time.
   const all = { fixed: '', same: found, of: Object.keys(found[0]!.settings) };
   const width = ({ same }: typeof all): number => same.at(-1)!.mean - same[0]!.mean;
-  const [widest] = comparisons.filter(width).toSorted((a, b) => width(b) - width(a));
-  const { fixed, of, same } = widest ?? all;
+  const widest = comparisons.filter(width).toSorted((a, b) => width(b) - width(a));
+  const clear = widest.find(({ same }) => differsClearly(same[0]!, same.at(-1)!));
+  const { fixed, of, same } = clear ?? widest[0] ?? all;
   const [from, to] = [same[0]!, same.at(-1)!].map(({ mean, settings }) => ({
     settings: settingsWithUnits(pick(settings, of), units),
     value: valueText(data, mean),
