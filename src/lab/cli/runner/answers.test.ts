@@ -10,14 +10,14 @@ async function headline(command: string): Promise<string> {
 test('each varied setting gets its own answer, and ties are named', async () => {
   const answers = (await headline('sync --facts 300 --differences 0,10')).split('With ').slice(1);
   expect(answers).toEqual([
-    expect.stringMatching(/^differences 0, .* is checksum or rateless at /),
-    expect.stringMatching(/^differences 10, .* is rateless at /),
+    expect.stringMatching(/^0 differences, .* is checksum or rateless at /),
+    expect.stringMatching(/^10 differences, .* is rateless at /),
   ]);
 });
 
 test('of many settings, only the first and the last are answered', async () => {
-  const text = await headline('sync --facts 100 --differences 1,2,3,4,5');
-  expect(text.match(/With differences \d/g)).toEqual(['With differences 1', 'With differences 5']);
+  const text = await headline('sync --facts 100 --differences 2,3,4,5');
+  expect(text.match(/With \d differences/g)).toEqual(['With 2 differences', 'With 5 differences']);
 });
 
 test('a mode with unfinished runs is not ranked', async () => {
@@ -27,7 +27,7 @@ test('a mode with unfinished runs is not ranked', async () => {
 
 test('push-sum is judged by its last round', async () => {
   const text = await headline('aggregate --nodes 10,20 --rounds 30 --runs 2');
-  expect(text.match(/With nodes \d+, the error after round 30 is [\d.]+ % with 0 %/g)).toHaveLength(
+  expect(text.match(/With \d+ nodes, the error after round 30 is [\d.]+ % with 0 %/g)).toHaveLength(
     2,
   );
 });

@@ -47,14 +47,17 @@ export const englishFinding = {
       : `These runs show no clear difference in ${subject} (${span}).`,
   /** Limits a sentence to some settings, if there are any. */
   at: (settings: string, text: string) =>
-    settings ? `With ${settings}, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text,
+    settings
+      ? `With ${numbersFirst(settings)}, ${text.charAt(0).toLowerCase()}${text.slice(1)}`
+      : text,
   direction: (subject: string, isRising: boolean, name: string, span: Texts, changes: Texts) =>
     `As ${settingSubject(name)} goes from ${span.join(' to ')}, ` +
     `${subject} ${isRising ? 'rises' : 'falls'} ${listed(changes)}.`,
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
   enoughFanout: (fanout: number) => ` A fanout of ${fanout} already gives most of that drop.`,
-  unclear: (settings: Texts) => ` There is no clear trend with ${settings.join(' or ')}.`,
+  unclear: (settings: Texts) =>
+    ` There is no clear trend with ${settings.map(numbersFirst).join(' or ')}.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
     listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
@@ -125,6 +128,11 @@ function settingSubject(name: string): string {
   if (name.length === 1) return name;
   if (!/^[a-z]+$/.test(name)) return `"${name}"`;
   return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
+}
+
+/** Turns `nodes 20, loss 5 %, fanout 3` into `20 nodes, 5 % loss, fanout 3`. */
+function numbersFirst(settings: string): string {
+  return settings.replaceAll(/(?<=^|, )([a-z ]+s) ([\d.]+(?: %)?)(?=,|$)/g, '$2 $1');
 }
 
 function sentence(text: string): string {
