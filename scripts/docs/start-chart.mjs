@@ -14,7 +14,7 @@ const TEXTS = {
       `1,000 agents need ${ours} s with hearsay, and ${classic} s with classic gossip.`,
     caption: 'Simulated agents start at once through one seed. Means of five runs.',
     names: { hearsay: 'hearsay', heartbeat: 'classic gossip' },
-    axes: ['agents (logarithmic)', 'seconds', 'kB sent per agent (logarithmic)'],
+    axes: ['agents', 'seconds', 'kB sent per agent'],
   },
   zh: {
     title: '节点要多久才能互相发现？',
@@ -22,7 +22,7 @@ const TEXTS = {
       `1,000 个节点用 hearsay 需要 ${ours} 秒，用经典 gossip 需要 ${classic} 秒。`,
     caption: '模拟的节点通过同一个种子节点同时启动，取五次运行的平均值。',
     names: { hearsay: 'hearsay', heartbeat: '经典 gossip' },
-    axes: ['节点数（对数）', '秒', '每节点发送的 kB（对数）'],
+    axes: ['节点数', '秒', '每节点发送的 kB'],
   },
 };
 
