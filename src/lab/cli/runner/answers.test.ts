@@ -32,7 +32,7 @@ test('push-sum is judged by its last round', async () => {
   );
 });
 
-test('zones are compared within one cluster size, or else left to the general headline', async () => {
+test('zones on and off are compared, and one alone gets the general headline', async () => {
   expect(await headline('zones --nodes 10 --runs 1')).toMatch(/^Zones cut .* by \d+ %/);
   expect(await headline('zones --nodes 4 --zones on --runs 1')).toMatch(/^The traffic .* is \d+/);
 });
