@@ -27,7 +27,9 @@ export function oneFile() {
         // Parentheses tell V8 to compile a function immediately, instead of parsing it twice.
         return `'./${fileName}': ${entry.imports.includes(fileName) ? `(${part})` : part},\n`;
       });
-      entry.code = `const parts = {\n${parts.join('')}};
+      // `loadScript` expects the wrapper in the file.
+      entry.code = `(function (exports, require, __filename) {
+const parts = {\n${parts.join('')}};
 const loaded = {};
 function load(name) {
   if (!Object.hasOwn(parts, name)) return require(name);
@@ -35,6 +37,7 @@ function load(name) {
   return loaded[name];
 }
 Object.assign(exports, load('./${entry.fileName}'));
+})
 `;
       for (const name of Object.keys(files)) if (name !== entry.fileName) delete files[name];
     },

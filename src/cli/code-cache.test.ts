@@ -19,7 +19,8 @@ function cached() {
     const { exports, saveCache } = loadScript(new URL('${pathToFileURL(script).href}'));
     console.log(exports.main());
     saveCache();`;
-  const write = (result: string) => writeFileSync(script, `\nexports.main = () => ${result};`);
+  const write = (result: string) =>
+    writeFileSync(script, `(function (exports) {\nexports.main = () => ${result};\n})`);
   const run = (variables = {}) => {
     const env = { XDG_CACHE_HOME: home, ...variables };
     const done = spawnSync(process.execPath, ['--input-type=module', '-e', program], {

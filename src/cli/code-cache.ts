@@ -26,10 +26,13 @@ export function cacheModules(): void {
   if (folder !== undefined) enableCompileCache?.(folder);
 }
 
-/** Like `require`, for a CommonJS file that doesn't call `import()`. */
+/**
+ * Like `require`, for a CommonJS file that doesn't call `import()`. The file includes its
+ * wrapper, `(function (exports, require, __filename) { … })`, as adding it would copy megabytes.
+ */
 export function loadScript(url: URL): LoadedScript {
   const path = process.getBuiltinModule('node:url').fileURLToPath(url);
-  const source = Buffer.concat([WRAPPER_START, fs.readFileSync(path), WRAPPER_END]);
+  const source = fs.readFileSync(path);
   const folder = cacheFolder();
   if (folder === undefined) return { exports: run(compile(source, path), path), saveCache() {} };
 
@@ -118,6 +121,3 @@ function crc32(data: Buffer | string, start?: number): number {
 
 /** Keeps the data aligned, which saves V8 a copy. */
 const HEADER_BYTES = 8;
-/** Has no line break, so that line numbers in stack traces match the file. */
-const WRAPPER_START = Buffer.from('(function (exports, require, __filename) {');
-const WRAPPER_END = Buffer.from('\n})');

@@ -73,7 +73,7 @@ test('agents that start together leave one cache, which the next one accepts', a
 test('40 processes that write the cache together leave one valid file', async () => {
   const home = temporaryFolder();
   const [script, folder] = [join(home, 'script.cjs'), join(home, 'hearsay')];
-  writeFileSync(script, 'exports.result = 1;');
+  writeFileSync(script, '(exports) => (exports.result = 1);');
   const loader = pathToFileURL(join(root, 'dist/cli/code-cache.js')).href;
   const code = `import { loadScript } from '${loader}';
     const { exports, saveCache } = loadScript(new URL('${pathToFileURL(script).href}'));

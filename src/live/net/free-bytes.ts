@@ -1,4 +1,4 @@
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 
 /**
  * Frees the memory of a large array that nobody reads any more. The array is empty afterwards.
@@ -8,7 +8,10 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
  */
 export function freeBytes({ buffer, length }: Uint8Array): void {
   if (length < BYTES_MIN || length !== buffer.byteLength) return;
-  if (closedPort === undefined) (closedPort = new MessageChannel().port1).close();
+  if (closedPort === undefined) {
+    const { MessageChannel } = process.getBuiltinModule('node:worker_threads'); // Slow to load.
+    (closedPort = new MessageChannel().port1).close();
+  }
   try {
     // Node.js 20 lacks `ArrayBuffer.prototype.transfer`.
     closedPort.postMessage(undefined, [buffer as ArrayBuffer]);
