@@ -45,7 +45,7 @@ export async function selectionHint(
       ? 'start one with `hearsay agent`, or pass its --socket'
       : `other agents on this machine: ${others.join(', ')}; choose one with --name`,
   );
-  if (socket === undefined && !existsSync(path)) {
+  if (others.length === 0 && socket === undefined && !existsSync(path)) {
     hints.push(
       'a program that calls `joinCluster()` needs no agent: start it, and run `hearsay members` ' +
         'or `hearsay status` in its folder',
