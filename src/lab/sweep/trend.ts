@@ -39,6 +39,17 @@ export function directionOf(points: readonly TrendPoint[]): number {
   return isSupported ? sign : 0;
 }
 
+/** Where a series that clearly rises and then clearly falls has its peak, or the reverse. */
+export function turnOf(
+  points: readonly TrendPoint[],
+): { readonly x: number; readonly isPeak: boolean } | undefined {
+  const turns = points.slice(1, -1).flatMap((point, i) => {
+    const [before, after] = [points.slice(0, i + 2), points.slice(i + 1)].map(directionOf);
+    return before! * after! === -1 ? { ...point, isPeak: before === 1 } : [];
+  });
+  return turns.toSorted((a, b) => (a.isPeak ? b.mean - a.mean : a.mean - b.mean))[0];
+}
+
 /** Names a law only if it fits and the other doesn't. Needs three points that span the factor. */
 export function growthOf(points: readonly TrendPoint[], factor: number): Growth | undefined {
   if (points.length < 3 || points.at(-1)!.x < factor * points[0]!.x) return undefined;

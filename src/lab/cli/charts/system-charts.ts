@@ -4,7 +4,8 @@ import { medianOf, perMinute, systemSamples } from '../../sweep/system-results.t
 import type { Sample, SystemSamples } from '../../sweep/system-results.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { comparisonAnswer, comparisonNotes, mergedSample } from '../text/comparison-text.ts';
-import { seedCount, sentences, sizesOf, stoppedNodesOf } from '../text/comparison-text.ts';
+import { seedCount, sizesOf, stoppedNodesOf } from '../text/comparison-text.ts';
+import { sentences } from '../text/results.ts';
 import type { SimTexts } from '../text/english.ts';
 import { sampleText, SECONDS, type Unit } from '../text/sample-text.ts';
 import type { Chart } from './chart.ts';
@@ -24,7 +25,7 @@ export function comparisonCharts(results: SweepResults, texts: SimTexts): Chart[
     return rangeRows(rows, SECONDS_AXIS, charts.seconds, charts);
   };
   const deaths = systems.map(({ design, falseDeaths }) => ({ row: design, sample: falseDeaths }));
-  const footnote = sentences(texts, [
+  const footnote = sentences([
     head(middleOf(sizesOf(results)), seedCount(results)),
     ...comparisonNotes(results, texts),
   ]);
@@ -52,7 +53,7 @@ export function overviewChart(charts: readonly Chart[], texts: SimTexts): Chart 
   return {
     ...charts[0],
     title: overview,
-    caption: sentences(texts, [lines, deaths.caption]),
+    caption: sentences([lines, deaths.caption]),
     spec,
   };
 }

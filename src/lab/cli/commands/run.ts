@@ -35,7 +35,7 @@ import type { Language } from '../../../cli/text/language.ts';
 import { isolatedWork, knownDesigns, ownDesign } from '../own/loaded-design.ts';
 import { addOwnDesign } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
-import { wrapped } from '../text/results.ts';
+import { sentences, wrapped } from '../text/results.ts';
 import { pick } from '../../runner/experiment.ts';
 import { SEED_MAX } from '../../basics/parameter.ts';
 import { seedsOf } from '../../runner/plan.ts';
@@ -154,7 +154,7 @@ async function answer(
     }),
     report: () => ({
       title: scenario.title ?? texts.run.question,
-      summary: [runSummary(runs, texts), scenario.description].join(' '),
+      summary: sentences([runSummary(runs, texts), scenario.description ?? '']),
       charts: [
         ...roundCharts(curves, flags.measure, texts),
         ...(own.length > 0 && Object.keys(runs[0]!.spread).length === 0

@@ -25,7 +25,7 @@ Examples:
   extend: (command) => void command.alias('push-sum'),
   answer: {
     across: ['loss', 'rounds', 'round'],
-    text(meansOf, lang) {
+    text({ meansOf }, lang) {
       const means = meansOf('error');
       const last = Math.max(...means.map(({ settings }) => Number(settings['round'])));
       const errors: Errors = means

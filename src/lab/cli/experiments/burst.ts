@@ -8,6 +8,8 @@ import { bySetting, pick, type Results } from '../../runner/experiment.ts';
 import { quantile, sorted } from '../../basics/statistics.ts';
 import { barRows } from '../charts/row-charts.ts';
 import type { ViewOf } from '../runner/view.ts';
+import { listed } from '../text/finding-texts.ts';
+import { sentences } from '../text/results.ts';
 import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
@@ -24,9 +26,25 @@ const COLUMNS = [
 ] as const;
 type Column = (typeof COLUMNS)[number];
 
+/** With more changes, the headline names only the fastest and the slowest. */
+const CHANGES_MAX = 3;
+
+const DONE = {
+  start: { en: 'started', zh: '启动' },
+  tags: { en: 'changed a tag', zh: '修改标签' },
+  restart: { en: 'restarted', zh: '滚动重启' },
+  outage: { en: 'lost power', zh: '断电' },
+  merge: { en: 'returned from a partition', zh: '从分区中恢复' },
+  churn: { en: 'had been replaced', zh: '被替换' },
+};
+
 const TEXTS = {
   en: {
-    agreement: (isMedian: boolean) => `the ${isMedian ? 'median ' : ''}time until all lists agree`,
+    agreed: ({ change, count, nodes }: BurstSetting, times: readonly string[]) =>
+      `After ${count} of ${nodes} members ${DONE[change].en}, ` +
+      `all lists agreed in ${listed(times)}.`,
+    time: (seconds: string, design: string) => `${seconds} with ${design}`,
+    medians: 'These are medians.',
     median: 'Median',
     worst: 'Worst',
     legend:
@@ -48,7 +66,10 @@ const TEXTS = {
     axis: (title: string) => `${title}: median (worst)`,
   },
   zh: {
-    agreement: (isMedian: boolean) => `所有列表达成一致的用时${isMedian ? '（中位数）' : ''}`,
+    agreed: ({ change, count, nodes }: BurstSetting, times: readonly string[]) =>
+      `${nodes} 个成员中有 ${count} 个${DONE[change].zh}后，所有列表达成一致的用时：${times.join('，')}。`,
+    time: (seconds: string, design: string) => `${design} ${seconds}`,
+    medians: '以上为中位数。',
     median: '中位数',
     worst: '最差',
     legend:
@@ -109,24 +130,30 @@ Examples:
           lang,
         )),
   ],
-  summary(results, lang) {
-    const medians = groupsOf(results, lang)
-      .map(({ runs, settings }) => ({ ...statistic(runs, COLUMNS[0], 0.5), settings, runs }))
-      .toSorted((a, b) => a.value! - b.value!)
-      .map(({ runs, settings, text }) => ({
-        design: runs[0]!.design,
-        settings: Object.values(settings).join(', '),
-        value: SIM_TEXTS[lang].seconds(text!),
-      }));
-    const { range, value } = SIM_TEXTS[lang].finding;
-    const { agreement } = TEXTS[lang];
-    const subject = agreement(medians.length < results.runs.length);
-    // One design's easiest change must not be set against another's hardest.
-    const byDesign = [...groupBy(medians, ({ design }) => design).values()];
-    const ranges = byDesign.every(({ length }) => length > 1) ? byDesign : [medians];
-    return medians.length > 1
-      ? ranges.map((same) => range(subject, same[0]!, same.at(-1)!)).join(' ')
-      : value(subject, medians[0]!.value, false, medians[0]!.settings);
+  answer: {
+    across: ['design', 'change'],
+    text({ runs }, lang) {
+      const { agreed, time } = TEXTS[lang];
+      const { seconds, system } = SIM_TEXTS[lang];
+      const changes = Array.from(
+        groupBy(runs, ({ settings }) => settings.change).values(),
+        (same) => {
+          const medians = bySetting(same).map((repeated) => ({
+            design: system(repeated[0]!.settings.design),
+            ...statistic(
+              repeated.map(({ result }) => result),
+              COLUMNS[0],
+              0.5,
+            ),
+          }));
+          const times = medians.map(({ design, text }) => time(seconds(text!), design));
+          return { value: medians[0]!.value!, text: agreed(same[0]!.settings, times) };
+        },
+      ).toSorted((a, b) => a.value - b.value);
+      const ends = changes.length > CHANGES_MAX ? [changes[0]!, changes.at(-1)!] : changes;
+      const isMedian = bySetting(runs).length < runs.length;
+      return sentences([...ends.map(({ text }) => text), isMedian ? TEXTS[lang].medians : '']);
+    },
   },
   caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],
   chart(results, lang) {

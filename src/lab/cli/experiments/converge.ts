@@ -11,13 +11,15 @@ import {
 } from '../../experiments/converge.ts';
 import type { Goal } from '../../own/goal.ts';
 import { sizeOf } from '../../own/topology.ts';
-import { pick, type Run } from '../../runner/experiment.ts';
+import { bySetting, pick, type Run } from '../../runner/experiment.ts';
 import { isOwn } from '../../runner/common-settings.ts';
 import { checkFailed } from '../../basics/parameter.ts';
+import { mean } from '../../basics/statistics.ts';
 import { FAILURE_MS } from '../../studies/membership/converge.ts';
 import { ownPathOf, type OwnFlags } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
 import { whereText } from '../runner/endings.ts';
+import { listed } from '../text/finding-texts.ts';
 import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
@@ -36,6 +38,11 @@ const en = {
     done: 'done()',
     members: 'members()',
   } as Record<string, string>,
+  known: (nodes: number | undefined, times: readonly string[], isMean: boolean) =>
+    `${isMean ? 'On average, all' : 'All'} ${nodes ?? 'live'} nodes know each other ` +
+    `after ${listed(times)}.`,
+  time: (duration: string, rounds: number, name: string) =>
+    `${duration} (${counted(rounds, 'round')})${name && ` with ${name}`}`,
   seed: 'All nodes start with the same seed node. For random peers, pass --peers 2.',
   model: 'The model has no latency or timeouts, and counts a whole table as one message.',
   oneMode: 'CSV and JSON include only one mode, unless you pass --mode push,push-pull.',
@@ -82,6 +89,10 @@ const zh: typeof en = {
     engine: '引擎',
     peers: '初始邻居数',
   },
+  known: (nodes, times, isMean) =>
+    `${nodes === undefined ? '所有在线' : `全部 ${nodes} 个`}节点互相认识的${isMean ? '平均' : ''}用时：` +
+    `${times.join('，')}。`,
+  time: (duration, rounds, name) => `${name && `${name} `}${duration}（${rounds} 轮）`,
   seed: '开始时，大家只认识同一个种子节点。改用随机邻居：--peers 2。',
   model: '模型（model）不考虑延迟和超时，并把整张表算作一条消息。',
   oneMode: 'CSV 和 JSON 只包含其中一种模式，除非指定 --mode push,push-pull。',
@@ -103,6 +114,29 @@ const zh: typeof en = {
     instant: (where) => `done() 在第 0 轮、任何消息到达之前就已为 true（${where}）。`,
     remedy: '要了解离收敛还有多远，可导出 measure() 并使用 `hearsay sim run --rounds N`。',
     mixed: '只有你的文件按 done() 计算，其他协议仍以成员列表完整为准。',
+  },
+};
+
+const answer: NonNullable<ViewOf<typeof converge>['answer']> = {
+  across: ['design', 'mode'],
+  text({ runs }, lang) {
+    if (runs.some(({ result }) => !result.converged)) return undefined;
+    const { known, time } = { en, zh }[lang];
+    const { duration, system } = SIM_TEXTS[lang];
+    const groups = bySetting(runs);
+    const times = groups.map((same) => {
+      const { design, mode } = same[0]!.result;
+      const meanOf = (key: 'rounds' | 'timeMs'): number =>
+        mean(same.map(({ result }) => result[key]!));
+      const name = [system(design), mode].filter(Boolean).join(' ');
+      return time(
+        duration(meanOf('timeMs')),
+        Number(meanOf('rounds').toFixed(1)),
+        groups.length > 1 ? name : '',
+      );
+    });
+    const { failed, nodes } = runs[0]!.settings;
+    return known(failed ? undefined : nodes, times, groups.length < runs.length);
   },
 };
 
@@ -137,13 +171,17 @@ Examples:
   en,
   zh,
   columns: ['mode', 'nodes', 'fanout', 'engine'],
-  variant: ({ runs }) =>
-    runs.some(usesDone)
-      ? { en: { ...en, ...en.done }, zh: { ...zh, ...zh.done }, columns: ['nodes'] }
-      : undefined,
+  variant({ runs, varied }) {
+    if (runs.some(usesDone))
+      return { en: { ...en, ...en.done }, zh: { ...zh, ...zh.done }, columns: ['nodes'] };
+    // Other settings ask for a trend, which the standard headline states.
+    return varied.every((name) => answer.across.includes(name)) ? { answer } : undefined;
+  },
   compared({ runs }) {
-    // Rounds of different lengths cannot be compared.
-    const isByTime = new Set(runs.map(({ result }) => result.intervalMs)).size > 1;
+    // Rounds of different lengths cannot be compared, and operators of real systems want times.
+    const isByTime =
+      new Set(runs.map(({ result }) => result.intervalMs)).size > 1 ||
+      runs.every(({ result: { design } }) => design !== 'heartbeat' && !isOwn(design));
     // The totals of an unfinished run only reflect its time limit.
     const per = runs.every(({ result }) => result.converged) ? 'PerNode' : 'PerNodePerSecond';
     return [

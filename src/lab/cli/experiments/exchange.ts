@@ -1,6 +1,7 @@
 import { exchange } from '../../experiments/exchange.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { listed } from '../text/finding-texts.ts';
+import { sentences } from '../text/results.ts';
 
 const ANSWERS = {
   en: {
@@ -32,12 +33,13 @@ Examples:
   curve: { percents: (rounds) => rounds.map(({ known }) => 100 * known) },
   answer: {
     across: ['mode'],
-    text(meansOf, lang) {
+    text({ meansOf }, lang) {
       const texts = ANSWERS[lang];
+      const bytes = meansOf('bytes');
       const modes = meansOf('rounds').map(({ found, mean, runs, settings }, i) => ({
         mode: String(settings['mode']),
         rounds: mean,
-        kB: Number((meansOf('bytes')[i]!.mean / 1000).toPrecision(2)),
+        kB: Number((bytes[i]!.mean / 1000).toPrecision(2)),
         isFinished: found === runs,
       }));
       if (modes.length < 2) return undefined;
@@ -46,10 +48,10 @@ Examples:
         .toSorted((a, b) => a.rounds - b.rounds)
         .map(({ kB, mode, rounds }) => texts.mode(mode, rounds.toFixed(1), kB));
       const unfinished = modes.flatMap(({ isFinished, mode }) => (isFinished ? [] : mode));
-      return [
+      return sentences([
         ...(finished.length > 0 ? [texts.finished(finished)] : []),
         ...(unfinished.length > 0 ? [texts.unfinished(unfinished)] : []),
-      ].join(' ');
+      ]);
     },
   },
   en: {

@@ -5,10 +5,12 @@ import { listed } from '../text/finding-texts.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
 const ANSWERS = {
-  en: (sizes: readonly number[], changes: readonly string[]) =>
-    `From ${sizes.join(' to ')} nodes, a node's bytes per second go ${listed(changes)}.`,
-  zh: (sizes: readonly number[], changes: readonly string[]) =>
-    `节点数从 ${sizes.join(' 增加到 ')} 时，每个节点每秒发送的字节数：${changes.join('，')}。`,
+  en: (sizes: readonly number[], isBytes: boolean, changes: readonly string[]) =>
+    `From ${sizes.join(' to ')} nodes, a node's ${isBytes ? 'bytes' : 'messages'} per second ` +
+    `go ${listed(changes)}.`,
+  zh: (sizes: readonly number[], isBytes: boolean, changes: readonly string[]) =>
+    `节点数从 ${sizes.join(' 增加到 ')} 时，每个节点每秒发送的${isBytes ? '字节' : '消息'}数：` +
+    `${changes.join('，')}。`,
 };
 
 export const view: ViewOf<typeof load> = {
@@ -24,9 +26,10 @@ Examples:
   hearsay sim load --design hearsay --nodes 10,100,1000,10000 --runs 1`,
   answer: {
     across: ['design', 'nodes'],
-    text(meansOf, lang) {
+    isForAnyMeasure: true,
+    text({ meansOf, measure: { digits, key } }, lang) {
       const { finding, system } = SIM_TEXTS[lang];
-      const rows = meansOf('bytesPerNodePerSecond')
+      const rows = meansOf(key)
         .map(({ mean, settings: { design, nodes } }) => ({ design, nodes: Number(nodes), mean }))
         .toSorted((a, b) => a.nodes - b.nodes);
       const sizes = [rows[0]!.nodes, rows.at(-1)!.nodes];
@@ -34,9 +37,13 @@ Examples:
       const changes = Array.from(
         groupBy(rows, ({ design }) => String(design)),
         ([design, same]) =>
-          finding.change(same[0]!.mean.toFixed(0), same.at(-1)!.mean.toFixed(0), system(design)),
+          finding.change(
+            same[0]!.mean.toFixed(digits),
+            same.at(-1)!.mean.toFixed(digits),
+            system(design),
+          ),
       );
-      return ANSWERS[lang](sizes, changes);
+      return ANSWERS[lang](sizes, key === 'bytesPerNodePerSecond', changes);
     },
   },
   en: {

@@ -3,7 +3,12 @@ import type { ViewOf } from '../runner/view.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { mean } from '../../basics/statistics.ts';
 import { BAR_SHARE, ROW_HEIGHT } from '../charts/row-charts.ts';
+import { numberText } from '../text/results.ts';
 
+/** A measure on one side of the partition. Null if no operation has a value. */
+type Side = Readonly<Record<'map' | 'lock', string | null>>;
+
+const onlyWrites = ({ lock, map }: Side): boolean => map !== '0' && lock === '0';
 const { before, apart } = QUORUM_PHASES;
 
 const en = {
@@ -27,10 +32,19 @@ const en = {
     map: 'map write',
     lock: 'lock',
   },
-  answer: (writes: number, locks: number, majorityLocks: number): string =>
-    (writes > 0 && locks === 0 ? "The minority can write but can't lock: it" : 'The minority') +
-    ` completes ${writes} % of its map writes and ${locks} % of its lock requests. ` +
-    `The majority gets ${majorityLocks} % of its locks.`,
+  answer: (majority: Side, minority: Side): string =>
+    (onlyWrites(minority) ? "The minority can write but can't lock: it" : 'The minority') +
+    ` completes ${minority.map} % of its map writes and ${minority.lock} % of its lock requests. ` +
+    `The majority gets ${majority.lock} % of its locks.`,
+  cost: (label: string, ...sides: readonly Side[]): string => {
+    const [majority, minority] = sides.map(
+      ({ lock, map }) => `${map ?? 'unknown'} for a map write and ${lock ?? 'unknown'} for a lock`,
+    );
+    return (
+      `During the partition, "${label}" is ${majority} on the majority side, ` +
+      `and ${minority} on the minority side.`
+    );
+  },
   merged: (merged: number, all: number): string =>
     `A minute after the last write, ${merged} of ${all} writes are on all nodes.` +
     (merged < all ? ' The rest await repair over TCP, which is slow at this loss rate.' : ''),
@@ -56,9 +70,15 @@ const zh: typeof en = {
     map: '写入 map',
     lock: '加锁',
   },
-  answer: (writes, locks, majorityLocks) =>
-    (writes > 0 && locks === 0 ? '少数一侧能写入，但不能加锁：' : '少数一侧') +
-    `完成了 ${writes}% 的写入和 ${locks}% 的加锁。多数一侧完成了 ${majorityLocks}% 的加锁。`,
+  answer: (majority, minority) =>
+    (onlyWrites(minority) ? '少数一侧能写入，但不能加锁：' : '少数一侧') +
+    `完成了 ${minority.map}% 的写入和 ${minority.lock}% 的加锁。多数一侧完成了 ${majority.lock}% 的加锁。`,
+  cost: (label, ...sides) => {
+    const [majority, minority] = sides.map(
+      ({ lock, map }) => `写入 ${map ?? '未知'}，加锁 ${lock ?? '未知'}`,
+    );
+    return `分区期间的“${label}”：多数一侧${majority}；少数一侧${minority}。`;
+  },
   merged: (merged, all) =>
     `最后一次写入一分钟后，${all} 次写入中有 ${merged} 次到达所有节点。` +
     (merged < all ? '其余的在等待 TCP 修复，在此丢包率下修复很慢。' : ''),
@@ -83,15 +103,19 @@ Examples:
   zh,
   answer: {
     across: ['when', 'operation'],
-    text(meansOf, lang) {
-      const percent = (side: string, kind: string): number =>
-        Math.round(
-          meansOf('done').find(
-            ({ settings: { operation, when } }) => when === side && operation === kind,
-          )!.mean,
-        );
-      const [writes, locks] = [percent('minority', 'map'), percent('minority', 'lock')];
-      return { en, zh }[lang].answer(writes, locks, percent('majority', 'lock'));
+    isForAnyMeasure: true,
+    text({ meansOf, measure: { digits, key, label } }, lang) {
+      const texts = { en, zh }[lang];
+      const means = meansOf(key);
+      const [majority, minority] = ['majority', 'minority'].map((side) => {
+        const meanOf = (kind: string): number =>
+          means.find(({ settings: { operation, when } }) => when === side && operation === kind)!
+            .mean;
+        return { map: numberText(meanOf('map'), digits), lock: numberText(meanOf('lock'), digits) };
+      }) as [Side, Side];
+      return key === 'done'
+        ? texts.answer(majority, minority)
+        : texts.cost(label, majority, minority);
     },
   },
   notes({ runs }, lang) {

@@ -1,7 +1,7 @@
 import { redis } from '../../experiments/redis.ts';
 import type { ViewOf } from '../runner/view.ts';
-import type { SettingSummary } from '../../sweep/sweep-summary.ts';
 import { counted } from '../../../cli/text/quantities.ts';
+import { sentences } from '../text/results.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
 const ANSWERS = {
@@ -16,6 +16,22 @@ const ANSWERS = {
     time: (duration: string, count: number) =>
       `${count} 个主节点故障时，所有节点在 ${duration}后得知故障转移。`,
     stuck: '半数或更多主节点故障时，其余主节点不足多数，因此不会发生故障转移。',
+  },
+};
+
+/** Explains the failovers that can't happen, beside the times of the others. */
+const answer: NonNullable<ViewOf<typeof redis>['answer']> = {
+  across: ['failedMasters'],
+  text({ meansOf, runs }, lang) {
+    const { stuck, time } = ANSWERS[lang];
+    const hopeless = runs.filter(({ settings }) => lacksMajority(settings));
+    if (hopeless.some(({ result }) => result.promotedMs !== null)) return undefined;
+    const times = meansOf('replicaKnownMs')
+      .filter((one) => one.found === one.runs)
+      .map(({ mean, settings }) =>
+        time(SIM_TEXTS[lang].duration(mean), Number(settings['failedMasters'] ?? 1)),
+      );
+    return sentences([...times, hopeless.length > 0 ? stuck : '']) || undefined;
   },
 };
 
@@ -35,21 +51,8 @@ Examples:
     'replicaKnownMs',
     ...(given.failedMasters ? ['suspectedMs', 'failedMs'] : ['slotKnownMs']),
   ],
-  answer: {
-    across: ['failedMasters'],
-    text(meansOf, lang, { nodes }) {
-      const { stuck, time } = ANSWERS[lang];
-      const failedOf = ({ settings }: SettingSummary): number =>
-        Number(settings['failedMasters'] ?? 1);
-      const lacksMajority = (one: SettingSummary): boolean => 2 * failedOf(one) >= nodes >> 1;
-      const hopeless = meansOf('promotedMs').filter(lacksMajority);
-      if (hopeless.length === 0 || hopeless.some(({ found }) => found > 0)) return undefined;
-      const times = meansOf('replicaKnownMs')
-        .filter(({ found, runs }) => found === runs)
-        .map((one) => time(SIM_TEXTS[lang].duration(one.mean), failedOf(one)));
-      return [...times, stuck].join(' ');
-    },
-  },
+  variant: ({ runs }) =>
+    runs.some(({ settings }) => lacksMajority(settings)) ? { answer } : undefined,
   en: {
     question: 'Redis Cluster: how long does a failover take?',
     about:
@@ -79,3 +82,8 @@ Examples:
     },
   },
 };
+
+/** Half of the nodes are masters. */
+function lacksMajority(setting: { nodes: number; failedMasters?: number | undefined }): boolean {
+  return 2 * (setting.failedMasters ?? 1) >= setting.nodes >> 1;
+}

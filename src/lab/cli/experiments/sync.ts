@@ -18,7 +18,8 @@ const en = {
     string
   >,
   answer: (strategies: readonly string[], bytes: string, fullBytes: string | undefined) =>
-    `The cheapest is ${strategies.join(' or ')} at ${bytes} bytes` +
+    `The cheapest is ${strategies.join(' or ')} at ${bytes} bytes, ` +
+    'not counting the missing entries' +
     (fullBytes === undefined ? '.' : `; sending everything takes ${fullBytes}.`),
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
@@ -43,7 +44,7 @@ const zh: typeof en = {
     cpuMs: 'CPU 毫秒',
   },
   answer: (strategies, bytes, fullBytes) =>
-    `找出差异最省的是 ${strategies.join('、')}：${bytes} 字节` +
+    `找出差异最省的是 ${strategies.join('、')}：${bytes} 字节（不含缺失的条目本身）` +
     (fullBytes === undefined ? '。' : `；发送全部条目需要 ${fullBytes} 字节。`),
   from: (strategy, count) => `从 ${count} 起为 ${strategy}`,
   cheapest: (parts) =>
@@ -75,7 +76,7 @@ Examples:
   unwrap: 'without-runs',
   answer: {
     across: ['strategy'],
-    text(meansOf, lang) {
+    text({ meansOf }, lang) {
       const costs = new Map(
         meansOf('bytes').map(({ mean, settings }) => [`${settings['strategy']}`, Math.round(mean)]),
       );

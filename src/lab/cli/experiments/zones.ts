@@ -22,7 +22,7 @@ Examples:
   hearsay sim zones --nodes 20,50,200 --chart zones.svg`,
   answer: {
     across: ['zones'],
-    text(meansOf, lang) {
+    text({ meansOf }, lang) {
       const means = meansOf('bytesBetweenZonesPerSecond');
       const [off, on] = ['off', 'on'].map(
         (value) => means.find(({ settings }) => settings['zones'] === value)?.mean,

@@ -36,3 +36,38 @@ test('zones on and off are compared, and one alone gets the general headline', a
   expect(await headline('zones --nodes 10 --runs 1')).toMatch(/^Zones cut .* by \d+ %/);
   expect(await headline('zones --nodes 4 --zones on --runs 1')).toMatch(/^The traffic .* is \d+/);
 });
+
+test('a missing majority is explained, although a larger cluster keeps its own', async () => {
+  const text = await headline('redis --nodes 6,12 --failed-masters 2 --timeout 1s --runs 1');
+  expect(text).toMatch(/With 6 nodes, .* lack a majority.* With 12 nodes, .* if 2 masters fail/);
+});
+
+test('a measure that the user picks answers the same question', async () => {
+  expect(await headline('load --nodes 4,8 --runs 1 --measure messagesPerNodePerSecond')).toMatch(
+    /^From 4 to 8 nodes, a node's messages per second go from 2\.\d to 2\.\d \(hearsay\)/,
+  );
+  expect(await headline('quorum --nodes 3 --runs 1 --measure delayMs')).toMatch(
+    /^During the partition, "latency, ms" is \d+ for a map write .* majority side/,
+  );
+});
+
+test('one cluster size is answered with a time, and failed nodes are left out', async () => {
+  expect(await headline('converge --design hearsay --nodes 8 --runs 1')).toMatch(
+    /^All 8 nodes know each other after [\d.]+ m?s \(\d+ rounds?\)\.$/,
+  );
+  expect(await headline('converge --nodes 20 --failed 20% --runs 2')).toMatch(
+    /^On average, all live nodes .* push and .* push-pull\.$/,
+  );
+});
+
+test('a burst says what changed, and compares the designs', async () => {
+  expect(await headline('burst --nodes 9 --change outage --design hearsay,serf')).toMatch(
+    /^After 3 of 9 members lost power, all lists agreed in .* with hearsay and .* with Serf\.$/,
+  );
+});
+
+test('Chinese sentences have no space between them', async () => {
+  const { out } = await hearsay(...'sim zones --nodes 4,6 --runs 1 --lang zh'.split(' '));
+  expect(out).toMatch(/字节。节点/);
+  expect(out).not.toContain('。 ');
+});

@@ -1,7 +1,9 @@
 /** Answers an experiment's fixed question, separately for each setting that the user varied. */
 import { groupBy } from '../../../core/group-by.ts';
 import { pick } from '../../runner/experiment.ts';
-import { summarize } from '../../sweep/sweep-summary.ts';
+import { summarize, type SettingSummary } from '../../sweep/sweep-summary.ts';
+import type { ShownMeasure } from '../text/measures.ts';
+import { sentences } from '../text/results.ts';
 import { settingsWithUnits, unitsOf } from '../text/setting-units.ts';
 import { labelled, rawSamplesOf, type Shown } from './shown.ts';
 
@@ -9,7 +11,7 @@ import { labelled, rawSamplesOf, type Shown } from './shown.ts';
 const ANSWERS_MAX = 3;
 
 /** Undefined if the view has no answer for these results. */
-export function answersText(shown: Shown): string | undefined {
+export function answersText(shown: Shown, measure: ShownMeasure): string | undefined {
   const { lang, runs, texts, view } = shown;
   const { answer, experiment } = view;
   if (answer === undefined) return undefined;
@@ -18,12 +20,13 @@ export function answersText(shown: Shown): string | undefined {
   const groups = (all.length > ANSWERS_MAX ? [all[0]!, all.at(-1)!] : all).map((same) => {
     const samples = same.flatMap((run) => rawSamplesOf(experiment, run, answer.across));
     const { settings } = same[0]!;
-    const text = answer.text((measure) => summarize(samples, measure), lang, settings);
+    const meansOf = (key: string): SettingSummary[] => summarize(samples, key);
+    const text = answer.text({ runs: same, measure, meansOf }, lang);
     return { settings: labelled(shown, settings, others), text };
   });
   if (groups.some(({ text }) => text === undefined)) return undefined;
   const units = unitsOf(groups, texts);
-  return groups
-    .map(({ settings, text }) => texts.finding.at(settingsWithUnits(settings, units), text!))
-    .join(' ');
+  return sentences(
+    groups.map(({ settings, text }) => texts.finding.at(settingsWithUnits(settings, units), text!)),
+  );
 }

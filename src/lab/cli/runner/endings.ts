@@ -3,7 +3,7 @@ import type { Language } from '../../../cli/text/language.ts';
 import { chineseUnits, counted, durationText } from '../../../cli/text/quantities.ts';
 import { pick, type Ending, type Run } from '../../runner/experiment.ts';
 import { sorted } from '../../basics/statistics.ts';
-import { spanText } from '../text/results.ts';
+import { sentences, spanText } from '../text/results.ts';
 import { flagsText } from '../text/settings-table.ts';
 import type { Shown } from './shown.ts';
 
@@ -43,12 +43,10 @@ export function endingText(shown: Shown): string {
   if (endings.length === 0) return '';
   const texts = { en, zh }[lang];
   const period = periodText(endings, texts);
-  return [
+  return sentences([
     period && texts.observed(runs.length, period),
     unfinishedText(shown, true) || texts.finished(runs.length),
-  ]
-    .filter(Boolean)
-    .join(lang === 'zh' ? '' : ' ');
+  ]);
 }
 
 /** Empty if some run finished. */
@@ -71,7 +69,7 @@ export function unfinishedText(shown: Shown, hasDetails = false): string {
     name in view.experiment.parameters ? flag : [],
   );
   const count = texts.unfinished(late.length, runs.length, whereText(late, varied, lang));
-  return flags.length > 0 ? `${count} ${texts.remedy(flags)}` : count;
+  return flags.length > 0 ? sentences([count, texts.remedy(flags)]) : count;
 }
 
 /** Empty for results of a release that didn't record it. */

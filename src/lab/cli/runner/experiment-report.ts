@@ -8,7 +8,7 @@ import type { ResultReport } from '../reports/html-report.ts';
 import { findingText } from '../text/finding.ts';
 import { measureTable } from '../text/measure-table.ts';
 import type { ShownMeasure } from '../text/measures.ts';
-import { runLabel, wrapped } from '../text/results.ts';
+import { runLabel, sentences, wrapped } from '../text/results.ts';
 import { curvesText, settingsTable } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
@@ -44,8 +44,9 @@ export function experimentReport(
     (inTable.length === 0
       ? singleTable(shown, samples)
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));
+  const isAnswered = measure === undefined || view.answer?.isForAnyMeasure === true;
   const summary =
-    (measure === undefined ? (view.summary?.(results, lang) ?? answersText(shown)) : undefined) ??
+    (isAnswered ? answersText(shown, main) : undefined) ??
     findingsOf(shown, samples, main, measure === undefined ? view.tradeOff : []);
   const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
     (one) => one || [],
@@ -59,7 +60,7 @@ export function experimentReport(
   }));
   return {
     title: question,
-    summary: [summary, unfinishedText(shown), lastNote].filter(Boolean).join(' '),
+    summary: sentences([summary, unfinishedText(shown), lastNote]),
     get charts() {
       const settings = [fixed, runLabel(seeds, texts).trim()].filter(Boolean).join(', ');
       const about = { finding: summary, fixed: settings, caveats };
@@ -86,7 +87,7 @@ function findingsOf(
   const findingOf = (measure: ShownMeasure): string =>
     (samples.every(({ measures }) => measures[measure.key] === null) && noneFinishedText(shown)) ||
     findingText(summarize(samples, measure.key), measure, shown.texts);
-  return [main, ...measuresOf(shown, prices.slice(0, 1))].map(findingOf).join(' ');
+  return sentences([main, ...measuresOf(shown, prices.slice(0, 1))].map(findingOf));
 }
 
 /** The settings that all rows share, or that follow from others. */

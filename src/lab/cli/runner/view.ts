@@ -3,6 +3,7 @@ import type { Language } from '../../../cli/text/language.ts';
 import type { Experiment, Results } from '../../runner/experiment.ts';
 import type { SettingSummary } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
+import type { ShownMeasure } from '../text/measures.ts';
 
 /** An experiment as a command: its words, and where it departs from the standard output. */
 export interface View<S = object, R = unknown> extends Readonly<Record<Language, ViewTexts>> {
@@ -30,24 +31,29 @@ export interface View<S = object, R = unknown> extends Readonly<Record<Language,
   /** Notes that the chart must show too. */
   caveats?(results: Results<S, R>, lang: Language): readonly (string | false)[];
   /** Replaces the standard headline with an answer to the experiment's question. */
-  readonly answer?: Answer<S>;
-  /** These three replace the standard part, unless they return undefined. */
+  readonly answer?: Answer<S, R>;
+  /** These two replace the standard part, unless they return undefined. */
   table?(results: Results<S, R>, lang: Language): string | undefined;
-  summary?(results: Results<S, R>, lang: Language): string | undefined;
   chart?(results: Results<S, R>, lang: Language): Chart['spec'] | undefined;
   /** Adds to the command. `measure` is its standard action. */
   extend?(command: Command, measure: () => Promise<void>): void;
 }
 
-interface Answer<S> {
+interface Answer<S, R> {
   /** The settings that the question compares. Each value of the others gets its own answer. */
   readonly across: readonly string[];
+  /** True if it also applies to a measure that the user picks. */
+  readonly isForAnyMeasure?: boolean;
   /** Returns undefined if the runs don't have what the question compares. */
-  text(
-    meansOf: (measure: string) => SettingSummary[],
-    lang: Language,
-    others: S,
-  ): string | undefined;
+  text(evidence: Evidence<S, R>, lang: Language): string | undefined;
+}
+
+/** The runs that one answer covers. */
+interface Evidence<S, R> {
+  readonly runs: Results<S, R>['runs'];
+  /** The main measure, or the one that the user picked. */
+  readonly measure: ShownMeasure;
+  readonly meansOf: (measure: string) => SettingSummary[];
 }
 
 interface ViewTexts {

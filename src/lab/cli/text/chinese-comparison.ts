@@ -1,16 +1,17 @@
 import type { englishComparison } from './english-comparison.ts';
 
 export const chineseComparison: typeof englishComparison = {
-  space: '',
   to: ' 至 ',
   answer: {
-    alone: (design, seconds) => `${design} 发现断电需要 ${seconds} 秒。`,
-    leaders: (first, seconds, rest, later) =>
-      `${first.join('、')} 发现断电最快，需要 ${seconds} 秒${first.length > 1 ? '，彼此难分高下' : ''}；` +
+    failures: { 'power-off': '断电', crash: '崩溃' },
+    alone: (failure, design, seconds) => `${design} 发现${failure}需要 ${seconds} 秒。`,
+    leaders: (failure, first, seconds, rest, later) =>
+      `${first.join('、')} 发现${failure}最快，需要 ${seconds} 秒${first.length > 1 ? '，彼此难分高下' : ''}；` +
       `${rest.length === 1 ? `${rest[0]} ` : '其余协议'}需要 ${later} 秒。`,
-    unclear: (seconds, runs) => `各协议发现断电需要 ${seconds} 秒，${runs} 次运行还分不出高下。`,
+    unclear: (failure, seconds, runs) =>
+      `各协议发现${failure}需要 ${seconds} 秒，${runs} 次运行还分不出高下。`,
     ahead: (design) => `目前每次都是 ${design} 最快，可增大 --runs 加以确认。`,
-    none: (seconds) => `没有协议能在 ${seconds} 秒内可靠地发现断电。`,
+    none: (failure, seconds) => `没有协议能在 ${seconds} 秒内可靠地发现${failure}。`,
   },
   head: (nodes, runs) =>
     `模拟 ${nodes} 个节点，${runs === 1 ? '运行 1 次' : `取 ${runs} 次运行的中位数`}。时间单位：秒。`,

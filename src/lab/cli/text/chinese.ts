@@ -220,9 +220,10 @@ export const chinese: SimTexts = {
     answer: (what, median, slowest) =>
       `${what}，用时 ${median}${slowest ? `，最慢的一次运行用时 ${slowest}` : ''}。`,
     unanswered: (what, missing, all) => `${what}：${all} 次运行中有 ${missing} 次没有做到。`,
-    early: (first, formed) =>
-      `时间线在 ${first}就有事件，而节点${formed === undefined ? '始终没有互相认识' : `在 ${formed}后才互相认识`}。` +
-      '因此测得的结果不准确：请把它推迟，或检查是否有误报。',
+    early: (first, start) =>
+      `时间线在 ${first}就有事件，而节点${start}。因此测得的结果不准确：请把它推迟，或检查是否有误报。`,
+    formed: (time) => `在 ${time}后才互相认识`,
+    neverFormed: (count, all) => `在 ${all} 次运行中有 ${count} 次始终没有互相认识`,
     explanation:
       '“90% 节点得知”是指从变化发生到 90% 的在线节点得知它所用的时间；' +
       '每次运行取最慢的一次变化。',

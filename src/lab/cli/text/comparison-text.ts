@@ -6,7 +6,7 @@ import type { Row } from '../../../core/table.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { padEnd, widthOf, wrap } from '../../../cli/text/width.ts';
 import type { SimTexts } from './english.ts';
-import { alignedTable, wrapped } from './results.ts';
+import { alignedTable, sentences, wrapped } from './results.ts';
 import { roundedBytes, COUNT, medianText, rangeText, SECONDS, type Unit } from './sample-text.ts';
 
 type Column = keyof SimTexts['comparison']['meanings'];
@@ -35,60 +35,62 @@ export function comparisonText(results: SweepResults, texts: SimTexts): string {
     designsOf(systems).includes(texts.system(design)) ? note : '';
   const missing = results.head.runs - results.rows.length;
   return [
-    wrapped(comparisonAnswer(results, texts)),
+    wrapped(detectionText(results, texts)),
     wrapped(head(middleOf(sizes), runs)),
     alignedTable(medians),
     ...(runs > 1 ? [wrapped(ranges), alignedTable(spreads)] : []),
     legendText(medians, texts),
     wrapped(formed(starts)),
     wrapped(
-      sentences(texts, [
+      sentences([
         ...comparisonNotes(results, texts),
         ...(missing > 0 ? [texts.sweep.missing(missing, results.head.runs)] : []),
       ]),
     ),
-    wrapped(
-      sentences(texts, [models, ifShown('serf', realSerf), ifShown('redis-cluster', realRedis)]),
-    ),
+    wrapped(sentences([models, ifShown('serf', realSerf), ifShown('redis-cluster', realRedis)])),
   ]
     .filter((part) => part !== '')
     .join('\n');
 }
 
-/** Says who detects a power failure soonest, without ranking protocols within the noise. */
-export function comparisonAnswer(results: SweepResults, texts: SimTexts): string {
-  const { ahead, alone, leaders, none, unclear } = texts.comparison.answer;
-  const systems = systemSamples(results).filter(
-    ({ powerOffUnusedMs }) => powerOffUnusedMs.values.length > 0,
-  );
+/** The two failures, by their situation and their measure. */
+const FAILURES = { 'power-off': 'powerOffUnusedMs', crash: 'crashUnusedMs' } as const;
+
+/** Says who detects a failure soonest, without ranking protocols within the noise. */
+export function comparisonAnswer(
+  results: SweepResults,
+  texts: SimTexts,
+  situation: keyof typeof FAILURES = 'power-off',
+): string {
+  const { ahead, alone, failures, leaders, none, unclear } = texts.comparison.answer;
+  const [failure, key] = [failures[situation], FAILURES[situation]];
+  const systems = systemSamples(results).filter((system) => system[key].values.length > 0);
   if (systems.length === 0) return '';
-  if (systems.every(({ powerOffUnusedMs }) => medianOf(powerOffUnusedMs) === null))
-    return none(OBSERVED_MS['power-off'] / 1000);
+  if (systems.every((system) => medianOf(system[key]) === null))
+    return none(failure, OBSERVED_MS[situation] / 1000);
   const span = (some: readonly SystemSamples[]): string => {
     const rank = (sample: Sample): number => medianOf(sample) ?? Number.MAX_VALUE;
-    const samples = some
-      .map(({ powerOffUnusedMs }) => powerOffUnusedMs)
-      .toSorted((a, b) => rank(a) - rank(b));
+    const samples = some.map((system) => system[key]).toSorted((a, b) => rank(a) - rank(b));
     const ends = [samples[0]!, samples.at(-1)!].map((sample) => medianText(sample, SECONDS)!);
     return [...new Set(ends)].join(texts.comparison.to);
   };
-  if (systems.length === 1) return alone(systems[0]!.design, span(systems));
-  const first = fastest(systems, 'powerOffUnusedMs');
+  if (systems.length === 1) return alone(failure, systems[0]!.design, span(systems));
+  const first = fastest(systems, key);
   const others = systems.filter((system) => !first.includes(system));
-  if (others.length === 0) {
-    const best = systems.find((one) =>
-      systems.every((other) => other === one || isAhead(one, other)),
-    );
-    return sentences(texts, [
-      unclear(span(systems), seedCount(results)),
-      best && seedCount(results) > 1 ? ahead(best.design) : '',
-    ]);
-  }
-  return leaders(designsOf(first), span(first), designsOf(others), span(others));
+  if (others.length > 0)
+    return leaders(failure, designsOf(first), span(first), designsOf(others), span(others));
+  const best = systems.find((one) =>
+    systems.every((other) => other === one || one[key].values.at(-1)! < other[key].values[0]!),
+  );
+  return sentences([
+    unclear(failure, span(systems), seedCount(results)),
+    best && seedCount(results) > 1 ? ahead(best.design) : '',
+  ]);
 }
 
-function isAhead(one: SystemSamples, other: SystemSamples): boolean {
-  return one.powerOffUnusedMs.values.at(-1)! < other.powerOffUnusedMs.values[0]!;
+/** Protocols rank differently for the two failures, so either answer alone would mislead. */
+function detectionText(results: SweepResults, texts: SimTexts): string {
+  return sentences([comparisonAnswer(results, texts), comparisonAnswer(results, texts, 'crash')]);
 }
 
 /** The answer, with the protocols that miss a failure and the range of the traffic. */
@@ -97,8 +99,8 @@ export function comparisonSummary(results: SweepResults, texts: SimTexts): strin
   const systems = systemSamples(results);
   const traffic = systems.flatMap((system) => roundedBytes(system.bytes.at(-1)!) ?? []);
   const ends = new Set([Math.min(...traffic), Math.max(...traffic)]);
-  return sentences(texts, [
-    comparisonAnswer(results, texts),
+  return sentences([
+    detectionText(results, texts),
     ...systems
       .filter(({ powerOffUnusedMs }) => medianOf(powerOffUnusedMs) === null)
       .map(({ design }) => undetected(design)),
@@ -144,10 +146,6 @@ export function sizesOf({ head }: SweepResults): readonly number[] {
 
 export function seedCount({ rows }: SweepResults): number {
   return new Set(rows.map(({ seed }) => seed)).size;
-}
-
-export function sentences({ comparison }: SimTexts, all: readonly string[]): string {
-  return all.filter((sentence) => sentence !== '').join(comparison.space);
 }
 
 function designsOf(systems: readonly SystemSamples[]): string[] {

@@ -1,23 +1,25 @@
 import { listed } from './finding-texts.ts';
 
+type Names = readonly string[];
+
 /** Texts of `hearsay sim compare` without a file. */
 export const englishComparison = {
-  space: ' ',
   to: ' to ',
   answer: {
-    alone: (design: string, seconds: string) =>
-      `With ${design}, all nodes detect a power failure in ${seconds} s.`,
-    leaders: (first: readonly string[], seconds: string, rest: readonly string[], later: string) =>
+    failures: { 'power-off': 'a power failure', crash: 'a crash' },
+    alone: (failure: string, design: string, seconds: string) =>
+      `With ${design}, all nodes detect ${failure} in ${seconds} s.`,
+    leaders: (failure: string, first: Names, seconds: string, rest: Names, later: string) =>
       (first.length === 1
-        ? `${first[0]} detects a power failure soonest, in ${seconds} s; `
-        : `${listed(first)} detect a power failure soonest, in ${seconds} s, ` +
-          'with no clear winner; ') +
+        ? `${first[0]} detects ${failure} soonest, in ${seconds} s; `
+        : `${listed(first)} detect ${failure} soonest, in ${seconds} s, with no clear winner; `) +
       `${rest.length === 1 ? `${rest[0]} takes` : 'the others take'} ${later} s.`,
-    unclear: (seconds: string, runs: number) =>
-      `The protocols detect a power failure in ${seconds} s, with no clear winner after ` +
+    unclear: (failure: string, seconds: string, runs: number) =>
+      `The protocols detect ${failure} in ${seconds} s, with no clear winner after ` +
       `${runs === 1 ? 'one run' : `${runs} runs`}.`,
     ahead: (design: string) => `So far, ${design} was always fastest; raise --runs to confirm it.`,
-    none: (seconds: number) => `No protocol reliably detects a power failure within ${seconds} s.`,
+    none: (failure: string, seconds: number) =>
+      `No protocol reliably detects ${failure} within ${seconds} s.`,
   },
   head: (nodes: number, runs: number) =>
     `${runs === 1 ? 'One run' : `Medians of ${runs} runs`} with ${nodes} simulated nodes. ` +

@@ -219,10 +219,12 @@ export const english = {
       `${what} after ${median}${slowest ? `, or ${slowest} in the slowest run` : ''}.`,
     unanswered: (what: string, missing: number, all: number) =>
       `This did not happen in ${missing} of ${counted(all, 'run')}: "${what}".`,
-    early: (first: string, formed?: string) =>
-      `A fault or command occurs at ${first}, but the cluster ` +
-      (formed === undefined ? 'never formed. ' : `took ${formed} to form. `) +
+    early: (first: string, start: string) =>
+      `A fault or command occurs at ${first}, but the cluster ${start}. ` +
       'This skews the results. Schedule it later, or look for false positives.',
+    formed: (time: string) => `took ${time} to form`,
+    neverFormed: (count: number, all: number) =>
+      `never formed in ${count} of ${counted(all, 'run')}`,
     explanation:
       '"known to 90 %" is the time until 90 % of the live nodes knew about a change, for the ' +
       'slowest such change in each run.',

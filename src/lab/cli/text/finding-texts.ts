@@ -47,17 +47,16 @@ export const englishFinding = {
       : `These runs show no clear difference in ${subject} (${span}).`,
   /** Limits a sentence to some settings, if there are any. */
   at: (settings: string, text: string) =>
-    settings
-      ? `With ${numbersFirst(settings)}, ${text.charAt(0).toLowerCase()}${text.slice(1)}`
-      : text,
+    settings ? `With ${settings}, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text,
   direction: (subject: string, isRising: boolean, name: string, span: Texts, changes: Texts) =>
     `As ${settingSubject(name)} goes from ${span.join(' to ')}, ` +
     `${subject} ${isRising ? 'rises' : 'falls'} ${listed(changes)}.`,
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
-  enoughFanout: (fanout: number) => ` A fanout of ${fanout} already gives most of that drop.`,
-  unclear: (settings: Texts) =>
-    ` There is no clear trend with ${settings.map(numbersFirst).join(' or ')}.`,
+  turn: (isPeak: boolean, settings: string) =>
+    `It ${isPeak ? 'rises' : 'falls'} until ${settings}, and then ${isPeak ? 'falls' : 'rises'}.`,
+  enoughFanout: (fanout: number) => `A fanout of ${fanout} already gives most of that drop.`,
+  unclear: (settings: Texts) => `There is no clear trend with ${settings.join(' or ')}.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
     listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
@@ -111,6 +110,7 @@ export const chineseFinding: typeof englishFinding = {
   direction: (subject, isRising, name, span, changes) =>
     `${name}从 ${span.join(' 增加到 ')} 时，${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`,
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
+  turn: (isPeak, settings) => `它先${isPeak ? '升后降' : '降后升'}，转折点为${settings}。`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
   unclear: (settings) => `${settings.join('、')} 时则没有明显趋势。`,
   growth: (factor, effects, dependsOn) =>
@@ -128,11 +128,6 @@ function settingSubject(name: string): string {
   if (name.length === 1) return name;
   if (!/^[a-z]+$/.test(name)) return `"${name}"`;
   return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
-}
-
-/** Turns `nodes 20, loss 5 %, fanout 3` into `20 nodes, 5 % loss, fanout 3`. */
-function numbersFirst(settings: string): string {
-  return settings.replaceAll(/(?<=^|, )([a-z ]+s) ([\d.]+(?: %)?)(?=,|$)/g, '$2 $1');
 }
 
 function sentence(text: string): string {

@@ -229,3 +229,10 @@ test('a clear difference is preferred to a larger one that could be noise', () =
   ];
   expect(finding('rounds', rows)).toMatch(/^With size large, /);
 });
+
+test('a peak or a low is named only if both of its slopes are clear', () => {
+  const middle = (mean: number) => bySize((nodes) => ({ 10: 4, 1000: 6 })[nodes] ?? mean);
+  expect(finding('rounds', middle(9))).toMatch(/It rises until 100 nodes, and then falls\.$/);
+  expect(finding('rounds', middle(1))).toMatch(/It falls until 100 nodes, and then rises\.$/);
+  expect(finding('rounds', middle(6.1))).not.toContain('and then');
+});

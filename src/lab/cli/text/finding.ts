@@ -2,7 +2,7 @@
 import { groupBy } from '../../../core/group-by.ts';
 import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
-import { differsClearly, directionOf, growthOf, xAtShare } from '../../sweep/trend.ts';
+import { differsClearly, directionOf, growthOf, turnOf, xAtShare } from '../../sweep/trend.ts';
 import type { TrendPoint } from '../../sweep/trend.ts';
 import {
   settingsWithUnits,
@@ -12,7 +12,7 @@ import {
 } from './setting-units.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
-import { numberText, spanText } from './results.ts';
+import { numberText, sentences, spanText } from './results.ts';
 
 interface Data {
   readonly summaries: readonly SettingSummary[];
@@ -48,9 +48,9 @@ export function sweepSummary(
   const data = { summaries, measure, texts, units: unitsOf(summaries, texts) };
   const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
   const found = summaries.reduce((sum, one) => sum + one.found, 0);
-  if (found === runs) return trendText(data) ?? rangeText(data);
+  if (found === runs) return trendText(data) ?? noiseText(data) ?? rangeText(data);
   if (found === 0) return '';
-  return `${rangeText(data)} ${texts.sweep.uncounted(measure.label, runs - found, runs)}`.trim();
+  return sentences([rangeText(data), texts.sweep.uncounted(measure.label, runs - found, runs)]);
 }
 
 /** The same, but with something to say about a single setting, or if no run has a value. */
@@ -67,7 +67,7 @@ export function findingText(
   const { mean, runs, settings } = found[0]!;
   const where = summaries.length > 1 ? settingsWithUnits(settings, data.units) : '';
   const value = texts.finding.value(subjectOf(data), valueText(data, mean), runs > 1, where);
-  return `${value} ${compared}`.trim();
+  return sentences([value, compared]);
 }
 
 function trendText(data: Data): string | undefined {
@@ -78,6 +78,11 @@ function trendText(data: Data): string | undefined {
     name,
     points: same.map((one) => ({ ...one, x: Number(one.settings[x]) })).sort((a, b) => a.x - b.x),
   }));
+  const turn = series.length === 1 ? turnOf(series[0]!.points) : undefined;
+  if (turn !== undefined) {
+    const where = settingsWithUnits({ [x]: turn.x }, data.units);
+    return sentences([rangeText(data), texts.finding.turn(turn.isPeak, where)]);
+  }
   const isSize = x === (texts.parameters['nodes'] ?? 'nodes');
   return (isSize ? growthText(data, series, x) : undefined) ?? directionText(data, series, x);
 }
@@ -126,32 +131,32 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   const { title } = data.units(x);
   const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_DROP)));
   const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
-  return (
-    finding.direction(subjectOf(data), direction === 1, title, span, moving.map(changeOf)) +
-    (isFanout && 2 * enough <= ends[1]! ? finding.enoughFanout(enough) : '') +
-    (level.length > 0 ? finding.unclear(level) : '')
-  );
+  return sentences([
+    finding.direction(subjectOf(data), direction === 1, title, span, moving.map(changeOf)),
+    isFanout && 2 * enough <= ends[1]! ? finding.enoughFanout(enough) : '',
+    level.length > 0 ? finding.unclear(level) : '',
+  ]);
 }
 
-/** Names the setting that matters most, with all others fixed, unless it could all be noise. */
+/** Undefined unless repeated runs leave it open whether the settings differ at all. */
+function noiseText(data: Data): string | undefined {
+  const { summaries: all, texts } = data;
+  if (all.some((a) => a.runs < 2 || all.some((b) => differsClearly(a, b)))) return undefined;
+  const means = all.map(({ mean }) => mean);
+  if (new Set(means.map((mean) => valueText(data, mean))).size === 1) return undefined;
+  const needsRuns =
+    Math.max(...means) > WIDE_RATIO * Math.min(...means) && all[0]!.runs < ENOUGH_RUNS;
+  const span = spanText(means, (mean) => valueText(data, mean));
+  return texts.finding.noDifference(subjectOf(data), span, needsRuns);
+}
+
+/** Names the setting that matters most, with all others fixed. */
 function rangeText(data: Data): string {
   const { summaries, texts, units } = data;
   const found = summaries.filter((one) => one.found > 0).toSorted((a, b) => a.mean - b.mean);
   if (found.length < 2) return '';
-  const span = spanText([found[0]!.mean, found.at(-1)!.mean], (mean) => valueText(data, mean));
-  const isNoise =
-    summaries.every((one) => one.found === one.runs && one.runs > 1) &&
-    !found.some((a) => found.some((b) => differsClearly(a, b)));
   const [least, most] = [found[0]!, found.at(-1)!].map(({ mean }) => valueText(data, mean));
   if (least === most) return texts.finding.value(subjectOf(data), least!, found[0]!.runs > 1, '');
-  if (isNoise) {
-    const isWide = found.at(-1)!.mean > WIDE_RATIO * found[0]!.mean;
-    return texts.finding.noDifference(
-      subjectOf(data),
-      span,
-      isWide && found[0]!.runs < ENOUGH_RUNS,
-    );
-  }
   const comparisons = dimensionsOf(summaries).flatMap(({ name }) =>
     Array.from(alongDimension(data, found, name), ([fixed, same]) => ({ fixed, same, of: [name] })),
   );

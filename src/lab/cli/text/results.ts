@@ -54,6 +54,12 @@ export function runLabel(
   return `\n${texts.seeds(seeds[0]!, seeds.at(-1)!)}${hash ? texts.trace(hash) : ''}\n`;
 }
 
+/** Joins the sentences that aren't empty. Chinese has no space after its full stop. */
+export function sentences(all: readonly string[]): string {
+  const some = all.filter((sentence) => sentence !== '');
+  return some.map((one, i) => (i === 0 || some[i - 1]!.endsWith('。') ? one : ` ${one}`)).join('');
+}
+
 /** A paragraph that fits into 80 columns. */
 export function wrapped(text: string): string {
   return text === '' ? '' : `${wrap(text, COLUMNS).join('\n')}\n`;

@@ -7,7 +7,7 @@ import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { sparkline } from './sparkline.ts';
 import type { SimTexts } from './english.ts';
-import { alignedTable } from './results.ts';
+import { alignedTable, sentences } from './results.ts';
 
 const COLUMNS = 40;
 
@@ -51,10 +51,10 @@ export function runSummary(
   const times = sorted(runs.flatMap(({ measures }) => measures[key] ?? []));
   const missing = runs.length - times.length;
   const slowest = times.at(-1)! > times[0]! ? texts.duration(times.at(-1)!) : undefined;
-  return [
+  return sentences([
     ...(times.length === 0 ? [] : [answer(what, texts.duration(median(times)), slowest)]),
     ...(missing === 0 ? [] : [unanswered(what, missing, runs.length)]),
-  ].join(' ');
+  ]);
 }
 
 /** Warns if something happened before the nodes knew each other: its times are too short. */
@@ -67,11 +67,14 @@ export function earlyFaultText(
     .filter((fault) => NEEDS_CLUSTER.has(fault.type === 'command' ? fault.command : fault.type))
     .map(({ atMs }) => atMs);
   const firstMs = times.reduce((a, b) => Math.min(a, b), Infinity);
-  const formedMs = runs
-    .map(({ measures: { startKnown100Ms = 0 } }) => startKnown100Ms ?? Infinity)
-    .reduce((a, b) => Math.max(a, b), 0);
+  const formed = runs.map(({ measures: { startKnown100Ms = 0 } }) => startKnown100Ms ?? Infinity);
+  const formedMs = formed.reduce((a, b) => Math.max(a, b), 0);
   if (firstMs >= formedMs) return '';
-  return run.early(duration(firstMs), formedMs === Infinity ? undefined : duration(formedMs));
+  const never = formed.filter((ms) => ms === Infinity).length;
+  return run.early(
+    duration(firstMs),
+    never > 0 ? run.neverFormed(never, runs.length) : run.formed(duration(formedMs)),
+  );
 }
 
 /** Faults and commands with an effect that is measured at the other nodes. */

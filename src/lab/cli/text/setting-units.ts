@@ -2,7 +2,6 @@
 import type { Row } from '../../../core/table.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
-import { settingsText } from './settings-table.ts';
 
 export interface Unit {
   /** The name of the setting, without a unit. */
@@ -43,11 +42,19 @@ export function valueText(value: unknown, unit: Unit): string {
   return typeof value === 'number' ? `${inUnit(value, unit)}${unit.suffix}` : String(value);
 }
 
-/** `loss 10 %, interval 1 s` */
+/** `20 nodes, 10 % loss, fanout 3, interval 1 s` */
 export function settingsWithUnits(settings: Row, units: Units): string {
-  const entries = Object.entries(settings).map(([name, value]) => [
-    units(name).title,
-    valueText(value, units(name)),
-  ]);
-  return settingsText(Object.fromEntries(entries) as Row);
+  return Object.entries(settings)
+    .filter(([, value]) => value !== '-')
+    .map(([name, value]) => settingText(value, units(name)))
+    .join(', ');
+}
+
+/** In English, a count or a share comes before its name. */
+function settingText(value: unknown, unit: Unit): string {
+  const { suffix, title } = unit;
+  const text = valueText(value, unit);
+  const isAmount = typeof value === 'number' && /^[a-z ]+s$/.test(title) && !suffix.endsWith('s');
+  if (!isAmount) return `${title} ${text}`;
+  return `${text} ${text === '1' ? title.replace(/(?<=sh)es$|s$/, '') : title}`;
 }

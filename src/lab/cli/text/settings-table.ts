@@ -8,7 +8,7 @@ import { dimensionsOf, summarize, xAxisOf } from '../../sweep/sweep-summary.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
-import { alignedTable, narrowTable, numberText, wrapped } from './results.ts';
+import { alignedTable, narrowTable, numberText, sentences, wrapped } from './results.ts';
 import { sparkline } from './sparkline.ts';
 
 /** A longer table shows only the main measure, with a column for each value of one setting. */
@@ -51,11 +51,11 @@ export function settingsTable(
     .filter((name) => name !== x)
     .sort((a, b) => varies(a) - varies(b))
     .slice(0, names.length - 1);
-  const notes = [
+  const notes = sentences([
     ...(pivot && measures.length > 1 ? [texts.sweep.cells(measures[0]!.label)] : []),
     ...(main.some(({ found }) => found > 1) ? [texts.sweep.spread] : []),
     ...(main.every(({ runs }) => runs === 1) ? [texts.sweep.oneRun] : []),
-  ].join(' ');
+  ]);
   return sections([...rows.values()], headings) + (hasNotes && notes ? `\n${wrapped(notes)}` : '');
 }
 

@@ -44,6 +44,11 @@ test('a fault before the nodes know each other has a warning', () => {
   };
   expect(textOf(10, 400)).toMatch(/occurs at 10 ms, .* took 400 ms to form\./);
   expect(textOf(10, null)).toMatch(/the cluster never formed/);
+  const some = [400, null].map((startKnown100Ms) => ({
+    ...crashRun(0),
+    measures: { startKnown100Ms },
+  }));
+  expect(earlyFaultText(crashAt(10), some, SIM_TEXTS.en)).toMatch(/never formed in 1 of 2 runs/);
   expect(textOf('10s', 400)).toBe('');
 });
 
@@ -52,7 +57,7 @@ test('a sweep names the settings with the least and the most', () => {
   const summaries = [30, 10, 20].map((mean) => {
     return { settings: { nodes: mean }, found: 1, runs: 1, mean, deviation: NaN, confidence: NaN };
   });
-  const summary = 'The traffic per node in bytes/s ranges from 10 (nodes 10) to 30 (nodes 30).';
+  const summary = 'The traffic per node in bytes/s ranges from 10 (10 nodes) to 30 (30 nodes).';
   expect(sweepSummary(summaries, measure, SIM_TEXTS.en)).toBe(summary);
   expect(sweepSummary(summaries.slice(0, 1), measure, SIM_TEXTS.en)).toBe('');
 });

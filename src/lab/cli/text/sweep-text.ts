@@ -5,7 +5,7 @@ import type { SimTexts } from './english.ts';
 import { findingText } from './finding.ts';
 import { shownMeasure, type ShownMeasure } from './measures.ts';
 import { majorityReason } from './reasons.ts';
-import { runLabel, wrapped } from './results.ts';
+import { runLabel, sentences, wrapped } from './results.ts';
 import { curvesText, settingsTable, settingsText } from './settings-table.ts';
 import { printable } from '../../../core/printable.ts';
 
@@ -43,7 +43,7 @@ export function sweepText(
     curvesText(rows, measure, texts),
     runLabel(rows, texts),
     checked.length > 0 ? wrapped(texts.run.checked(checked)) : '',
-    wrapped(notes.join(' ')),
+    wrapped(sentences(notes)),
     reasonsText(rows, measure, texts),
   ].join('');
 }
