@@ -44,8 +44,9 @@ export function turnOf(
   points: readonly TrendPoint[],
 ): { readonly x: number; readonly isPeak: boolean } | undefined {
   const turns = points.slice(1, -1).flatMap((point, i) => {
-    const [before, after] = [points.slice(0, i + 2), points.slice(i + 1)].map(directionOf);
-    return before! * after! === -1 ? { ...point, isPeak: before === 1 } : [];
+    const before = directionOf(points.slice(0, i + 2));
+    const after = directionOf(points.slice(i + 1));
+    return before * after === -1 ? { ...point, isPeak: before === 1 } : [];
   });
   return turns.toSorted((a, b) => (a.isPeak ? b.mean - a.mean : a.mean - b.mean))[0];
 }

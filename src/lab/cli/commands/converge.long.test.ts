@@ -53,7 +53,7 @@ test('converge takes lists, peers and times, and counts runs that do not converg
 test('the sentence of converge agrees with its table if a run does not converge', async () => {
   const { out } = await hearsay(...'sim converge --nodes 5,10 --peers 1 --mode pull'.split(' '));
   const [, rounds] = / 10 +3 +packets +([\d.]+) .*\(4 of 5\)/.exec(out)!;
-  expect(out.replaceAll('\n', ' ')).toContain(`to ${rounds} (nodes 10)`);
+  expect(out.replaceAll('\n', ' ')).toContain(`to ${rounds} (10 nodes)`);
   expect(out).toContain('1 of 10 runs did not finish');
 });
 

@@ -9,7 +9,6 @@ import { quantile, sorted } from '../../basics/statistics.ts';
 import { barRows } from '../charts/row-charts.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { listed } from '../text/finding-texts.ts';
-import { sentences } from '../text/results.ts';
 import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
@@ -41,10 +40,10 @@ const DONE = {
 const TEXTS = {
   en: {
     agreed: ({ change, count, nodes }: BurstSetting, times: readonly string[]) =>
-      `After ${count} of ${nodes} members ${DONE[change].en}, ` +
-      `all lists agreed in ${listed(times)}.`,
+      `${count} of ${nodes} members ${DONE[change].en}, all lists agreed in ${listed(times)}`,
     time: (seconds: string, design: string) => `${seconds} with ${design}`,
-    medians: 'These are medians.',
+    answer: (changes: readonly string[], isMedian: boolean) =>
+      `After ${changes.join('; after ')}${isMedian ? ' (medians)' : ''}.`,
     median: 'Median',
     worst: 'Worst',
     legend:
@@ -67,9 +66,10 @@ const TEXTS = {
   },
   zh: {
     agreed: ({ change, count, nodes }: BurstSetting, times: readonly string[]) =>
-      `${nodes} 个成员中有 ${count} 个${DONE[change].zh}后，所有列表达成一致的用时：${times.join('，')}。`,
+      `${nodes} 个成员中有 ${count} 个${DONE[change].zh}后，所有列表达成一致的用时：${times.join('，')}`,
     time: (seconds: string, design: string) => `${design} ${seconds}`,
-    medians: '以上为中位数。',
+    answer: (changes: readonly string[], isMedian: boolean) =>
+      `${changes.join('；')}${isMedian ? '（中位数）' : ''}。`,
     median: '中位数',
     worst: '最差',
     legend:
@@ -133,7 +133,7 @@ Examples:
   answer: {
     across: ['design', 'change'],
     text({ runs }, lang) {
-      const { agreed, time } = TEXTS[lang];
+      const { agreed, answer, time } = TEXTS[lang];
       const { seconds, system } = SIM_TEXTS[lang];
       const changes = Array.from(
         groupBy(runs, ({ settings }) => settings.change).values(),
@@ -152,7 +152,10 @@ Examples:
       ).toSorted((a, b) => a.value - b.value);
       const ends = changes.length > CHANGES_MAX ? [changes[0]!, changes.at(-1)!] : changes;
       const isMedian = bySetting(runs).length < runs.length;
-      return sentences([...ends.map(({ text }) => text), isMedian ? TEXTS[lang].medians : '']);
+      return answer(
+        ends.map(({ text }) => text),
+        isMedian,
+      );
     },
   },
   caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],

@@ -20,7 +20,7 @@ const en = {
   answer: (strategies: readonly string[], bytes: string, fullBytes: string | undefined) =>
     `The cheapest is ${strategies.join(' or ')} at ${bytes} bytes, ` +
     'not counting the missing entries' +
-    (fullBytes === undefined ? '.' : `; sending everything takes ${fullBytes}.`),
+    (fullBytes === undefined ? '.' : `; sending everything takes ${fullBytes} bytes.`),
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
     `Fewest bytes: ${parts.join(', ')}. These thresholds are rough, as few values were tried.`,

@@ -71,3 +71,8 @@ test('Chinese sentences have no space between them', async () => {
   expect(out).toMatch(/字节。节点/);
   expect(out).not.toContain('。 ');
 });
+
+test('a range compares what the user varied, not the two default modes', async () => {
+  const text = await headline('converge --nodes 10,20,40 --fanout 1..3 --runs 3');
+  expect(text).toMatch(/^With mode push.* ranges from .*\((fanout \d|\d+ nodes)\)\.$/);
+});

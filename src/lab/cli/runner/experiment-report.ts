@@ -84,9 +84,11 @@ function findingsOf(
   const prices = tradeOff.filter(
     (key) => key !== main.key && samples.some(({ measures }) => measures[key]),
   );
+  const lists = Object.entries<readonly unknown[]>({ ...shown.given });
+  const asked = lists.flatMap(([name, values]) => (values.length > 1 ? label(shown, name) : []));
   const findingOf = (measure: ShownMeasure): string =>
     (samples.every(({ measures }) => measures[measure.key] === null) && noneFinishedText(shown)) ||
-    findingText(summarize(samples, measure.key), measure, shown.texts);
+    findingText(summarize(samples, measure.key), measure, shown.texts, asked);
   return sentences([main, ...measuresOf(shown, prices.slice(0, 1))].map(findingOf));
 }
 

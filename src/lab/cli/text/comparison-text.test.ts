@@ -39,6 +39,7 @@ test.for<readonly [Times, RegExp]>([
   ],
   [{ hearsay: [6.1, 7.4], akka: [22, 24] }, /after 2 runs\. So far, hearsay was always fastest/],
   [{ hearsay: [7], akka: [29] }, /no clear winner after one run\.$/],
+  [{ serf: [8], hearsay: [0.3] }, /from 0\.3 s \(hearsay\) to 8\.0 s \(serf\)/],
   [{ hearsay: [1, 1, 1, null], akka: [70, 70, 70, 70] }, /no clear winner/],
   [
     { serf: [8, 7, 9], hearsay: [7.5, 7, 9], akka: [28, 29, 30], dynamo: [41, 50, 67] },

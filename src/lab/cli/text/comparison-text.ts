@@ -62,19 +62,23 @@ export function comparisonAnswer(
   texts: SimTexts,
   situation: keyof typeof FAILURES = 'power-off',
 ): string {
-  const { ahead, alone, failures, leaders, none, unclear } = texts.comparison.answer;
+  const { ahead, alone, failures, leaders, none, once, unclear } = texts.comparison.answer;
   const [failure, key] = [failures[situation], FAILURES[situation]];
   const systems = systemSamples(results).filter((system) => system[key].values.length > 0);
   if (systems.length === 0) return '';
   if (systems.every((system) => medianOf(system[key]) === null))
     return none(failure, OBSERVED_MS[situation] / 1000);
-  const span = (some: readonly SystemSamples[]): string => {
-    const rank = (sample: Sample): number => medianOf(sample) ?? Number.MAX_VALUE;
-    const samples = some.map((system) => system[key]).toSorted((a, b) => rank(a) - rank(b));
-    const ends = [samples[0]!, samples.at(-1)!].map((sample) => medianText(sample, SECONDS)!);
-    return [...new Set(ends)].join(texts.comparison.to);
+  const rank = (system: SystemSamples): number => medianOf(system[key]) ?? Number.MAX_VALUE;
+  const endsOf = (
+    some: readonly SystemSamples[],
+  ): (readonly [design: string, seconds: string])[] => {
+    const ranked = some.toSorted((a, b) => rank(a) - rank(b));
+    return [ranked[0]!, ranked.at(-1)!].map((one) => [one.design, medianText(one[key], SECONDS)!]);
   };
+  const span = (some: readonly SystemSamples[]): string =>
+    [...new Set(endsOf(some).map(([, seconds]) => seconds))].join(texts.comparison.to);
   if (systems.length === 1) return alone(failure, systems[0]!.design, span(systems));
+  if (seedCount(results) === 1) return once(failure, endsOf(systems));
   const first = fastest(systems, key);
   const others = systems.filter((system) => !first.includes(system));
   if (others.length > 0)
@@ -84,7 +88,7 @@ export function comparisonAnswer(
   );
   return sentences([
     unclear(failure, span(systems), seedCount(results)),
-    best && seedCount(results) > 1 ? ahead(best.design) : '',
+    best ? ahead(best.design) : '',
   ]);
 }
 

@@ -15,8 +15,11 @@ export const englishComparison = {
         : `${listed(first)} detect ${failure} soonest, in ${seconds} s, with no clear winner; `) +
       `${rest.length === 1 ? `${rest[0]} takes` : 'the others take'} ${later} s.`,
     unclear: (failure: string, seconds: string, runs: number) =>
-      `The protocols detect ${failure} in ${seconds} s, with no clear winner after ` +
-      `${runs === 1 ? 'one run' : `${runs} runs`}.`,
+      `The protocols detect ${failure} in ${seconds} s, with no clear winner after ${runs} runs.`,
+    once: (failure: string, ends: readonly (readonly [design: string, seconds: string])[]) =>
+      `Detecting ${failure} took from ` +
+      ends.map(([design, seconds]) => `${seconds} s (${design})`).join(' to ') +
+      ', but there is no clear winner after one run.',
     ahead: (design: string) => `So far, ${design} was always fastest; raise --runs to confirm it.`,
     none: (failure: string, seconds: number) =>
       `No protocol reliably detects ${failure} within ${seconds} s.`,

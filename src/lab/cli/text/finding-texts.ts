@@ -106,9 +106,10 @@ export const chineseFinding: typeof englishFinding = {
     needsRuns
       ? `运行次数太少，看不出${subject}是否有差别（${span}）。请增大 --runs。`
       : `在这些运行中，${subject}没有明显差别（${span}）。`,
-  at: (settings, text) => (settings ? `${settings} 时，${text}` : text),
+  at: (settings, text) => (settings ? joinedSeconds(`${settings} 时，${text}`) : text),
   direction: (subject, isRising, name, span, changes) =>
-    `${name}从 ${span.join(' 增加到 ')} 时，${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`,
+    joinedSeconds(`${name}从 ${span.join(' 增加到 ')} 时，`) +
+    joinedSeconds(`${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`),
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
   turn: (isPeak, settings) => `它先${isPeak ? '升后降' : '降后升'}，转折点为${settings}。`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
@@ -128,6 +129,11 @@ function settingSubject(name: string): string {
   if (name.length === 1) return name;
   if (!/^[a-z]+$/.test(name)) return `"${name}"`;
   return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
+}
+
+/** A number needs a space before the next Chinese word, but its unit 秒 doesn't. */
+function joinedSeconds(text: string): string {
+  return text.replaceAll(/秒 (?=[增时到])/g, '秒');
 }
 
 function sentence(text: string): string {

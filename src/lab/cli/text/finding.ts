@@ -19,6 +19,8 @@ interface Data {
   readonly measure: ShownMeasure;
   readonly texts: SimTexts;
   readonly units: Units;
+  /** The settings that the user chose to compare, unlike those that vary by default. */
+  readonly asked: readonly string[];
 }
 
 /** The settings that differ only along the x axis of the chart. */
@@ -44,8 +46,9 @@ export function sweepSummary(
   summaries: readonly SettingSummary[],
   measure: ShownMeasure,
   texts: SimTexts,
+  asked: readonly string[] = [],
 ): string {
-  const data = { summaries, measure, texts, units: unitsOf(summaries, texts) };
+  const data = { summaries, measure, texts, asked, units: unitsOf(summaries, texts) };
   const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
   const found = summaries.reduce((sum, one) => sum + one.found, 0);
   if (found === runs) return trendText(data) ?? noiseText(data) ?? rangeText(data);
@@ -58,11 +61,12 @@ export function findingText(
   summaries: readonly SettingSummary[],
   measure: ShownMeasure,
   texts: SimTexts,
+  asked: readonly string[] = [],
 ): string {
-  const data = { summaries, measure, texts, units: unitsOf(summaries, texts) };
+  const data = { summaries, measure, texts, asked, units: unitsOf(summaries, texts) };
   const found = summaries.filter((one) => one.found > 0);
   if (found.length === 0) return texts.sweep.unmeasured(measure.label);
-  const compared = sweepSummary(summaries, measure, texts);
+  const compared = sweepSummary(summaries, measure, texts, asked);
   if (found.length > 1) return compared;
   const { mean, runs, settings } = found[0]!;
   const where = summaries.length > 1 ? settingsWithUnits(settings, data.units) : '';
@@ -157,7 +161,9 @@ function rangeText(data: Data): string {
   if (found.length < 2) return '';
   const [least, most] = [found[0]!, found.at(-1)!].map(({ mean }) => valueText(data, mean));
   if (least === most) return texts.finding.value(subjectOf(data), least!, found[0]!.runs > 1, '');
-  const comparisons = dimensionsOf(summaries).flatMap(({ name }) =>
+  const names =
+    data.asked.length > 0 ? data.asked : dimensionsOf(summaries).map(({ name }) => name);
+  const comparisons = names.flatMap((name) =>
     Array.from(alongDimension(data, found, name), ([fixed, same]) => ({ fixed, same, of: [name] })),
   );
   // Settings that follow from each other can't be varied one at a time.
