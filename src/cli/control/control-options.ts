@@ -6,7 +6,7 @@ import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { expandHome } from '../../live/files/text-file.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import type { GuestRole } from '../../membership/members/guest.ts';
-import { findSocket, hasAgent, selectionHint } from './find-agent.ts';
+import { findSocket, hasAgent, noAgentText } from './find-agent.ts';
 import { writeError, writeJson, writeLines, type Line } from '../output.ts';
 import { remoteClient, withRemoteAdvice, type RemoteFlags } from './remote-agent.ts';
 import { variableOption } from '../flags.ts';
@@ -102,7 +102,7 @@ export async function withAgent<T>(
   } catch (error) {
     if (!(error instanceof HearsayError) || error.code !== 'NO_AGENT')
       throw withMemberAdvice(error);
-    throw new HearsayError('NO_AGENT', `${error.message}; ${await selectionHint(flags, path)}`, {
+    throw new HearsayError('NO_AGENT', await noAgentText(flags, path, error.message), {
       cause: error,
     });
   }

@@ -28,23 +28,25 @@ export async function hasAgent(): Promise<boolean> {
   return (await runningSockets()).length > 0;
 }
 
-/** Says why the socket at `path` was selected, and how to select another agent. */
-export async function selectionHint(
+/** Adds why the socket at `path` was selected, and how to select another agent. */
+export async function noAgentText(
   { name, socket }: { readonly name?: string; readonly socket?: string },
   path: string,
+  problem: string,
 ): Promise<string> {
   const others = (await runningSockets()).filter((other) => other !== path).map(agentName);
-  const hints: string[] = [];
-  if (socket === undefined && name === undefined) {
+  const isDefault = socket === undefined && name === undefined;
+  const choice = `other agents on this machine: ${others.join(', ')}; choose one with --name`;
+  if (isDefault && others.length > 1 && !existsSync(path))
+    return `several agents are running, but none is named "${agentName(path)}"; ${choice}`;
+  const hints = [problem];
+  if (isDefault) {
     const { hasRunHere } = await import('./clusters-here.ts');
-    if (others.length === 0 && !existsSync(path) && hasRunHere()) return APPLICATION_HINT;
+    if (others.length === 0 && !existsSync(path) && hasRunHere())
+      return `${problem}; ${APPLICATION_HINT}`;
     hints.push(`without --name, the host name is assumed: "${agentName(path)}"`);
   }
-  hints.push(
-    others.length === 0
-      ? 'start one with `hearsay agent`, or pass its --socket'
-      : `other agents on this machine: ${others.join(', ')}; choose one with --name`,
-  );
+  hints.push(others.length === 0 ? 'start one with `hearsay agent`, or pass its --socket' : choice);
   if (others.length === 0 && socket === undefined && !existsSync(path)) {
     hints.push(
       'a program that calls `joinCluster()` needs no agent: start it, and run `hearsay members` ' +
