@@ -103,6 +103,7 @@ export function inPanels(values: readonly Point[], spec: object, width = 480): C
     data: { values },
     columns: size % 3 === 0 ? 3 : 2,
     facet,
+    spacing: { row: 20, column: 40 }, // Keeps the labels of neighboring x axes apart.
     spec: { width: 260, ...spec },
   };
 }

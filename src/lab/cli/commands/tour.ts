@@ -27,11 +27,17 @@ export function registerTour(sim: Command): void {
   const command = sim
     .command('tour')
     .description('measure twelve things that gossip is known for')
-    .addArgument(new Argument('[stop...]', 'run only these stops').choices(STOP_NAMES))
+    .addArgument(stopsArgument())
     .addOption(seedOption())
     .addOption(workersOption())
     .option('--json', 'print JSON');
   addTableFlags(command).addHelpText('after', HELP).action(tour);
+}
+
+function stopsArgument(): Argument {
+  const stops = new Argument('[stop...]', 'run only these stops, by name or number');
+  const parse = stops.choices(STOP_NAMES).parseArg!.bind(stops);
+  return stops.argParser((text, others) => parse(STOP_NAMES[Number(text) - 1] ?? text, others));
 }
 
 async function tour(

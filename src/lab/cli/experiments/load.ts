@@ -50,12 +50,14 @@ Examples:
     question: "Does a node's load grow with the cluster?",
     about:
       'Membership traffic that an idle node sends, over 30 s after a 10 s warm-up. ' +
-      'hearsay and Serf use SWIM.',
+      'hearsay and Serf use SWIM. A large heartbeat table takes several packets.',
     labels: { bytesPerNodePerSecond: 'bytes/node/s', messagesPerNodePerSecond: 'msgs/node/s' },
   },
   zh: {
     question: '节点的负载会随集群规模增长吗？',
-    about: '空闲节点为成员协议发送的流量：预热 10 秒，再观察 30 秒。hearsay 和 Serf 使用 SWIM。',
+    about:
+      '空闲节点为成员协议发送的流量：预热 10 秒，再观察 30 秒。hearsay 和 Serf 使用 SWIM。' +
+      '较大的心跳表要分成多个包发送。',
     labels: { bytesPerNodePerSecond: '字节/节点/秒', messagesPerNodePerSecond: '消息/节点/秒' },
   },
 };

@@ -45,14 +45,16 @@ export function experimentReport(
       ? singleTable(shown, samples)
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));
   const isAnswered = measure === undefined || view.answer?.isForAnyMeasure === true;
+  const answer = isAnswered ? answersText(shown, main) : undefined;
   const summary =
-    (isAnswered ? answersText(shown, main) : undefined) ??
-    findingsOf(shown, samples, main, measure === undefined ? view.tradeOff : []);
+    answer ?? findingsOf(shown, samples, main, measure === undefined ? view.tradeOff : []);
   const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
     (one) => one || [],
   );
   const notes = [about, ...(view.notes?.(results, lang) ?? []), ...caveats];
   const late = noneFinishedText(shown) ? '' : unfinishedText(shown);
+  // An answer may explain why runs can't finish. A general finding needs the warning first.
+  const headline = answer === undefined ? [late, summary] : [summary, late];
   const fixed = fixedText(shown, varied);
   const seeds = runs.map(({ result, seed }) => ({
     seed,
@@ -67,7 +69,7 @@ export function experimentReport(
       return experimentCharts(shown, samples, measures, measure !== undefined, about);
     },
     table:
-      `${wrapped(question)}${wrapped(late)}${wrapped(summary)}\n${wrapped(fixed)}\n${table}` +
+      `${[question, ...headline].map(wrapped).join('')}\n${wrapped(fixed)}\n${table}` +
       curvesText(samples, main, texts) +
       runLabel(seeds, texts) +
       notes.map((note) => wrapped(note || '')).join(''),

@@ -7,7 +7,8 @@ import type { Remedy } from '../text/progress-texts.ts';
 interface MeasureOptions<R> {
   readonly lang: Language;
   readonly workers: number;
-  readonly remedy: Remedy;
+  /** Without it, there is no estimate, which would mislead if more work follows. */
+  readonly remedy?: Remedy;
   readonly signal?: AbortSignal;
   readonly onResult?: (result: R, index: number) => void;
 }
@@ -22,7 +23,9 @@ export async function measureRuns<I, R>(
   const costs = work.inputs.map((input) => work.cost(input).ms);
   const totalMs = costs.reduce((a, b) => a + b, 0);
   const progress = new Progress(lang, costs.length, 'runs', totalMs);
-  const begin = forecast(totalMs, (ms) => announceTime(lang, ms / workers, workers, remedy));
+  const begin = forecast(totalMs, (ms) => {
+    if (remedy !== undefined) announceTime(lang, ms / workers, workers, remedy);
+  });
   const onStart = ({ ms, start }: Batch): ((results: readonly R[]) => void) => {
     const end = begin(ms);
     return (results) => {

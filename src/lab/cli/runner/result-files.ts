@@ -53,6 +53,8 @@ export function checkOutputFlags(
     if (file === undefined) continue;
     if (!isFolder(dirname(file)))
       exitWithUsageError(command, `--${flag}`, `the folder ${dirname(file)} does not exist`);
+    if (isFolder(file))
+      exitWithUsageError(command, `--${flag}`, `${file} is a folder: choose a file name`);
     if (used.has(fullPath(file)))
       exitWithUsageError(command, `--${flag}`, `${file} would be overwritten: choose another name`);
     used.add(fullPath(file));

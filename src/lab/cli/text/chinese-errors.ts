@@ -60,7 +60,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} nodes have only {1} masters': '{0} 个节点中只有 {1} 个主节点',
   'at least two nodes must stay up': '至少要有两个节点正常运行',
   "command-argument value {0} is invalid for argument 'stop'. Allowed choices are {1}.":
-    '没有名为 {0} 的站点。可选：{1}。',
+    '没有名为 {0} 的结论。可选：{1}。',
   'a title': '标题',
   'the model can halve the rounds of pull and push-pull: use --engine packets':
     '模型给出的 pull 和 push-pull 轮数可能只有实际的一半：请用 --engine packets',
@@ -155,6 +155,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} cannot be read: {1}: {2}': '无法读取 {0}（{1}）',
   "ENOENT: no such file or directory, open '{0}'": '文件 {0} 不存在',
   'the folder {0} does not exist': '文件夹 {0} 不存在',
+  '{0} is a folder: choose a file name': '{0} 是文件夹：请指定文件名',
   '{0} would be overwritten: choose another name': '{0} 会被覆盖：请换一个名称',
   'the file name must end in {0} or {1}': '文件名应以 {0} 或 {1} 结尾',
   'the file name must end in {0}': '文件名应以 {0} 结尾',

@@ -289,9 +289,7 @@ export const chinese: SimTexts = {
         (marks.has('model') ? '空心点：来自模型，而非逐包模拟。' : '') +
         (marks.has('theory') ? '点线：理论值。' : '') +
         (marks.has('slope') ? '点线：理论斜率，已平移到各自的实测线上。' : '') +
-        (marks.has('partial')
-          ? '2/5 表示 5 次运行中只有 2 次得到结果；全无结果的点标在图的上方。'
-          : ''),
+        (marks.has('partial') ? '分数表示有多少次运行得到了结果；全无结果的点标在图的上方。' : ''),
     },
     heatMap: {
       title: (measure) => `${measure}，颜色深浅表示大小`,

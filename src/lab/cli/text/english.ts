@@ -299,7 +299,7 @@ export const english = {
         (marks.has('theory') ? ' Dotted: theory.' : '') +
         (marks.has('slope') ? ' Dotted: predicted slope, shifted to fit each line.' : '') +
         (marks.has('partial')
-          ? ' 2/5 means that only 2 of 5 runs have a value. Markers above the plot have none.'
+          ? ' A fraction counts the runs that have a value. Markers above the plot have none.'
           : ''),
     },
     heatMap: {

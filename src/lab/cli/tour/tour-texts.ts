@@ -17,7 +17,8 @@ const english: AllStops = {
   discovery: {
     claim: 'Discovery takes about log N rounds.',
     result: (f) =>
-      `With a fanout of 3, 10 agents find each other in ${f.small} rounds, ` +
+      'Each agent starts with two random peers, and contacts three per round. ' +
+      `Ten agents find each other in ${f.small} rounds, ` +
       `100 in ${f.medium}, and 1,000 in ${f.large}.`,
   },
   fanout: {
@@ -27,7 +28,7 @@ const english: AllStops = {
       `That becomes ${f.two} with two peers, ${f.four} with four, and ${f.eight} with eight.`,
   },
   'push-pull': {
-    claim: 'Push, pull and push-pull take one, two and three messages, and push-pull is fastest.',
+    claim: 'Push, pull and push-pull send 1, 2 and 3 messages per exchange; push-pull is fastest.',
     result: (f) =>
       `An entry reaches 100 nodes in ${f.push} rounds with push, ${f.pull} with pull, ` +
       `and ${f.both} with push-pull.`,
@@ -36,10 +37,10 @@ const english: AllStops = {
     claim: "Lost messages and failed nodes slow the news, but don't stop it.",
     result: (f) =>
       `News reaches 1,000 nodes in ${f.healthy} rounds. With 30 % of the messages lost and ` +
-      `30 % of the nodes down, it reaches all others in ${f.both}.`,
+      `30 % of the nodes down, it reaches all others in ${f.both} rounds.`,
   },
   load: {
-    claim: "A node's load stays constant as the cluster grows with SWIM, but not with heartbeats.",
+    claim: "With SWIM, a node's load is the same in any cluster; with heartbeat tables, it grows.",
     result: (f) =>
       `With SWIM (hearsay), a node sends ${f.swimSmall} bytes/s among 10 nodes and ` +
       `${f.swimLarge} among 100. Whole heartbeat tables take ${f.tablesSmall} and ` +
@@ -50,7 +51,8 @@ const english: AllStops = {
     result: (f) =>
       'This is the textbook heartbeat protocol. ' +
       `At 30 % loss, a 1.5 s timeout detects a crash in ${f.shortMs} ms, with ${f.shortAlarms} ` +
-      `false suspicions per node-hour. A 5 s timeout takes ${f.longMs} ms, with ${f.longAlarms}.`,
+      `false suspicions per node-hour. A 5 s timeout takes ${f.longMs} ms, with ` +
+      `${f.longAlarms} false suspicions. A suspect is declared dead after twice the timeout.`,
   },
   rumors: {
     claim: 'Rumors are cheap but can miss nodes; anti-entropy repairs that.',
@@ -71,8 +73,8 @@ const english: AllStops = {
     claim: 'Gossip keeps working down to the last node, where a quorum, as in Raft, stops.',
     result: (f) =>
       `A node that has lost its four peers (the minority side) completes ${f.writes} % of its ` +
-      `gossiped writes, and ${f.locks} % of its lock requests, which need a quorum ` +
-      '(a leader\'s lease covers about 2 s more). "Done" means within 0.5 s.',
+      `gossiped writes, and ${f.locks} % of its lock requests, which need a quorum. ` +
+      'If it was the leader, it can grant locks for 2 s more. "Done" means within 0.5 s.',
   },
   zones: {
     claim: 'Zones cut the traffic between zones, and a quiet cluster syncs less often.',
@@ -98,7 +100,7 @@ const chinese: AllStops = {
   discovery: {
     claim: '节点互相发现大约需要 log N 轮。',
     result: (f) =>
-      `扇出为 3 时，10 个节点需要 ${f.small} 轮，` +
+      `每个节点起初认识 2 个随机节点，每轮联系 3 个。10 个节点需要 ${f.small} 轮，` +
       `100 个需要 ${f.medium} 轮，1,000 个需要 ${f.large} 轮。`,
   },
   fanout: {
@@ -129,7 +131,8 @@ const chinese: AllStops = {
     result: (f) =>
       '这里测的是教科书式的心跳协议。' +
       `丢包 30% 时，1.5 秒的超时在 ${f.shortMs} 毫秒后发现崩溃，每节点每小时误怀疑 ` +
-      `${f.shortAlarms} 次；5 秒的超时需要 ${f.longMs} 毫秒，误怀疑 ${f.longAlarms} 次。`,
+      `${f.shortAlarms} 次；5 秒的超时需要 ${f.longMs} 毫秒，误怀疑 ${f.longAlarms} 次。` +
+      '达到两倍超时后，被怀疑的节点才被判定死亡。',
   },
   rumors: {
     claim: '谣言传播开销小，但可能漏掉节点；反熵可以补上。',
@@ -148,8 +151,8 @@ const chinese: AllStops = {
     claim: '只剩一个节点时 gossip 仍能工作，Raft 这样的多数派协议则会停止。',
     result: (f) =>
       `与其余四个节点失联的节点（少数一侧）完成了 ${f.writes}% 的 gossip 写入，` +
-      `以及 ${f.locks}% 的加锁请求，后者需要多数票（leader 的租约还能维持约 2 秒）。` +
-      '0.5 秒以内算作完成。',
+      `以及 ${f.locks}% 的加锁请求，后者需要多数票。` +
+      '如果它原本是 leader，还能继续授予约 2 秒的锁。0.5 秒以内算作完成。',
   },
   zones: {
     claim: '按可用区传播能减少跨区流量，空闲的集群同步得更少。',

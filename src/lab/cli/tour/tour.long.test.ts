@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Program } from '../../../../test/support/program.ts';
@@ -47,6 +47,14 @@ test.for(['en', 'zh'])('the tour fits 80 columns, and its report has every chart
 test('one stop can run alone, and an unknown one lists them all', () => {
   const { out } = program.run(['sim', 'tour', 'redis', '--json']);
   expect(JSON.parse(out)).toMatchObject([{ stop: 'redis', figures: { minorityFailedMs: null } }]);
+  expect(program.run(['sim', 'tour', '11', '--json']).out).toBe(out);
   const { code, error } = program.run(['sim', 'tour', 'nowhere']);
   expect([code, STOP_NAMES.filter((name) => !error.includes(name))]).toEqual([2, []]);
+});
+
+test('a report path that is a folder is refused before anything runs', () => {
+  const report = join(program.folder, 'folder.html');
+  mkdirSync(report);
+  const { code, error, out } = program.run(['sim', 'tour', '--report', report]);
+  expect([code, out, error]).toEqual([2, '', expect.stringContaining('is a folder')]);
 });

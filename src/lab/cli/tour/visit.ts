@@ -55,7 +55,7 @@ export async function runStop(
     isExported: false,
   });
   const work = experimentWork(view.experiment, planned, { cpuMs });
-  const runs = await measureRuns(work, { lang, workers, remedy: 'smaller' });
+  const runs = await measureRuns(work, { lang, workers });
   return { given, varied, runs, view, lang, texts: SIM_TEXTS[lang] };
 }
 
