@@ -40,7 +40,7 @@ const DONE = {
 const TEXTS = {
   en: {
     agreed: ({ change, count, nodes }: BurstSetting, times: readonly string[]) =>
-      `${count} of ${nodes} members ${DONE[change].en}, all lists agreed in ${listed(times)}`,
+      `${count} of ${nodes} members ${DONE[change].en}, agreement took ${listed(times)}`,
     time: (seconds: string, design: string) => `${seconds} with ${design}`,
     answer: (changes: readonly string[], isMedian: boolean) =>
       `After ${changes.join('; after ')}${isMedian ? ' (medians)' : ''}.`,

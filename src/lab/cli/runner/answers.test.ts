@@ -62,7 +62,7 @@ test('one cluster size is answered with a time, and failed nodes are left out', 
 
 test('a burst says what changed, and compares the designs', async () => {
   expect(await headline('burst --nodes 9 --change outage --design hearsay,serf')).toMatch(
-    /^After 3 of 9 members lost power, all lists agreed in .* with hearsay and .* with Serf\.$/,
+    /^After 3 of 9 members lost power, agreement took .* with hearsay and .* with Serf\.$/,
   );
 });
 
