@@ -37,7 +37,7 @@ test('detect uses the rounds of the design for --max-rounds, and applies --laten
 
 test('detect prints a table', async () => {
   const { out } = await hearsay(...'sim detect --nodes 10 --runs 2'.split(' '));
-  expect(out).toMatch(/Heartbeat, nodes 10, loss 0, crash 1\n\nmeasure +mean +±/);
+  expect(out).toMatch(/Heartbeat, nodes 10, loss 0, crashes 1\n\nmeasure +mean +±/);
   expect(out).toMatch(/\nlisted as dead by all, ms +\d+ +\d+ +10000 +\d+ +\d+ +\d+ +2\n/);
   expect(out).toMatch(/\nseeds 1–2\n[^]*--design hearsay/);
 });

@@ -58,6 +58,7 @@ Examples:
       'Times are measured from the crash, and traffic is measured before it. ' +
       'A suspicion or death is false if the node was healthy.',
     labels: {
+      crash: 'crashes',
       powerOff: 'power off',
       firstSuspectedMs: 'first suspicion, ms',
       firstDeadMs: 'first declared dead, ms',

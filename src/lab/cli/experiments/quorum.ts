@@ -18,7 +18,7 @@ const en = {
     'An operation counts as done if it finishes within 0.5 s. A lock needs a majority vote, ' +
     'but a leader that is cut off can still grant locks for about 2 s.',
   labels: {
-    cutOff: 'cut off',
+    cutOff: 'cut-off nodes',
     when: 'when',
     operation: 'operation',
     done: 'done, %',

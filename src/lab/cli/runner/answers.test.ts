@@ -60,6 +60,12 @@ test('one cluster size is answered with a time, and failed nodes are left out', 
   );
 });
 
+test('each answer starts with the setting that it is for', async () => {
+  expect(await headline('quorum --cut-off 1,2 --runs 1')).toMatch(
+    /^With 1 cut-off node, the minority .* With 2 cut-off nodes, the minority /,
+  );
+});
+
 test('a burst says what changed, and compares the designs', async () => {
   expect(await headline('burst --nodes 9 --change outage --design hearsay,serf')).toMatch(
     /^After 3 of 9 members lost power, agreement took .* with hearsay and .* with Serf\.$/,

@@ -54,7 +54,7 @@ export function settingsWithUnits(settings: Row, units: Units): string {
 function settingText(value: unknown, unit: Unit): string {
   const { suffix, title } = unit;
   const text = valueText(value, unit);
-  const isAmount = typeof value === 'number' && /^[a-z ]+s$/.test(title) && !suffix.endsWith('s');
+  const isAmount = typeof value === 'number' && /^[a-z -]+s$/.test(title) && !suffix.endsWith('s');
   if (!isAmount) return `${title} ${text}`;
   return `${text} ${text === '1' ? title.replace(/(?<=sh)es$|s$/, '') : title}`;
 }
