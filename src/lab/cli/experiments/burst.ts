@@ -24,6 +24,7 @@ const COLUMNS = [
   RAN,
 ] as const;
 type Column = (typeof COLUMNS)[number];
+type Texts = readonly string[];
 
 /** With more changes, the headline names only the fastest and the slowest. */
 const CHANGES_MAX = 3;
@@ -39,8 +40,12 @@ const DONE = {
 
 const TEXTS = {
   en: {
-    agreed: ({ change, count, nodes }: BurstSetting, times: readonly string[]) =>
-      `${count} of ${nodes} members ${DONE[change].en}, agreement took ${listed(times)}`,
+    agreed: ({ change, count, nodes }: BurstSetting, times: Texts, limits: Texts) =>
+      `${count} of ${nodes} members ${DONE[change].en}, agreement ` +
+      listed([
+        ...(times.length > 0 ? [`took ${listed(times)}`] : []),
+        ...(limits.length > 0 ? [`was not reached within ${listed(limits)}`] : []),
+      ]),
     time: (seconds: string, design: string) => `${seconds} with ${design}`,
     answer: (changes: readonly string[], isMedian: boolean) =>
       `After ${changes.join('; after ')}${isMedian ? ' (medians)' : ''}.`,
@@ -65,8 +70,9 @@ const TEXTS = {
     axis: (title: string) => `${title}: median (worst)`,
   },
   zh: {
-    agreed: ({ change, count, nodes }: BurstSetting, times: readonly string[]) =>
-      `${nodes} 个成员中有 ${count} 个${DONE[change].zh}后，所有列表达成一致的用时：${times.join('，')}`,
+    agreed: ({ change, count, nodes }: BurstSetting, times: Texts, limits: Texts) =>
+      `${nodes} 个成员中有 ${count} 个${DONE[change].zh}后，所有列表达成一致的用时：` +
+      [...times, ...limits.map((limit) => `${limit}内未达成`)].join('，'),
     time: (seconds: string, design: string) => `${design} ${seconds}`,
     answer: (changes: readonly string[], isMedian: boolean) =>
       `${changes.join('；')}${isMedian ? '（中位数）' : ''}。`,
@@ -146,8 +152,12 @@ Examples:
               0.5,
             ),
           }));
-          const times = medians.map(({ design, text }) => time(seconds(text!), design));
-          return { value: medians[0]!.value!, text: agreed(same[0]!.settings, times) };
+          const timesOf = (isReached: boolean): string[] =>
+            medians
+              .filter(({ isExact }) => isExact === isReached)
+              .map(({ design, value }) => time(seconds(value!.toFixed(COLUMNS[0].digits)), design));
+          const text = agreed(same[0]!.settings, timesOf(true), timesOf(false));
+          return { value: medians[0]!.value!, text };
         },
       ).toSorted((a, b) => a.value - b.value);
       const ends = changes.length > CHANGES_MAX ? [changes[0]!, changes.at(-1)!] : changes;
@@ -272,14 +282,14 @@ function statistic(
   runs: readonly BurstResult[],
   { digits, key, unit }: Column,
   share: number,
-): { readonly value: number | null; readonly text: string | null } {
+): { readonly value: number | null; readonly text: string | null; readonly isExact: boolean } {
   const sinceMs = (run: BurstResult): number | null =>
     key === 'crashKnownMs' ? run.crashedAtMs : run.changeMs;
   const begun = runs.filter((run) => sinceMs(run) !== null);
-  if (begun.length === 0) return { value: null, text: null };
+  if (begun.length === 0) return { value: null, text: null, isExact: false };
   const quantileWith = (missing: (run: BurstResult) => number): number =>
     quantile(sorted(begun.map((run) => run[key] ?? missing(run))), share) / unit;
   const value = quantileWith((run) => Math.min(run.limit, run.observedMs - sinceMs(run)!));
   const isExact = value === quantileWith(() => Infinity);
-  return { value, text: `${isExact ? '' : '>'}${value.toFixed(digits)}` };
+  return { value, isExact, text: `${isExact ? '' : '>'}${value.toFixed(digits)}` };
 }

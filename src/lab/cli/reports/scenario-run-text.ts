@@ -40,6 +40,7 @@ export function scenarioRunText(
       values: runs.map((run) => run.measures[shown.key] ?? null),
       theory: theory[shown.key],
     }));
+  const summary = runSummary(runs, texts);
   return [
     title === undefined ? '' : `${title}\n`,
     `${texts.system(design)}, ${scenarioText(scenario, texts)}\n\n`,
@@ -55,7 +56,7 @@ export function scenarioRunText(
     measures.some(({ key }) => key === 'resurrections') ? wrapped(texts.run.resurrection) : '',
     scenario.faults.some(({ type }) => type === 'power-off') ? wrapped(texts.run.powerOff) : '',
     runs.length > 1 ? wrapped(texts.statistics) : '',
-    wrapped(runSummary(runs, texts)),
+    summary && `\n${wrapped(summary)}`,
     ...scenarioReasons(scenario, runs, texts).map(wrapped),
     wrapped(earlyFaultText(scenario, runs, texts)),
   ].join('');

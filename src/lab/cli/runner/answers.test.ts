@@ -66,6 +66,15 @@ test('each answer starts with the setting that it is for', async () => {
   );
 });
 
+test('a run that is cut short says what is still unknown', async () => {
+  expect(await headline('detect --nodes 5 --until 1s')).toMatch(
+    /^The time until all nodes declare a failed node dead is unknown, because no run finished/,
+  );
+  expect(await headline('burst --nodes 9 --change outage --limit 2s')).toBe(
+    'After 3 of 9 members lost power, agreement was not reached within 2.00 s with hearsay.',
+  );
+});
+
 test('a burst says what changed, and compares the designs', async () => {
   expect(await headline('burst --nodes 9 --change outage --design hearsay,serf')).toMatch(
     /^After 3 of 9 members lost power, agreement took .* with hearsay and .* with Serf\.$/,

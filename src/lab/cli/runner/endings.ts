@@ -16,7 +16,6 @@ const en = {
   unfinished: (count: number, runs: number, where: string) =>
     (runs === 1 ? 'The run' : `${count} of ${runs} runs`) +
     ` did not finish${where && ` (${where})`}.`,
-  none: 'No run finished within its time limit.',
   others: (count: number) => ` and ${counted(count, 'other setting')}`,
   remedy: (flags: readonly string[]) => `Raise ${flags.join(' or ')} to wait longer.`,
 };
@@ -28,7 +27,6 @@ const zh: typeof en = {
   finished: (runs) => (runs === 1 ? '运行已完成。' : '全部完成。'),
   unfinished: (count, runs, where) =>
     `${runs} 次运行中有 ${count} 次未完成${where && `（${where}）`}。`,
-  none: '没有一次运行在时限内完成。',
   others: (count) => ` 及另外 ${count} 种设置`,
   remedy: (flags) => `调大 ${flags.join(' 或 ')} 可以等待更久。`,
 };
@@ -49,9 +47,8 @@ export function endingText(shown: Shown): string {
   ]);
 }
 
-/** Empty if some run finished. */
-export function noneFinishedText(shown: Shown): string {
-  return unfinishedRuns(shown).length === shown.runs.length ? { en, zh }[shown.lang].none : '';
+export function isNoneFinished(shown: Shown): boolean {
+  return unfinishedRuns(shown).length === shown.runs.length;
 }
 
 function unfinishedRuns({ runs, view: { experiment } }: Shown): Run[] {

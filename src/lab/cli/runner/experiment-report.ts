@@ -5,7 +5,7 @@ import { pick, type Results } from '../../runner/experiment.ts';
 import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { theoryKey } from '../charts/setting-points.ts';
 import type { ResultReport } from '../reports/html-report.ts';
-import { findingText } from '../text/finding.ts';
+import { findingText, subjectOf } from '../text/finding.ts';
 import { measureTable } from '../text/measure-table.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import { runLabel, sentences, wrapped } from '../text/results.ts';
@@ -13,7 +13,7 @@ import { curvesText, settingsTable } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { answersText } from './answers.ts';
-import { endingText, noneFinishedText, unfinishedText } from './endings.ts';
+import { endingText, isNoneFinished, unfinishedText } from './endings.ts';
 import { experimentCharts } from './experiment-charts.ts';
 import { curveSamples, firstRuns, formulas, label, labelled, measuresOf } from './shown.ts';
 import { samplesOf, theoryLabel, type Shown } from './shown.ts';
@@ -52,7 +52,7 @@ export function experimentReport(
     (one) => one || [],
   );
   const notes = [about, ...(view.notes?.(results, lang) ?? []), ...caveats];
-  const late = noneFinishedText(shown) ? '' : unfinishedText(shown);
+  const late = isNoneFinished(shown) ? '' : unfinishedText(shown);
   // An answer may explain why runs can't finish. A general finding needs the warning first.
   const headline = answer === undefined ? [late, summary] : [summary, late];
   const fixed = fixedText(shown, varied);
@@ -83,14 +83,16 @@ function findingsOf(
   main: ShownMeasure,
   tradeOff: readonly string[] = [],
 ): string {
+  const { texts } = shown;
   const prices = tradeOff.filter(
     (key) => key !== main.key && samples.some(({ measures }) => measures[key]),
   );
   const lists = Object.entries<readonly unknown[]>({ ...shown.given });
   const asked = lists.flatMap(([name, values]) => (values.length > 1 ? label(shown, name) : []));
   const findingOf = (measure: ShownMeasure): string =>
-    (samples.every(({ measures }) => measures[measure.key] === null) && noneFinishedText(shown)) ||
-    findingText(summarize(samples, measure.key), measure, shown.texts, asked);
+    isNoneFinished(shown) && samples.every(({ measures }) => measures[measure.key] === null)
+      ? texts.finding.unknown(subjectOf({ measure, texts }))
+      : findingText(summarize(samples, measure.key), measure, texts, asked);
   return sentences([main, ...measuresOf(shown, prices.slice(0, 1))].map(findingOf));
 }
 

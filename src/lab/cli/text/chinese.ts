@@ -218,8 +218,9 @@ export const chinese: SimTexts = {
       separated: '分区两侧都把对方判为离线',
     },
     answer: (what, median, slowest) =>
-      `${what}，用时 ${median}${slowest ? `，最慢的一次运行用时 ${slowest}` : ''}。`,
-    unanswered: (what, missing, all) => `${what}：${all} 次运行中有 ${missing} 次没有做到。`,
+      `${what}，用时 ${median}${slowest ? `（中位数），最慢的一次运行用时 ${slowest}` : ''}。`,
+    inSome: (what, some, all) => `${all} 次运行中只有 ${some} 次做到${what}`,
+    unanswered: (what, all) => `${what}：${all} 次运行都没有做到。`,
     early: (first, start) =>
       `时间线在 ${first}就有事件，而节点${start}。因此测得的结果不准确：请把它推迟，或检查是否有误报。`,
     formed: (time) => `在 ${time}后才互相认识`,

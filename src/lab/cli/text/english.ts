@@ -216,9 +216,10 @@ export const english = {
       separated: 'Each side of the partition had given up on the other',
     },
     answer: (what: string, median: string, slowest?: string) =>
-      `${what} after ${median}${slowest ? `, or ${slowest} in the slowest run` : ''}.`,
-    unanswered: (what: string, missing: number, all: number) =>
-      `This did not happen in ${missing} of ${counted(all, 'run')}: "${what}".`,
+      `${what} after ${median}${slowest ? ` (median), or ${slowest} in the slowest run` : ''}.`,
+    inSome: (what: string, some: number, all: number) => `${what} in only ${some} of ${all} runs,`,
+    unanswered: (what: string, all: number) =>
+      `This did not happen in ${all} of ${counted(all, 'run')}: "${what}".`,
     early: (first: string, start: string) =>
       `A fault or command occurs at ${first}, but the cluster ${start}. ` +
       'This skews the results. Schedule it later, or look for false positives.',

@@ -41,10 +41,15 @@ export const englishFinding = {
       `${subject} ranges from ${least.value} (${least.settings}) ` +
         `to ${most.value} (${most.settings})`,
     ),
-  noDifference: (subject: string, span: string, needsRuns: boolean) =>
+  noDifference: (subject: string, span: string) =>
+    `These runs show no clear difference in ${subject} (${span}).`,
+  /** Follows a wide range. */
+  maybeNoise: (needsRuns: boolean): string =>
     needsRuns
-      ? `With so few runs, there is no clear difference in ${subject} (${span}). Raise --runs.`
-      : `These runs show no clear difference in ${subject} (${span}).`,
+      ? 'With so few runs, there is no clear difference between them. Raise --runs.'
+      : 'The runs vary so much that there is no clear difference between them.',
+  unknown: (subject: string) =>
+    sentence(`${subject} is unknown, because no run finished within its time limit`),
   /** Limits a sentence to some settings, if there are any. */
   at: (settings: string, text: string) =>
     settings ? `With ${settings}, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text,
@@ -102,10 +107,12 @@ export const chineseFinding: typeof englishFinding = {
     `${subject}${isMean ? '平均' : ''}为 ${value}${settings && `（${settings}）`}。`,
   range: (subject, least, most) =>
     `${subject}最低为 ${least.value}（${least.settings}），最高为 ${most.value}（${most.settings}）。`,
-  noDifference: (subject, span, needsRuns) =>
+  noDifference: (subject, span) => `在这些运行中，${subject}没有明显差别（${span}）。`,
+  maybeNoise: (needsRuns) =>
     needsRuns
-      ? `运行次数太少，看不出${subject}是否有差别（${span}）。请增大 --runs。`
-      : `在这些运行中，${subject}没有明显差别（${span}）。`,
+      ? '运行次数太少，看不出两者是否真有差别。请增大 --runs。'
+      : '各次运行的波动很大，看不出两者是否真有差别。',
+  unknown: (subject) => `没有一次运行在时限内完成，因此无法得知${subject}。`,
   at: (settings, text) => (settings ? joinedSeconds(`${settings} 时，${text}`) : text),
   direction: (subject, isRising, name, span, changes) =>
     joinedSeconds(`${name}从 ${span.join(' 增加到 ')} 时，`) +

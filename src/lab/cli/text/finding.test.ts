@@ -220,6 +220,14 @@ test('asks for more runs only if there are few', () => {
   expect(finding('rounds', rows(101, 109))).not.toContain('--runs');
 });
 
+test('a wide gap that could be noise still names its settings', () => {
+  const rows: Row[] = [
+    [{ design: 'Serf' }, 10, 50],
+    [{ design: 'Akka' }, 1, 9],
+  ];
+  expect(finding('rounds', rows)).toMatch(/from 5.0 \(Akka\) to 30.0 \(Serf\)\. With so few runs/);
+});
+
 test('a clear difference is preferred to a larger one that could be noise', () => {
   const rows: Row[] = [
     [{ mode: 'a', size: 'small' }, 1, 9],

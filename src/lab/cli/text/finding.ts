@@ -33,7 +33,7 @@ interface Series {
 const NAMED_SERIES_MAX = 4;
 /** With fewer runs, confidence intervals are wide enough to hide large differences. */
 const ENOUGH_RUNS = 5;
-/** A smaller gap between the means isn't worth more runs. */
+/** A smaller gap between the means isn't worth naming the settings, or more runs. */
 const WIDE_RATIO = 1.1;
 /** Well above a half, so that noise can't make "most" false. */
 const MOST_OF_THE_DROP = 0.8;
@@ -148,10 +148,10 @@ function noiseText(data: Data): string | undefined {
   if (all.some((a) => a.runs < 2 || all.some((b) => differsClearly(a, b)))) return undefined;
   const means = all.map(({ mean }) => mean);
   if (new Set(means.map((mean) => valueText(data, mean))).size === 1) return undefined;
-  const needsRuns =
-    Math.max(...means) > WIDE_RATIO * Math.min(...means) && all[0]!.runs < ENOUGH_RUNS;
+  if (Math.max(...means) > WIDE_RATIO * Math.min(...means))
+    return sentences([rangeText(data), texts.finding.maybeNoise(all[0]!.runs < ENOUGH_RUNS)]);
   const span = spanText(means, (mean) => valueText(data, mean));
-  return texts.finding.noDifference(subjectOf(data), span, needsRuns);
+  return texts.finding.noDifference(subjectOf(data), span);
 }
 
 /** Names the setting that matters most, with all others fixed. */
@@ -195,7 +195,10 @@ function othersThan({ summaries }: Data, dimension: string): string[] {
   return dimensionsOf(summaries).flatMap(({ name }) => (name === dimension ? [] : name));
 }
 
-function subjectOf({ measure, texts: { finding } }: Data): string {
+export function subjectOf({
+  measure,
+  texts: { finding },
+}: Pick<Data, 'measure' | 'texts'>): string {
   const { key, label } = measure;
   return Object.hasOwn(finding.subjects, key) ? finding.subjects[key]! : finding.quoted(label);
 }

@@ -7,7 +7,7 @@ import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { sparkline } from './sparkline.ts';
 import type { SimTexts } from './english.ts';
-import { alignedTable, sentences } from './results.ts';
+import { alignedTable } from './results.ts';
 
 const COLUMNS = 40;
 
@@ -41,7 +41,7 @@ export function runSummary(
   runs: readonly Pick<MeasuredRun, 'measures'>[],
   texts: SimTexts,
 ): string {
-  const { answer, answers, unanswered } = texts.run;
+  const { answer, answers, inSome, unanswered } = texts.run;
   const main = mainMeasure(runs);
   const what = answers[main.replace(/(Known100)?Ms$/, '') as keyof typeof answers];
   if (what === undefined) return '';
@@ -49,12 +49,10 @@ export function runSummary(
   const isEarlier = main === 'crashKnown100Ms' && 'crashUnreachableMs' in runs[0]!.measures;
   const key = isEarlier ? 'crashUnreachableMs' : main;
   const times = sorted(runs.flatMap(({ measures }) => measures[key] ?? []));
-  const missing = runs.length - times.length;
+  if (times.length === 0) return unanswered(what, runs.length);
+  const claim = times.length < runs.length ? inSome(what, times.length, runs.length) : what;
   const slowest = times.at(-1)! > times[0]! ? texts.duration(times.at(-1)!) : undefined;
-  return sentences([
-    ...(times.length === 0 ? [] : [answer(what, texts.duration(median(times)), slowest)]),
-    ...(missing === 0 ? [] : [unanswered(what, missing, runs.length)]),
-  ]);
+  return answer(claim, texts.duration(median(times)), slowest);
 }
 
 /** Warns if something happened before the nodes knew each other: its times are too short. */

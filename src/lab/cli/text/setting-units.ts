@@ -50,10 +50,11 @@ export function settingsWithUnits(settings: Row, units: Units): string {
     .join(', ');
 }
 
-/** In English, a count or a share comes before its name. */
+/** In English, a count or a share comes before its name, and a design needs none. */
 function settingText(value: unknown, unit: Unit): string {
   const { suffix, title } = unit;
   const text = valueText(value, unit);
+  if (title === 'design') return text;
   const isAmount = typeof value === 'number' && /^[a-z -]+s$/.test(title) && !suffix.endsWith('s');
   if (!isAmount) return `${title} ${text}`;
   return `${text} ${text === '1' ? title.replace(/(?<=sh)es$|s$/, '') : title}`;

@@ -23,9 +23,12 @@ function crashRun(allKnownMs: number | null): MeasuredRun {
 test('a run ends with the answer that most people ask for', () => {
   const { en, zh } = SIM_TEXTS;
   const runs = [crashRun(4000), crashRun(2000), crashRun(6000)];
-  const answer = 'All live nodes had detected the failure after 4 s, or 6 s in the slowest run.';
+  const answer =
+    'All live nodes had detected the failure after 4 s (median), or 6 s in the slowest run.';
   expect(runSummary(runs, en)).toBe(answer);
-  expect(runSummary(runs, zh)).toBe('所有在线节点得知故障，用时 4 秒，最慢的一次运行用时 6 秒。');
+  expect(runSummary(runs, zh)).toBe(
+    '所有在线节点得知故障，用时 4 秒（中位数），最慢的一次运行用时 6 秒。',
+  );
   expect(runSummary([crashRun(999)], en)).toBe(
     'All live nodes had detected the failure after 999 ms.',
   );
@@ -33,6 +36,13 @@ test('a run ends with the answer that most people ask for', () => {
   expect(runSummary([crashRun(null)], en)).toBe(never);
   expect(curvesText(runs, en)).toMatch(/\ncrash +▁+▂+▃+▄+▅+▆+▇+█ +4 s\n$/);
   expect(curvesText([crashRun(null)], en)).toBe('');
+});
+
+test('an answer that holds for only some runs says so in the same sentence', () => {
+  const runs = [crashRun(null), crashRun(2000), crashRun(null)];
+  expect(runSummary(runs, SIM_TEXTS.en)).toBe(
+    'All live nodes had detected the failure in only 1 of 3 runs, after 2 s.',
+  );
 });
 
 test('a fault before the nodes know each other has a warning', () => {
