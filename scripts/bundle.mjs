@@ -9,7 +9,7 @@
 import { appendFileSync, copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { build } from 'rolldown';
-import { chunkGroups, chunkName } from './bundle/chunks.mjs';
+import { agentGroups, chunkGroups, chunkName } from './bundle/chunks.mjs';
 import { bundle, dist, fileOf } from './bundle/paths.mjs';
 import {
   LATER,
@@ -56,7 +56,7 @@ await writeBundle(
     ...COMMON_JS,
     entryFileNames: 'agent-script.cjs',
     chunkFileNames: '[name].part',
-    codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] },
+    codeSplitting: { groups: agentGroups },
   },
   oneFile(),
   lruCacheOnFirstUse(),

@@ -1,7 +1,7 @@
 // Decides which modules share a file. Node.js takes time for each file, however small, and for all
 // code in it, even if it never runs.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { dist, fileOf, pathOf } from './paths.mjs';
 
 /** What `import 'hearsay'` loads. */
@@ -43,6 +43,28 @@ export const chunkGroups = [
   { name: 'commander', test: /node_modules.commander/ },
   { name: 'zod', test: /node_modules.zod/ },
   ...Object.entries(CHUNKS).map(([name, test]) => ({ name, test })),
+];
+
+/**
+ * Splits the code that every agent runs into parts of a few hundred kB. V8 needs about five times a
+ * function's size to parse it, and glibc may never return that memory. A part also takes whatever
+ * it imports that no earlier part has, so there are no cycles.
+ */
+export const agentGroups = [
+  ...[
+    'core',
+    'membership',
+    'features/state',
+    'features/topics',
+    'features/locks',
+    'cluster',
+    'live',
+  ].map((folder) => ({
+    name: basename(folder),
+    test: (file) => pathOf(file).startsWith(`${folder}/`),
+    tags: ['$initial'],
+  })),
+  { name: 'agent', tags: ['$initial'] },
 ];
 
 function within(modules, ...folders) {

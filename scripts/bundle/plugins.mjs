@@ -22,11 +22,9 @@ export function oneFile() {
     name: 'one-file',
     generateBundle(_, files) {
       const entry = Object.values(files).find(({ isEntry }) => isEntry);
-      const parts = Object.values(files).map(({ code, fileName }) => {
-        const part = `function (exports, require) {\n${code}\n}`;
-        // Parentheses tell V8 to compile a function immediately, instead of parsing it twice.
-        return `'./${fileName}': ${entry.imports.includes(fileName) ? `(${part})` : part},\n`;
-      });
+      const parts = Object.values(files).map(
+        ({ code, fileName }) => `'./${fileName}': function (exports, require) {\n${code}\n},\n`,
+      );
       // `loadScript` expects the wrapper in the file.
       entry.code = `(function (exports, require, __filename) {
 const parts = {\n${parts.join('')}};

@@ -49,10 +49,7 @@ export function loadScript(url: URL): LoadedScript {
   };
 }
 
-/**
- * Node.js keeps a large Latin-1 string outside the heap. This also beats `require` without a cache:
- * there, glibc usually keeps all 10 MB that the parser has freed, and here half of it or less.
- */
+/** Node.js keeps a large Latin-1 string outside the heap, so this also beats a plain `require`. */
 function compile(source: Buffer, filename: string, cachedData?: Buffer): Script {
   const code = source.toString(isAscii(source) ? 'latin1' : 'utf8');
   return new (process.getBuiltinModule('node:vm').Script)(code, { filename, cachedData });

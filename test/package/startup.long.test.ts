@@ -55,6 +55,12 @@ test('an agent loads at most 5 files and 2,500 kB', async () => {
   expect(loaded(folder).kB).toBeLessThanOrEqual(2500);
 });
 
+test("no part of the agent's script exceeds 500 kB, as the parser's memory stays in use", () => {
+  const script = readFileSync(join(root, 'dist/bundle/agent-script.cjs'), 'utf8');
+  const sizes = script.split(/^'\.\/\S+': function /m).map((part) => part.length);
+  expect(Math.max(...sizes)).toBeLessThanOrEqual(500_000);
+});
+
 test('agents that start together leave one cache, which the next one accepts', async () => {
   const env = { XDG_CACHE_HOME: temporaryFolder() };
   const folder = join(env.XDG_CACHE_HOME, 'hearsay');
