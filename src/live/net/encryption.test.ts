@@ -256,3 +256,12 @@ test('packets to the own address are no attack, and find the earlier instance go
   await until(() => a.host.counters.failures.gone > 0);
   expect(a.host.counters.rejected).toEqual({});
 });
+
+test('a packet to an earlier instance that is already forgotten is not an attack', async () => {
+  const [a, b] = [await echoHost({ secret }), await echoHost({ secret })];
+  const earlier = a.send(a.address, b.host.nodeId, { type: 'push', way: 'packet', text: 'late' });
+  a.host.call((_, env) => env.forget(earlier));
+  await until(() => a.host.counters.datagrams > 0);
+  expect(a.host.counters).toMatchObject({ goneIgnored: 1, failures: { gone: 0 } });
+  expect(a.host.counters.rejected).toEqual({});
+});

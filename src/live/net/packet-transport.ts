@@ -131,7 +131,7 @@ export class PacketTransport {
     }
     const header = this.#decode(data, source);
     if (typeof header === 'string') {
-      const isExpected = header === 'reflected' && this.#handleOwnPacket(data);
+      const isExpected = header === 'reflected' && this.#handleOwnPacket(data, source);
       if (!isExpected) this.#countRejection(header, source);
       return;
     }
@@ -168,15 +168,15 @@ export class PacketTransport {
    * Handles an encrypted packet that this node has sent to itself: a hello to a seed that leads
    * here, or a message to the instance that had its address before. Returns false for any other.
    */
-  #handleOwnPacket(data: Uint8Array): boolean {
-    const { address, book, counters, nodeId, now } = this.#context;
+  #handleOwnPacket(data: Uint8Array, source: Address): boolean {
+    const { address, book, nodeId } = this.#context;
     const header = decodeSealedHead(data, this.#reader);
     if (typeof header === 'string' || header.receiver === nodeId) return false;
     if (header.kind === PacketKind.Hello) return true;
     const peer = book.find(address, header.receiver);
-    if (peer === NOBODY || !this.#recentDestinations.has(peer, now())) return false;
-    counters.failures.gone++;
-    this.#options.listener.handleSendFailure(peer, 0, 'gone');
+    // The earlier instance may have been forgotten while the packet was on its way.
+    if (source !== address && !this.#isRecentDestination(peer)) return false;
+    this.#reportGone(peer);
     return true;
   }
 
@@ -249,7 +249,7 @@ export class PacketTransport {
   }
 
   #handleGone(header: PacketHeader | SealedHeader, source: Address): void {
-    const { book, counters, nodeId, now } = this.#context;
+    const { book, counters, nodeId } = this.#context;
     const goneNodeId = readGone(this.#reader);
     if (goneNodeId === undefined || header.receiver !== nodeId || goneNodeId === header.sender) {
       this.#countRejection('gone-answer', source);
@@ -263,13 +263,21 @@ export class PacketTransport {
       return;
     }
     counters.packetsIn.gone++;
-    const peer = book.find(header.claimed ?? source, goneNodeId);
-    if (peer === NOBODY || !this.#recentDestinations.has(peer, now())) {
+    this.#reportGone(book.find(header.claimed ?? source, goneNodeId));
+  }
+
+  #reportGone(peer: Peer): void {
+    const { counters } = this.#context;
+    if (!this.#isRecentDestination(peer)) {
       counters.goneIgnored++;
       return;
     }
     counters.failures.gone++;
     this.#options.listener.handleSendFailure(peer, 0, 'gone');
+  }
+
+  #isRecentDestination(peer: Peer): boolean {
+    return peer !== NOBODY && this.#recentDestinations.has(peer, this.#context.now());
   }
 
   readonly #sendPacket: SendPacket = (kind, receiver, to, body) => {
