@@ -4,6 +4,14 @@ import type { ViewOf } from '../runner/view.ts';
 /** From 10 ms to 30 s. */
 const SECONDS = Array.from({ length: 71 }, (_, i) => 10 ** (i / 20 - 2));
 
+const ANSWERS = {
+  en: (push: string, pull: string, missed?: string) =>
+    `Push reaches ${push} % of the peers, and ${pull} % pull the block` +
+    (missed ? `; ${missed} % miss it.` : '.'),
+  zh: (push: string, pull: string, missed?: string) =>
+    `${push}% 的节点靠推送得到区块，${pull}% 靠拉取${missed ? `，${missed}% 未收到` : ''}。`,
+};
+
 export const view: ViewOf<typeof fabric> = {
   experiment: fabric,
   description: 'how Fabric spreads a block by push and by pull',
@@ -14,6 +22,14 @@ peer for missing blocks. Fabric's default fanout is 3.
 Examples:
   hearsay sim fabric
   hearsay sim fabric --nodes 100 --fanout 3 --chart blocks.svg`,
+  answer: {
+    across: [],
+    text({ meansOf }, lang) {
+      const percent = (key: string): string => meansOf(key)[0]!.mean.toFixed(1);
+      const missed = percent('missed');
+      return ANSWERS[lang](percent('push'), percent('pull'), Number(missed) ? missed : undefined);
+    },
+  },
   curve: {
     seconds: SECONDS,
     percents: (all) =>

@@ -87,7 +87,13 @@ test('Chinese sentences have no space between them', async () => {
   expect(out).not.toContain('。 ');
 });
 
+test('fabric accounts for every peer: push, pull, and those that miss the block', async () => {
+  expect(await headline('fabric --nodes 20 --fanout 2 --loss 0,99% --runs 1')).toMatch(
+    /^With 0 % loss, push reaches [\d.]+ % .* pull the block\. With 99 % .*; 100.0 % miss it\./,
+  );
+});
+
 test('a range compares what the user varied, not the two default modes', async () => {
-  const text = await headline('converge --nodes 10,20,40 --fanout 1..3 --runs 3');
+  const text = await headline('converge --nodes 10,20,40 --fanout 1..3 --runs 5');
   expect(text).toMatch(/^With mode push.* ranges from .*\((fanout \d|\d+ nodes)\)\.$/);
 });

@@ -43,7 +43,7 @@ export const englishFinding = {
     ),
   noDifference: (subject: string, span: string) =>
     `These runs show no clear difference in ${subject} (${span}).`,
-  /** Follows a wide range. */
+  /** Follows a range whose ends have overlapping intervals. */
   maybeNoise: (needsRuns: boolean): string =>
     needsRuns
       ? 'With so few runs, there is no clear difference between them. Raise --runs.'

@@ -228,6 +228,15 @@ test('a wide gap that could be noise still names its settings', () => {
   expect(finding('rounds', rows)).toMatch(/from 5.0 \(Akka\) to 30.0 \(Serf\)\. With so few runs/);
 });
 
+test('a range that could be noise says so, even if two other settings differ clearly', () => {
+  const rows: Row[] = [
+    [{ design: 'hearsay' }, 10, 10],
+    [{ design: 'Akka' }, 20, 20],
+    [{ design: 'Serf' }, 2, 98],
+  ];
+  expect(finding('rounds', rows)).toMatch(/to 50.0 \(Serf\)\. .* no clear difference between them/);
+});
+
 test('a clear difference is preferred to a larger one that could be noise', () => {
   const rows: Row[] = [
     [{ mode: 'a', size: 'small' }, 1, 9],

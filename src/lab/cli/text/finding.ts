@@ -142,19 +142,18 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   ]);
 }
 
-/** Undefined unless repeated runs leave it open whether the settings differ at all. */
+/** Undefined unless the means are close, and repeated runs show no difference between them. */
 function noiseText(data: Data): string | undefined {
   const { summaries: all, texts } = data;
   if (all.some((a) => a.runs < 2 || all.some((b) => differsClearly(a, b)))) return undefined;
   const means = all.map(({ mean }) => mean);
   if (new Set(means.map((mean) => valueText(data, mean))).size === 1) return undefined;
-  if (Math.max(...means) > WIDE_RATIO * Math.min(...means))
-    return sentences([rangeText(data), texts.finding.maybeNoise(all[0]!.runs < ENOUGH_RUNS)]);
+  if (Math.max(...means) > WIDE_RATIO * Math.min(...means)) return undefined;
   const span = spanText(means, (mean) => valueText(data, mean));
   return texts.finding.noDifference(subjectOf(data), span);
 }
 
-/** Names the setting that matters most, with all others fixed. */
+/** Names the setting that matters most, with all others fixed, and says if that could be noise. */
 function rangeText(data: Data): string {
   const { summaries, texts, units } = data;
   const found = summaries.filter((one) => one.found > 0).toSorted((a, b) => a.mean - b.mean);
@@ -172,11 +171,16 @@ function rangeText(data: Data): string {
   const widest = comparisons.filter(width).toSorted((a, b) => width(b) - width(a));
   const clear = widest.find(({ same }) => differsClearly(same[0]!, same.at(-1)!));
   const { fixed, of, same } = clear ?? widest[0] ?? all;
-  const [from, to] = [same[0]!, same.at(-1)!].map(({ mean, settings }) => ({
+  const ends = [same[0]!, same.at(-1)!] as const;
+  const [from, to] = ends.map(({ mean, settings }) => ({
     settings: settingsWithUnits(pick(settings, of), units),
     value: valueText(data, mean),
   }));
-  return texts.finding.at(fixed, texts.finding.range(subjectOf(data), from!, to!));
+  const isNoisy = ends.every((one) => one.found > 1) && !differsClearly(...ends);
+  return sentences([
+    texts.finding.at(fixed, texts.finding.range(subjectOf(data), from!, to!)),
+    isNoisy ? texts.finding.maybeNoise(ends[0].runs < ENOUGH_RUNS) : '',
+  ]);
 }
 
 /** Groups the summaries that differ only in one dimension, by the text of their other settings. */
