@@ -52,7 +52,8 @@ export class WebPages {
   #missing(path: string): Response {
     const text =
       this.#files?.size === 0
-        ? `the ${this.#page} is not built: run \`npm run build\`, then restart the agent\n`
+        ? `the ${this.#page} is not built: run \`npm run build\`, or if the package is being ` +
+          'reinstalled, reload this page afterwards\n'
         : `the ${this.#page} has no file ${path}\n`;
     return new Response(text, { status: 404, headers: { ...SECURITY, 'content-type': TEXT } });
   }

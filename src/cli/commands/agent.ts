@@ -30,7 +30,7 @@ async function loadAndRun(command: Command, flags: AgentFlags): Promise<void> {
 
 /** In the order of the help. */
 const OPTIONS: readonly Option[] = [
-  variableOption('--config <file>', 'YAML file; flags and environment take precedence'),
+  variableOption('--config <file>', 'YAML or JSON; flags and environment take precedence'),
   variableOption('--name <name>', 'node name, unique in the cluster; saved in --data-dir').default(
     hostname(),
   ),

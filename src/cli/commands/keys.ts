@@ -30,7 +30,8 @@ export function registerKeys(program: Command): void {
   keys.addHelpText(
     'after',
     `
-\`keys rotate\` changes the key of the whole cluster. To do it by hand:
+\`keys rotate\` changes the key of the whole cluster, and rewrites each member's
+--secret-file. To do it by hand:
   1. Run \`keys add\` with the new key on every agent.
   2. Then run \`keys use\` on every agent.
   3. Then run \`keys remove\` with the old key on every agent.

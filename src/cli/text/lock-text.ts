@@ -4,6 +4,7 @@ import { LOCKS_SHOWN, reasonBeside, shownLocks } from '../../agent/client/shown-
 import type { LockInfo, LockStatus } from '../../features/locks/api/lock-node.ts';
 import { plainTable } from './plain-table.ts';
 import { span, type StyledLine } from './paint.ts';
+import { counted } from './quantities.ts';
 import { paragraph, shortened, widestOf } from './width.ts';
 
 type Field = readonly [name: string, text: string];
@@ -47,8 +48,8 @@ export function waitText(name: string, { blockers, locks, why }: LockReport): st
   if (holder !== undefined) return `${start}: ${holder} holds it`;
   const [first, ...others] = blockers;
   if (first === undefined) return why === undefined ? start : `${start}: ${why}`;
-  const more = others.length === 0 ? '' : `; \`hearsay locks\` lists ${others.length} more`;
-  return `${start}: ${first.address} ${first.reason}${more}`;
+  const more = `; \`hearsay locks\` lists ${counted(others.length, 'more reason')}`;
+  return `${start}: ${first.address} ${first.reason}${others.length === 0 ? '' : more}`;
 }
 
 function stateText({ blockers, leader, state, why }: LockStatus): string {
