@@ -38,7 +38,7 @@ export async function noAgentText(
   const isDefault = socket === undefined && name === undefined;
   const choice = `other agents on this machine: ${others.join(', ')}; choose one with --name`;
   if (isDefault && others.length > 1 && !existsSync(path))
-    return `several agents are running, but none has the host name ${agentName(path)}; ${choice}`;
+    return `several agents are running, but none has the host name "${agentName(path)}"; ${choice}`;
   const hints = [problem];
   if (isDefault) {
     const { hasRunHere } = await import('./clusters-here.ts');
