@@ -93,6 +93,12 @@ test('fabric accounts for every peer: push, pull, and those that miss the block'
   );
 });
 
+test('two answers out of many differ only in what the user varied', async () => {
+  expect(await headline('fabric --nodes 20 --loss 0,20% --runs 1')).toMatch(
+    /^With 0 % loss, fanout 2, .* With 20 % loss, fanout 2, /,
+  );
+});
+
 test('a range compares what the user varied, not the two default modes', async () => {
   const text = await headline('converge --nodes 10,20,40 --fanout 1..3 --runs 5');
   expect(text).toMatch(/^With mode push.* ranges from .*\((fanout \d|\d+ nodes)\)\.$/);

@@ -5,7 +5,7 @@ import { summarize, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import { sentences } from '../text/results.ts';
 import { settingsWithUnits, unitsOf } from '../text/setting-units.ts';
-import { labelled, rawSamplesOf, type Shown } from './shown.ts';
+import { askedNames, labelled, rawSamplesOf, type Shown } from './shown.ts';
 
 /** More would bury the table, so only the first and the last are answered then. */
 const ANSWERS_MAX = 3;
@@ -17,7 +17,7 @@ export function answersText(shown: Shown, measure: ShownMeasure): string | undef
   if (answer === undefined) return undefined;
   const others = shown.varied.filter((name) => !answer.across.includes(name));
   const all = [...groupBy(runs, ({ settings }) => JSON.stringify(pick(settings, others))).values()];
-  const groups = (all.length > ANSWERS_MAX ? [all[0]!, all.at(-1)!] : all).map((same) => {
+  const groups = (all.length > ANSWERS_MAX ? endsOf(shown, all, others) : all).map((same) => {
     const samples = same.flatMap((run) => rawSamplesOf(experiment, run, answer.across));
     const { settings } = same[0]!;
     const meansOf = (key: string): SettingSummary[] => summarize(samples, key);
@@ -29,4 +29,13 @@ export function answersText(shown: Shown, measure: ShownMeasure): string | undef
   return sentences(
     groups.map(({ settings, text }) => texts.finding.at(settingsWithUnits(settings, units), text!)),
   );
+}
+
+/** The first and the last group along one setting that the user varied, with the others fixed. */
+function endsOf(shown: Shown, all: Shown['runs'][], others: readonly string[]): Shown['runs'][] {
+  const along = askedNames(shown).find((name) => others.includes(name));
+  const fixed = others.filter((name) => name !== along);
+  const keyOf = (runs: Shown['runs']): string => JSON.stringify(pick(runs[0]!.settings, fixed));
+  const alike = all.filter((runs) => keyOf(runs) === keyOf(all[0]!));
+  return [all[0]!, (alike.length > 1 ? alike : all).at(-1)!];
 }

@@ -16,7 +16,7 @@ import { answersText } from './answers.ts';
 import { endingText, isNoneFinished, unfinishedText } from './endings.ts';
 import { experimentCharts } from './experiment-charts.ts';
 import { curveSamples, firstRuns, formulas, label, labelled, measuresOf } from './shown.ts';
-import { samplesOf, theoryLabel, type Shown } from './shown.ts';
+import { askedNames, samplesOf, theoryLabel, type Shown } from './shown.ts';
 import type { View } from './view.ts';
 
 export function experimentReport(
@@ -87,8 +87,7 @@ function findingsOf(
   const prices = tradeOff.filter(
     (key) => key !== main.key && samples.some(({ measures }) => measures[key]),
   );
-  const lists = Object.entries<readonly unknown[]>({ ...shown.given });
-  const asked = lists.flatMap(([name, values]) => (values.length > 1 ? label(shown, name) : []));
+  const asked = askedNames(shown).map((name) => label(shown, name));
   const findingOf = (measure: ShownMeasure): string =>
     isNoneFinished(shown) && samples.every(({ measures }) => measures[measure.key] === null)
       ? texts.finding.unknown(subjectOf({ measure, texts }))

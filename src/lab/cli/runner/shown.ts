@@ -121,3 +121,9 @@ export function curveSamples(shown: Shown): SettingResult[] {
     }));
   });
 }
+
+/** The settings that the user gave several values, unlike those that vary by default. */
+export function askedNames({ given }: Shown): string[] {
+  const lists = Object.entries<readonly unknown[]>({ ...given });
+  return lists.flatMap(([name, values]) => (values.length > 1 ? name : []));
+}
