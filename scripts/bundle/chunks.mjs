@@ -36,7 +36,7 @@ const CHUNKS = {
   'live/version': within(CLIENT, 'live/version'), // Otherwise the metrics would import `cli`.
   'agent/client': within(CLIENT, 'agent/client'),
   'agent/control': within(CLIENT, 'agent'),
-  cli: within(CLIENT, 'cli'),
+  cli: within(CLIENT, 'cli', 'lab/cli/experiments/views'),
 };
 
 export const chunkGroups = [
@@ -61,15 +61,18 @@ export const agentGroups = [
     'live',
   ].map((folder) => ({
     name: basename(folder),
-    test: (file) => pathOf(file).startsWith(`${folder}/`),
+    test: (file) => isIn(folder, file),
     tags: ['$initial'],
   })),
   { name: 'agent', tags: ['$initial'] },
 ];
 
 function within(modules, ...folders) {
-  return (file) =>
-    modules.has(file) && folders.some((folder) => `${pathOf(file)}/`.startsWith(`${folder}/`));
+  return (file) => modules.has(file) && folders.some((folder) => isIn(folder, file));
+}
+
+function isIn(folder, file) {
+  return `${pathOf(file)}/`.startsWith(`${folder}/`);
 }
 
 /** Names another chunk after the module that is imported by its path, or after its main folder. */

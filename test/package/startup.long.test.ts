@@ -46,6 +46,17 @@ test.for([
   await ended;
 });
 
+test('`hearsay members` does not load node:crypto', async () => {
+  const { child, ended } = await program.agent('a');
+  const preload = join(temporaryFolder(), 'list.cjs');
+  writeFileSync(preload, `process.on('exit', () => console.log(process.moduleLoadList.join()));`);
+  const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+  const { out } = program.run(['members'], { env });
+  expect(out.match(/(?<=NativeModule )(crypto|http)\b/g)).toEqual(['http']);
+  child.kill();
+  await ended;
+});
+
 test('an agent loads at most 5 files and 2,500 kB', async () => {
   const folder = temporaryFolder();
   const { ended } = await program.agent('a', [], { env: { NODE_V8_COVERAGE: folder } });

@@ -59,7 +59,7 @@ const NUMERIC_HOST = /^(?:[0-9]{1,10}|[0-9]+(?:\.[0-9]+)+)\.?$/;
 function isHostName(host: string): boolean {
   if (NUMERIC_HOST.test(host)) return parseIpv4(host) !== undefined;
   if (host.length > HOST_CHARACTERS_MAX) return false;
-  if (ASCII_HOST_NAME.test(host)) return true;
+  if (/^[ -~]*$/.test(host)) return ASCII_HOST_NAME.test(host);
   return (hostName ??= new RegExp(String.raw`^${LABEL}(?:\.${LABEL})*\.?$`, 'u')).test(host);
 }
 

@@ -1,6 +1,6 @@
 /** Resolves host names with the system's resolver or with given DNS servers. */
 import { lookup, Resolver } from 'node:dns/promises';
-import { codeOf } from '../net/sockets.ts';
+import { codeOf } from '../net/error-code.ts';
 
 export interface NameResolver {
   /** Resolves to the addresses of a host. Rejects with a system error. */

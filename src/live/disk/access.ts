@@ -1,7 +1,7 @@
 /** Finds out why this process may not use a path: another owner, or `node --permission`. */
 import fs from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
-import { codeOf } from '../net/sockets.ts';
+import { codeOf } from '../net/error-code.ts';
 import { userId } from './disk.ts';
 
 /** Like `existsSync`, but undefined if `node --permission` forbids the question. */

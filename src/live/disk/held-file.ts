@@ -5,7 +5,7 @@
  * it is open. Node.js has no names for these flags, but passes their numbers to libuv.
  */
 import fs from 'node:fs';
-import { codeOf } from '../net/sockets.ts';
+import { codeOf } from '../net/error-code.ts';
 
 /** Creates the file, and returns its descriptor. Undefined if the system has no such locks. */
 export function holdFile(path: string, platform: NodeJS.Platform): number | undefined {

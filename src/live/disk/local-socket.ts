@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { connect, type Server, type Socket } from 'node:net';
 import { basename } from 'node:path';
-import { codeOf } from '../net/sockets.ts';
+import { codeOf } from '../net/error-code.ts';
 import { retryWhileBusy } from './disk.ts';
 import { holdFile, isHeld } from './held-file.ts';
 import { shortPathTo } from './short-path.ts';

@@ -34,9 +34,9 @@ export function shortPathTo(path: string, platform: NodeJS.Platform): ShortPath 
 
 /** Positive if the name of the socket is too long even with a link. */
 export function excessBytes(path: string, platform = process.platform): number {
-  if (platform === 'win32') return 0;
-  const linked = `${drawLink(dirname(path))}/${basename(path)}`;
-  return Math.min(Buffer.byteLength(path), Buffer.byteLength(linked)) - bytesMax(platform);
+  const excessOf = (text: string): number => Buffer.byteLength(text) - bytesMax(platform);
+  if (platform === 'win32' || excessOf(path) <= 0) return 0;
+  return Math.min(excessOf(path), excessOf(`${drawLink(dirname(path))}/${basename(path)}`));
 }
 
 /** Selects the sockets of a folder from the paths to which sockets were bound. */

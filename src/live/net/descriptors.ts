@@ -1,6 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
-import { codeOf } from './sockets.ts';
+import { codeOf } from './error-code.ts';
 import type { Timers } from './timers.ts';
 
 /** Half of the time that a joining node waits by default. */

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Address, FrameKind } from '../../core/index.ts';
 import { ImpairedSocket } from './impaired-socket.ts';
 import type { InstanceContext } from './instance-context.ts';
-import { codeOf } from './sockets.ts';
+import { codeOf } from './error-code.ts';
 import { StreamFrames } from './stream-frames.ts';
 import { TlsSession } from './stream-tls.ts';
 

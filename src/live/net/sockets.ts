@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, isIPv4, type Server } from 'node:net';
 import { HearsayError, type Address, formatAddress, ipOf, portOf } from '../../core/index.ts';
 import { loadCrypto } from './load-crypto.ts';
+import { codeOf } from './error-code.ts';
 
 /**
  * Large enough for packets of hundreds of nodes at once. Linux limits it to `net.core.rmem_max`.
@@ -102,13 +103,6 @@ function sendWithRetries(socket: UdpSocket, data: Uint8Array, to: Address, retri
 const IS_BUN = 'bun' in process.versions;
 /** At least every second datagram of a burst goes out, so this is enough for a burst of 256. */
 const SEND_RETRIES_MAX = 8;
-
-/** Returns the code of a system error, such as `ECONNREFUSED`, or an empty text. */
-export function codeOf(error: unknown): string {
-  // Not `instanceof Error`, because errors of Node.js come from another realm in jest.
-  const code = (error as { code?: unknown } | null | undefined)?.code;
-  return typeof code === 'string' ? code : '';
-}
 
 /**
  * Errors that do not affect later packets and connections: too few descriptors or buffers, a

@@ -1,7 +1,7 @@
 /** Finds the cause of a failed query, and the advice that fits it. */
 import { causeText } from '../../cluster/joining/returned-seeds.ts';
 import { isObject } from '../../core/arguments.ts';
-import { codeOf } from '../net/sockets.ts';
+import { codeOf } from '../net/error-code.ts';
 
 /** A failure that has no code yet, because seeds and the referee have different ones. */
 export class Problem extends Error {

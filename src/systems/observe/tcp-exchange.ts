@@ -4,7 +4,7 @@ import { addAbortSignal } from 'node:stream';
 import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { HearsayError, type HostPort } from '../../core/index.ts';
 import { nodeTls } from '../../live/net/secure-context.ts';
-import { codeOf } from '../../live/net/sockets.ts';
+import { codeOf } from '../../live/net/error-code.ts';
 
 export interface ExchangeOptions {
   /** Encrypts the connection. */

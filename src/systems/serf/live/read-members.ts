@@ -1,5 +1,5 @@
 import { HearsayError, ByteReader, type HostPort } from '../../../core/index.ts';
-import { codeOf } from '../../../live/net/sockets.ts';
+import { codeOf } from '../../../live/net/error-code.ts';
 import { askInTurn } from '../../observe/ask-in-turn.ts';
 import type { MemberReader } from '../../observe/member-reader.ts';
 import type { ReaderOptions } from '../../observe/reader-options.ts';

@@ -17,7 +17,8 @@ import {
   routeIp,
   sourceIp,
 } from '../../../live/net/interface-address.ts';
-import { closeSockets, codeOf, openSockets } from '../../../live/net/sockets.ts';
+import { codeOf } from '../../../live/net/error-code.ts';
+import { closeSockets, openSockets } from '../../../live/net/sockets.ts';
 import { askInTurn } from '../../observe/ask-in-turn.ts';
 import { serfConfig } from '../config.ts';
 import { SerfKeyring } from './keyring.ts';
