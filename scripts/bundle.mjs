@@ -15,7 +15,6 @@ import {
   LATER,
   builtInsWithoutRequire,
   laterImports,
-  lruCacheOnFirstUse,
   oneFile,
   plainRequire,
   relativePaths,
@@ -39,7 +38,7 @@ const STARTED = [
  * Packages that are bundled instead of installed, so they belong in `devDependencies`.
  * `@noble/hashes` has no CommonJS build, and the others are slow to load file by file.
  */
-const BUNDLED = /^(zod|@noble\/hashes|commander|hono|@hono\/node-server)(\/|$)/;
+const BUNDLED = /^(zod|@noble\/hashes|commander|lru-cache|hono|@hono\/node-server)(\/|$)/;
 const COMMON_JS = { format: 'cjs', dynamicImportInCjs: false, strict: true };
 
 rmSync(bundle, { recursive: true, force: true });
@@ -59,7 +58,6 @@ await writeBundle(
     codeSplitting: { groups: agentGroups },
   },
   oneFile(),
-  lruCacheOnFirstUse(),
 );
 for (const name of ['vega.js', 'LICENSES.txt'])
   copyFileSync(join(dist, 'lab', 'cli', 'charts', name), join(bundle, name));

@@ -42,14 +42,6 @@ Object.assign(exports, load('./${entry.fileName}'));
   };
 }
 
-/** An agent opens no cache, so it shouldn't spend 10 ms on finding and loading lru-cache. */
-export function lruCacheOnFirstUse() {
-  const line = "import { LRUCache } from 'lru-cache';";
-  const handler = (code) =>
-    code.replace(line, '').replaceAll('new LRUCache(', "new (require('lru-cache').LRUCache)(");
-  return { name: 'lru-cache-on-first-use', transform: { filter: { code: line }, handler } };
-}
-
 /** Lets the bundler follow a module's own `require`. Its target is still evaluated on first use. */
 export function plainRequire() {
   const line = 'const require = createRequire(import.meta.url);';

@@ -137,7 +137,7 @@ describe.concurrent('a connection of hearsay', () => {
   });
 
   test('asks for pg, and also finds it in the working folder', async (t) => {
-    for (const path of ['package.json', 'dist/bundle', 'node_modules/lru-cache']) {
+    for (const path of ['package.json', 'dist/bundle']) {
       cpSync(path, join(bare, path), { recursive: true });
     }
     const code = `require(process.argv[1]).joinCluster({ cluster: 'bare' })

@@ -57,9 +57,7 @@ test(`import 'hearsay' loads the library, and of the rest only what its names ne
     `await import('hearsay');`,
   );
   const urls = project.run('node', 'loaded.mjs');
-  expect(new Set(urls.match(/(?<=node_modules\/)[^/]+/g))).toEqual(
-    new Set(['hearsay', 'lru-cache']),
-  );
+  expect(new Set(urls.match(/(?<=node_modules\/)[^/]+/g))).toEqual(new Set(['hearsay']));
   const sources = urls
     .match(/^file:.*\/node_modules\/hearsay\/.*/gm)!
     .flatMap((url) => sourcesIn(readFileSync(new URL(url), 'utf8')));

@@ -94,8 +94,7 @@ describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
     const modules = join(machine.home, 'node_modules');
     await unpackHearsay(machine.home);
     mkdirSync(join(modules, '@nestjs'));
-    for (const name of ['croner', 'lru-cache'])
-      symlinkSync(resolve('node_modules', name), join(modules, name));
+    symlinkSync(resolve('node_modules/croner'), join(modules, 'croner'));
     for (const name of ['@nestjs/common', '@nestjs/core'])
       symlinkSync(join(folder, 'node_modules', name), join(modules, name));
     const script = machine.start(['--input-type=module', '-e', SCRIPT], {}, machine.home);

@@ -20,8 +20,7 @@ export async function installProject(source: string, folder: string): Promise<vo
 export function addHearsay(folder: string): void {
   const target = join(folder, 'node_modules/hearsay');
   rmSync(target, { recursive: true, force: true });
-  const packages = ['lru-cache', 'yaml'].map((name) => `node_modules/${name}`);
-  for (const path of ['package.json', 'dist', ...packages]) {
+  for (const path of ['package.json', 'dist', 'node_modules/yaml']) {
     cpSync(path, join(target, path), { recursive: true, dereference: true });
   }
 }

@@ -1,4 +1,4 @@
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from 'lru-cache/raw';
 
 /** Returns a map that evicts by estimated bytes. A value above the limit only deletes its key. */
 export function sizedCache<V extends {}>(bytesMax: number): LRUCache<string, V> {

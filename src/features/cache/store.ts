@@ -1,5 +1,5 @@
 /** The entries of one cache on this node. Those that were used least recently make room. */
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from 'lru-cache/raw';
 import { valueBytes } from './codec.ts';
 import {
   TAGS_MAX,
