@@ -64,6 +64,25 @@ export function confidenceOf(measure: string, values: ArrayLike<number>): number
   return Math.max(confidence95(values), least);
 }
 
+/** A mean of `found` values, with the half-width of its 95 % confidence interval. */
+export interface Estimate {
+  readonly mean: number;
+  readonly confidence: number;
+  readonly found: number;
+}
+
+/**
+ * True unless Welch's t-test finds the means different at the 5 % level. Also true if either has
+ * only one value.
+ */
+export function couldBeEqual(a: Estimate, b: Estimate): boolean {
+  const varianceOf = ({ confidence, found }: Estimate): number =>
+    (confidence / studentT(found - 1)) ** 2;
+  const [u, v] = [varianceOf(a), varianceOf(b)];
+  const freedom = (u + v) ** 2 / (u ** 2 / (a.found - 1) + v ** 2 / (b.found - 1)) || 1;
+  return !(Math.abs(a.mean - b.mean) > studentT(Math.ceil(freedom)) * Math.sqrt(u + v));
+}
+
 /** The 97.5 % quantile of Student's t, with an error below 0.2 %. */
 function studentT(freedom: number): number {
   const z = 1.96;

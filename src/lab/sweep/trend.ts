@@ -1,13 +1,10 @@
 /** Decides which trend a series of means supports, if any. */
 import { exp, ln } from '../../core/index.ts';
-import { mean } from '../basics/statistics.ts';
+import { couldBeEqual, mean, type Estimate } from '../basics/statistics.ts';
 
 /** The mean of one setting. A series is ordered by `x`. */
-export interface TrendPoint {
+export interface TrendPoint extends Estimate {
   readonly x: number;
-  readonly mean: number;
-  /** Half the width of the 95 % confidence interval; NaN for a single run. */
-  readonly confidence: number;
 }
 
 /** What multiplying `x` by a factor does: it adds `amount`, or multiplies by it. */
@@ -21,21 +18,38 @@ const SINGLE_RUNS_MIN = 5;
 /** A fitted curve may miss a mean by this share of the larger end, plus its interval. */
 const MISS_SHARE_MAX = 0.1;
 
-/** True if the confidence intervals don't overlap. Single runs never differ clearly. */
-export function differsClearly(a: Omit<TrendPoint, 'x'>, b: Omit<TrendPoint, 'x'>): boolean {
+/**
+ * True if the confidence intervals don't overlap; single runs never differ clearly. This is
+ * stricter than a t-test, because a table offers many pairs to compare.
+ */
+export function differsClearly(a: Estimate, b: Estimate): boolean {
   return Math.abs(a.mean - b.mean) > a.confidence + b.confidence;
 }
 
+/**
+ * True if a t-test finds no difference between any two means. A gap can be too large for this and
+ * too small for `differsClearly`, and then supports neither statement.
+ */
+export function couldBeNoise(means: readonly Estimate[]): boolean {
+  return means.every((a) => means.every((b) => couldBeEqual(a, b)));
+}
+
+/** The direction of each series. If one has a clear trend, a t-test is enough for the others. */
+export function directionsOf(series: readonly (readonly TrendPoint[])[]): number[] {
+  const clear = series.map((points) => directionOf(points));
+  if (clear.every((direction) => direction === 0)) return clear;
+  return series.map((points, i) => clear[i] || directionOf(points, (a, b) => !couldBeEqual(a, b)));
+}
+
 /** 1 if the series rises, −1 if it falls, and 0 if it turns around or could be noise. */
-export function directionOf(points: readonly TrendPoint[]): number {
+function directionOf(points: readonly TrendPoint[], differs = differsClearly): number {
   const [first, last] = [points[0]!, points.at(-1)!];
   const sign = Math.sign(last.mean - first.mean);
   const pairs = points.flatMap((a, i) => points.slice(i + 1).map((b) => [a, b] as const));
   const along = (a: TrendPoint, b: TrendPoint): number => sign * (b.mean - a.mean);
   const isSupported = points.some(({ confidence }) => Number.isNaN(confidence))
     ? points.length >= SINGLE_RUNS_MIN && pairs.every(([a, b]) => along(a, b) > 0)
-    : differsClearly(first, last) &&
-      !pairs.some(([a, b]) => along(a, b) < 0 && differsClearly(a, b));
+    : differs(first, last) && !pairs.some(([a, b]) => along(a, b) < 0 && differs(a, b));
   return isSupported ? sign : 0;
 }
 

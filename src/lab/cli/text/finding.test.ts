@@ -253,3 +253,17 @@ test('a peak or a low is named only if both of its slopes are clear', () => {
   expect(finding('rounds', middle(1))).toMatch(/It falls until 100 nodes, and then rises\.$/);
   expect(finding('rounds', middle(6.1))).not.toContain('and then');
 });
+
+test('a gap that a t-test finds is not denied, even if the intervals overlap', () => {
+  const values = (mean: number) => [-1, -0.5, 0, 0.5, 1].map((noise) => mean + noise);
+  const series = (mode: string, high: number): Row[] => [
+    [{ mode, k: 1 }, ...values(20)],
+    [{ mode, k: 2 }, ...values(high)],
+  ];
+  // The intervals are ± 0.98, and the t-test needs a gap of 1.15.
+  expect(finding('error', series('a', 21.1))).toContain('no clear difference');
+  expect(finding('error', series('a', 21.2))).toMatch(/ranges from [^.]*20.0 .* 21.2 \(k 2\)\.$/);
+  expect(finding('error', [...series('a', 30), ...series('b', 21.2), ...series('c', 21)])).toMatch(
+    /\(mode a\) and from 20.0 to 21.2 \(mode b\)\. There is no clear trend with mode c\.$/,
+  );
+});

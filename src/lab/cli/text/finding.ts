@@ -2,8 +2,8 @@
 import { groupBy } from '../../../core/group-by.ts';
 import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
-import { differsClearly, directionOf, growthOf, turnOf, xAtShare } from '../../sweep/trend.ts';
-import type { TrendPoint } from '../../sweep/trend.ts';
+import { couldBeNoise, differsClearly, directionsOf, growthOf } from '../../sweep/trend.ts';
+import { turnOf, xAtShare, type TrendPoint } from '../../sweep/trend.ts';
 import {
   settingsWithUnits,
   unitsOf,
@@ -19,7 +19,7 @@ interface Data {
   readonly measure: ShownMeasure;
   readonly texts: SimTexts;
   readonly units: Units;
-  /** The settings that the user chose to compare, unlike those that vary by default. */
+  /** The settings that a range should compare. Empty for any. */
   readonly asked: readonly string[];
 }
 
@@ -124,13 +124,18 @@ function growthText(data: Data, series: readonly Series[], x: string): string | 
 /** Gives the start and the end of each series that has a trend, unless trends are opposite. */
 function directionText(data: Data, series: readonly Series[], x: string): string | undefined {
   const { finding, parameters } = data.texts;
-  const moving = series.filter(({ points }) => directionOf(points) !== 0);
-  const courses = moving.map(({ points }) => [directionOf(points), points[0]!.x, points.at(-1)!.x]);
+  const directions = directionsOf(series.map(({ points }) => points));
+  const moving = series.filter((_, i) => directions[i] !== 0);
+  const courses = series.flatMap(({ points }, i) =>
+    directions[i] === 0 ? [] : [[directions[i]!, points[0]!.x, points.at(-1)!.x]],
+  );
   if (series.length > NAMED_SERIES_MAX || new Set(courses.map(String)).size !== 1) return undefined;
   const [direction, ...ends] = courses[0]!;
   const changeOf = ({ name, points }: Series): string =>
     finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name);
-  const level = series.filter((one) => !moving.includes(one)).map(({ name }) => name);
+  const level = series
+    .filter((one) => !moving.includes(one) && couldBeNoise(one.points))
+    .map(({ name }) => name);
   const span = ends.map((one) => settingText(one, data.units(x)));
   const { title } = data.units(x);
   const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_DROP)));
@@ -145,7 +150,7 @@ function directionText(data: Data, series: readonly Series[], x: string): string
 /** Undefined unless the means are close, and repeated runs show no difference between them. */
 function noiseText(data: Data): string | undefined {
   const { summaries: all, texts } = data;
-  if (all.some((a) => a.runs < 2 || all.some((b) => differsClearly(a, b)))) return undefined;
+  if (all.some(({ runs }) => runs < 2) || !couldBeNoise(all)) return undefined;
   const means = all.map(({ mean }) => mean);
   if (new Set(means.map((mean) => valueText(data, mean))).size === 1) return undefined;
   if (Math.max(...means) > WIDE_RATIO * Math.min(...means)) return undefined;
@@ -176,7 +181,7 @@ function rangeText(data: Data): string {
     settings: settingsWithUnits(pick(settings, of), units),
     value: valueText(data, mean),
   }));
-  const isNoisy = ends.every((one) => one.found > 1) && !differsClearly(...ends);
+  const isNoisy = ends.every((one) => one.found > 1) && couldBeNoise(ends);
   return sentences([
     texts.finding.at(fixed, texts.finding.range(subjectOf(data), from!, to!)),
     isNoisy ? texts.finding.maybeNoise(ends[0].runs < ENOUGH_RUNS) : '',
