@@ -12,6 +12,8 @@ export const KNOWN_PERCENTS: readonly number[] = [50, 90, 99, 100];
 
 /** How soon live nodes learned of each change of one kind, in ms after the change. */
 export interface SpreadTimes {
+  /** Number of changes that were measured. */
+  readonly count: number;
   /**
    * Time for the slowest change to reach each of `SPREAD_PERCENTS`; null if a change never reached
    * that many nodes.
@@ -117,6 +119,7 @@ export function spreadTimes(spreads: readonly ChangeSpread[]): SpreadTimes | und
   if (counted.length === 0) return undefined;
   const nodeTimes = joined(counted.map(({ nodeTimesMs }) => nodeTimesMs)).sort();
   return {
+    count: counted.length,
     slowestMs: SPREAD_PERCENTS.map((_, i) => finite(slowest(counted, i))),
     quantilesMs: SPREAD_PERCENTS.map((percent) =>
       finite(milliseconds(quantile(nodeTimes, percent / 100))),

@@ -219,6 +219,7 @@ export const chinese: SimTexts = {
     },
     answer: (what, median, slowest) =>
       `${what}，用时 ${median}${slowest ? `（中位数），最慢的一次运行用时 ${slowest}` : ''}。`,
+    ofSeveral: '场景中有多次这样的变化，每次运行取其中最慢的一次。',
     inSome: (what, some, all) => `${all} 次运行中只有 ${some} 次做到${what}`,
     unanswered: (what, all) => `${what}：${all} 次运行都没有做到。`,
     early: (first, start) =>

@@ -217,6 +217,7 @@ export const english = {
     },
     answer: (what: string, median: string, slowest?: string) =>
       `${what} after ${median}${slowest ? ` (median), or ${slowest} in the slowest run` : ''}.`,
+    ofSeveral: 'The scenario has several such changes, and each run reports its slowest.',
     inSome: (what: string, some: number, all: number) => `${what} in only ${some} of ${all} runs,`,
     unanswered: (what: string, all: number) =>
       `This did not happen in ${all} of ${counted(all, 'run')}: "${what}".`,

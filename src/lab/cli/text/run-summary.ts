@@ -7,7 +7,7 @@ import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { sparkline } from './sparkline.ts';
 import type { SimTexts } from './english.ts';
-import { alignedTable } from './results.ts';
+import { alignedTable, sentences } from './results.ts';
 
 const COLUMNS = 40;
 
@@ -38,12 +38,13 @@ export function curvesText(runs: readonly MeasuredRun[], texts: SimTexts): strin
 
 /** Answers how long it took until all nodes knew, for the most important change of the scenario. */
 export function runSummary(
-  runs: readonly Pick<MeasuredRun, 'measures'>[],
+  runs: readonly (Pick<MeasuredRun, 'measures'> & Partial<Pick<MeasuredRun, 'spread'>>)[],
   texts: SimTexts,
 ): string {
-  const { answer, answers, inSome, unanswered } = texts.run;
+  const { answer, answers, inSome, ofSeveral, unanswered } = texts.run;
   const main = mainMeasure(runs);
-  const what = answers[main.replace(/(Known100)?Ms$/, '') as keyof typeof answers];
+  const kind = main.replace(/(Known100)?Ms$/, '');
+  const what = answers[kind as keyof typeof answers];
   if (what === undefined) return '';
   // Akka detects a failure long before it removes the member.
   const isEarlier = main === 'crashKnown100Ms' && 'crashUnreachableMs' in runs[0]!.measures;
@@ -52,7 +53,11 @@ export function runSummary(
   if (times.length === 0) return unanswered(what, runs.length);
   const claim = times.length < runs.length ? inSome(what, times.length, runs.length) : what;
   const slowest = times.at(-1)! > times[0]! ? texts.duration(times.at(-1)!) : undefined;
-  return answer(claim, texts.duration(median(times)), slowest);
+  const count = Math.max(...runs.map(({ spread }) => spread?.[kind as ChangeKind]?.count ?? 0));
+  return sentences([
+    answer(claim, texts.duration(median(times)), slowest),
+    count > 1 && kind !== 'start' ? ofSeveral : '',
+  ]);
 }
 
 /** Warns if something happened before the nodes knew each other: its times are too short. */

@@ -15,7 +15,7 @@ function crashRun(allKnownMs: number | null): MeasuredRun {
     traceHash: '',
     measures: { crashKnown100Ms: allKnownMs },
     messages: {},
-    spread: { crash: { slowestMs: timesMs, quantilesMs: timesMs } },
+    spread: { crash: { count: 1, slowestMs: timesMs, quantilesMs: timesMs } },
     violations: [],
   };
 }
@@ -36,6 +36,12 @@ test('a run ends with the answer that most people ask for', () => {
   expect(runSummary([crashRun(null)], en)).toBe(never);
   expect(curvesText(runs, en)).toMatch(/\ncrash +▁+▂+▃+▄+▅+▆+▇+█ +4 s\n$/);
   expect(curvesText([crashRun(null)], en)).toBe('');
+});
+
+test('an answer about one of several failures says which one', () => {
+  const run = crashRun(999);
+  const spread = { crash: { ...run.spread.crash!, count: 3 } };
+  expect(runSummary([{ ...run, spread }], SIM_TEXTS.en)).toMatch(/999 ms\. .* several .* slowest/);
 });
 
 test('an answer that holds for only some runs says so in the same sentence', () => {
