@@ -112,7 +112,8 @@ export function lacksUnreachable({ measures, settings }: SweepRow): boolean {
   return isMissing && avoidsSuspects(String(settings['design']));
 }
 
-function avoidsSuspects(design: string): boolean {
+/** True for a design that stops using a member as soon as it is suspect. */
+export function avoidsSuspects(design: string): boolean {
   return SCENARIO_DESIGNS[systemKey(design) ?? '']?.avoidsSuspects === true;
 }
 

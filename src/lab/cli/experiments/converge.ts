@@ -120,7 +120,6 @@ const zh: typeof en = {
 const answer: NonNullable<ViewOf<typeof converge>['answer']> = {
   across: ['design', 'mode'],
   text({ runs }, lang) {
-    if (runs.some(({ result }) => !result.converged)) return undefined;
     const { known, time } = { en, zh }[lang];
     const { duration, system } = SIM_TEXTS[lang];
     const groups = bySetting(runs);
@@ -175,7 +174,8 @@ Examples:
     if (runs.some(usesDone))
       return { en: { ...en, ...en.done }, zh: { ...zh, ...zh.done }, columns: ['nodes'] };
     // Other settings ask for a trend, which the standard headline states.
-    return varied.every((name) => answer.across.includes(name)) ? { answer } : undefined;
+    const isTrend = varied.some((name) => !answer.across.includes(name));
+    return isTrend || runs.some(({ result }) => !result.converged) ? undefined : { answer };
   },
   compared({ runs }) {
     // Rounds of different lengths cannot be compared, and operators of real systems want times.

@@ -2,6 +2,7 @@ import type { ViewOf } from '../runner/view.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { detect } from '../../experiments/detect.ts';
 import { isOwn } from '../../runner/common-settings.ts';
+import { avoidsSuspects } from '../../sweep/system-results.ts';
 import { detectReasons } from '../text/reasons.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
@@ -12,6 +13,20 @@ const OWN_COUNTS = {
   zh:
     '对于自定义协议，每个相信误报的节点都单独计数。' +
     '与内置协议比较时，请用 --measure falseSuspicionViews。',
+};
+
+const AKKA = {
+  en:
+    'Akka stops using a node once it is unreachable, long before it is dead; hearsay sim compare ' +
+    'shows that time. Its split brain resolver, which is off by default, is on here.',
+  zh:
+    '节点一旦不可达，Akka 就不再使用它，远早于判定失效；hearsay sim compare 给出这个时间。' +
+    '这里启用了 Akka 默认关闭的脑裂解决器。',
+};
+
+const WITHOUT_CRASH = {
+  en: 'How often is a healthy node suspected?',
+  zh: '健康的节点多久会被误怀疑一次？',
 };
 
 export const view: ViewOf<typeof detect> = {
@@ -34,6 +49,13 @@ Examples:
   hearsay sim detect --design hearsay,serf --power-off --loss 0..30% --runs 20
   hearsay sim detect --loss 0..30% --suspect-after 1s..5s --chart trade-off.svg
   hearsay sim detect --nodes 20 --crash 0 --until 10min --latency 200ms`,
+  variant: ({ given }) =>
+    given.crash?.join() === '0'
+      ? {
+          en: { ...view.en, question: WITHOUT_CRASH.en },
+          zh: { ...view.zh, question: WITHOUT_CRASH.zh },
+        }
+      : undefined,
   compared: ({ given }) => [
     ...(given.crash?.join() === '0' ? [] : ['allDeadMs']),
     'falseSuspicionsPerNodeHour',
@@ -51,6 +73,7 @@ Examples:
   },
   caveats: ({ runs }, lang) => [
     runs.some(({ settings }) => isOwn(settings.design)) && OWN_COUNTS[lang],
+    runs.some(({ settings }) => avoidsSuspects(settings.design)) && AKKA[lang],
   ],
   en: {
     question: 'How soon is a crash detected?',

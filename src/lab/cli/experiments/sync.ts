@@ -23,7 +23,8 @@ const en = {
     (fullBytes === undefined ? '.' : `; sending everything takes ${fullBytes} bytes.`),
   from: (strategy: string, count: number) => `${strategy} from ${counted(count, 'difference')}`,
   cheapest: (parts: readonly string[]) =>
-    `Fewest bytes: ${parts.join(', ')}. These thresholds are rough, as few values were tried.`,
+    `Fewest bytes: ${parts.join(', ')}. ` +
+    'These rough thresholds come from a few extra runs with other --differences.',
 };
 
 const zh: typeof en = {
@@ -48,7 +49,7 @@ const zh: typeof en = {
     (fullBytes === undefined ? '。' : `；发送全部条目需要 ${fullBytes} 字节。`),
   from: (strategy, count) => `从 ${count} 起为 ${strategy}`,
   cheapest: (parts) =>
-    `按差异数，字节最少的策略：${parts.join('，')}。这些界限只是粗略值，只试了少数几种差异数。`,
+    `按差异数，字节最少的策略：${parts.join('，')}。这些界限只是粗略值，来自另外几次不同 --differences 的运行。`,
 };
 
 export const view: ViewOf<typeof sync> = {

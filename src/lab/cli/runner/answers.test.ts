@@ -103,3 +103,25 @@ test('a range compares what the user varied, not the two default modes', async (
   const text = await headline('converge --nodes 10,20,40 --fanout 1..3 --runs 5');
   expect(text).toMatch(/^With mode push.* ranges from .*\((fanout \d|\d+ nodes)\)\.$/);
 });
+
+test.for([
+  ['load --nodes 4,8', "Does a node's load grow with the cluster?"],
+  ['load --nodes 4', 'How does the traffic per node in bytes/s depend on the design?'],
+  ['load --nodes 4 --design serf', 'What is the traffic per node in bytes/s in this simulation?'],
+  ['detect --nodes 4 --crash 0', 'How often is a healthy node suspected?'],
+  ['converge --nodes 4 --max-rounds 1', 'How fast do the nodes discover each other?'],
+  [
+    'converge --nodes 4,8 --mode push --measure bytesPerNode',
+    'How does the number of bytes per node depend on the number of nodes?',
+  ],
+])('`%s` asks the question that its headline answers', async ([command, question]) => {
+  const { out } = await hearsay('sim', ...`${command} --runs 1`.split(' '));
+  expect(out.split('\n')[0]).toBe(question);
+});
+
+test("detect says that Akka's removal time isn't when it stops using a node", async () => {
+  const outOf = async (design: string) =>
+    (await hearsay(...`sim detect --nodes 4 --design ${design}`.split(' '))).out;
+  expect(await outOf('serf,akka')).toContain('once it is unreachable');
+  expect(await outOf('serf')).not.toContain('Akka');
+});

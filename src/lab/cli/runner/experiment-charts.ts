@@ -8,6 +8,7 @@ import { curveSamples, formulas, label, measuresOf, type Shown } from './shown.t
 
 /** What the report says about the results. */
 export interface ChartTexts {
+  readonly question: string;
   /** The result in one sentence. Empty if there is nothing to say. */
   readonly finding: string;
   /** The settings that all runs share. */
@@ -21,14 +22,13 @@ export function experimentCharts(
   samples: readonly SettingResult[],
   measures: readonly ShownMeasure[],
   isChosen: boolean,
-  { caveats, finding, fixed }: ChartTexts,
+  { caveats, finding, fixed, question }: ChartTexts,
 ): Chart[] {
   const together = isChosen ? [] : tradeOffOf(shown, samples);
   const [first, ...others] = chartsOf(shown, samples, measures, together, isChosen);
   const drawn = first!.hasTheory ? formulas(shown, measures.slice(0, 1)) : [];
   const footnote = [...drawn, ...caveats, fixed].join('\n');
-  // The question may not fit a measure that the user picked.
-  const title = isChosen && xAxisOf(samples) ? first!.title : shown.view[shown.lang].question;
+  const title = isChosen && xAxisOf(samples) ? first!.title : question;
   return [{ ...first!, title, subtitle: finding, footnote }, ...others];
 }
 

@@ -2,13 +2,14 @@
 import type { Language } from '../../../cli/text/language.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { pick, type Results } from '../../runner/experiment.ts';
-import { summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
+import { dimensionsOf, summarize, xAxisOf, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { theoryKey } from '../charts/setting-points.ts';
 import type { ResultReport } from '../reports/html-report.ts';
 import { findingText, subjectOf } from '../text/finding.ts';
 import { measureTable } from '../text/measure-table.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import { runLabel, sentences, wrapped } from '../text/results.ts';
+import { unitsOf } from '../text/setting-units.ts';
 import { curvesText, settingsTable } from '../text/settings-table.ts';
 import { sparkline } from '../text/sparkline.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
@@ -28,7 +29,7 @@ export function experimentReport(
   const view = { ...standard, ...standard.variant?.(results) };
   const { columns = [], experiment } = view;
   const compared = view.compared?.(results) ?? Object.keys(experiment.measures);
-  const { about, question } = view[lang];
+  const { about } = view[lang];
   const shown = { ...results, view, lang, texts: SIM_TEXTS[lang] };
   const { runs, texts } = shown;
   const varied = [...new Set([...results.varied, ...(experiment.by ?? [])])];
@@ -46,6 +47,8 @@ export function experimentReport(
       : settingsTable(samplesOf(shown, inTable), inColumns, texts));
   const isAnswered = measure === undefined || view.answer?.isForAnyMeasure === true;
   const answer = isAnswered ? answersText(shown, main) : undefined;
+  const isOtherQuestion = answer === undefined && (view.answer || main.key !== compared[0]);
+  const question = isOtherQuestion ? questionOf(shown, samples, main) : view[lang].question;
   const summary =
     answer ?? findingsOf(shown, samples, main, measure === undefined ? view.tradeOff : []);
   const caveats = [endingText(shown), ...(view.caveats?.(results, lang) ?? []), lastNote].flatMap(
@@ -65,7 +68,7 @@ export function experimentReport(
     summary: sentences([summary, unfinishedText(shown), lastNote]),
     get charts() {
       const settings = [fixed, runLabel(seeds, texts).trim()].filter(Boolean).join(', ');
-      const about = { finding: summary, fixed: settings, caveats };
+      const about = { question, finding: summary, fixed: settings, caveats };
       return experimentCharts(shown, samples, measures, measure !== undefined, about);
     },
     table:
@@ -74,6 +77,16 @@ export function experimentReport(
       runLabel(seeds, texts) +
       notes.map((note) => wrapped(note || '')).join(''),
   };
+}
+
+/** Replaces the experiment's own question if the settings or the measure don't answer it. */
+function questionOf(
+  { texts }: Shown,
+  samples: readonly SettingResult[],
+  measure: ShownMeasure,
+): string {
+  const names = dimensionsOf(samples).map(({ name }) => unitsOf(samples, texts)(name).title);
+  return texts.finding.question(subjectOf({ measure, texts }), names);
 }
 
 /** States the result for the main measure, and its price unless that is zero in all runs. */
@@ -87,7 +100,8 @@ function findingsOf(
   const prices = tradeOff.filter(
     (key) => key !== main.key && samples.some(({ measures }) => measures[key]),
   );
-  const asked = askedNames(shown).map((name) => label(shown, name));
+  const given = askedNames(shown).map((name) => label(shown, name));
+  const asked = given.length > 0 ? given : [xAxisOf(samples) ?? []].flat();
   const findingOf = (measure: ShownMeasure): string =>
     isNoneFinished(shown) && samples.every(({ measures }) => measures[measure.key] === null)
       ? texts.finding.unknown(subjectOf({ measure, texts }))

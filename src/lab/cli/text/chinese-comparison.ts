@@ -11,8 +11,8 @@ export const chineseComparison: typeof englishComparison = {
     unclear: (failure, seconds, runs) =>
       `各协议发现${failure}需要 ${seconds} 秒，${runs} 次运行还分不出高下。`,
     once: (failure, ends) =>
-      `发现${failure}的用时从 ${ends.map(([design, seconds]) => `${seconds} 秒（${design}）`).join('到 ')}，` +
-      '但只运行一次还分不出高下。',
+      `发现${failure}的用时从 ${ends.map(([design, seconds]) => `${seconds} 秒（${design}）`).join('到 ')}。`,
+    oneRun: '只运行一次还分不出高下。',
     ahead: (design) => `目前每次都是 ${design} 最快，可增大 --runs 加以确认。`,
     none: (failure, seconds) => `没有协议能在 ${seconds} 秒内可靠地发现${failure}。`,
   },

@@ -60,7 +60,17 @@ const FAILURES = { 'power-off': 'powerOffUnusedMs', crash: 'crashUnusedMs' } as 
 export function comparisonAnswer(
   results: SweepResults,
   texts: SimTexts,
-  situation: keyof typeof FAILURES = 'power-off',
+  situations: readonly (keyof typeof FAILURES)[] = ['power-off'],
+): string {
+  const isAnecdote = seedCount(results) === 1 && systemSamples(results).length > 1;
+  const answers = sentences(situations.map((one) => detectionAnswer(results, texts, one)));
+  return answers && sentences([answers, isAnecdote ? texts.comparison.answer.oneRun : '']);
+}
+
+function detectionAnswer(
+  results: SweepResults,
+  texts: SimTexts,
+  situation: keyof typeof FAILURES,
 ): string {
   const { ahead, alone, failures, leaders, none, once, unclear } = texts.comparison.answer;
   const [failure, key] = [failures[situation], FAILURES[situation]];
@@ -94,7 +104,7 @@ export function comparisonAnswer(
 
 /** Protocols rank differently for the two failures, so either answer alone would mislead. */
 function detectionText(results: SweepResults, texts: SimTexts): string {
-  return sentences([comparisonAnswer(results, texts), comparisonAnswer(results, texts, 'crash')]);
+  return comparisonAnswer(results, texts, ['power-off', 'crash']);
 }
 
 /** The answer, with the protocols that miss a failure and the range of the traffic. */

@@ -18,8 +18,8 @@ export const englishComparison = {
       `The protocols detect ${failure} in ${seconds} s, with no clear winner after ${runs} runs.`,
     once: (failure: string, ends: readonly (readonly [design: string, seconds: string])[]) =>
       `Detecting ${failure} took from ` +
-      ends.map(([design, seconds]) => `${seconds} s (${design})`).join(' to ') +
-      ', but there is no clear winner after one run.',
+      `${ends.map(([design, seconds]) => `${seconds} s (${design})`).join(' to ')}.`,
+    oneRun: 'There is no clear winner after one run.',
     ahead: (design: string) => `So far, ${design} was always fastest; raise --runs to confirm it.`,
     none: (failure: string, seconds: number) =>
       `No protocol reliably detects ${failure} within ${seconds} s.`,

@@ -34,6 +34,10 @@ export const englishFinding = {
     push: 'the percentage of peers that get a block by push',
   } as Readonly<Record<string, string>>,
   quoted: (label: string) => `"${label}"`,
+  question: (subject: string, names: Texts) =>
+    names.length > 0
+      ? `How does ${subject} depend on ${listed(names.map(settingSubject))}?`
+      : `What is ${subject} in this simulation?`,
   value: (subject: string, value: string, isMean: boolean, settings: string) =>
     sentence(`${subject} is ${value}${isMean ? ' on average' : ''}${settings && ` (${settings})`}`),
   range: (subject: string, least: Point, most: Point) =>
@@ -43,7 +47,7 @@ export const englishFinding = {
     ),
   noDifference: (subject: string, span: string) =>
     `These runs show no clear difference in ${subject} (${span}).`,
-  /** Follows a range whose ends have overlapping intervals. */
+  /** Follows a range whose ends could be equal. */
   maybeNoise: (needsRuns: boolean): string =>
     needsRuns
       ? 'With so few runs, there is no clear difference between them. Raise --runs.'
@@ -103,6 +107,8 @@ export const chineseFinding: typeof englishFinding = {
     push: '靠推送得到区块的节点百分比',
   },
   quoted: (label) => `“${label}”`,
+  question: (subject, names) =>
+    names.length > 0 ? `${subject}如何随${names.join('、')}变化？` : `${subject}是多少？`,
   value: (subject, value, isMean, settings) =>
     `${subject}${isMean ? '平均' : ''}为 ${value}${settings && `（${settings}）`}。`,
   range: (subject, least, most) =>

@@ -9,6 +9,8 @@ export interface Unit {
   /** Converts a value to this unit. */
   readonly factor: number;
   readonly suffix: string;
+  /** True if a value, such as Serf, is clear without the title. */
+  readonly isSelfExplanatory?: boolean;
 }
 
 export type Units = (setting: string) => Unit;
@@ -26,7 +28,8 @@ export function unitsOf(
   return (name) => {
     if (['loss', 'failed'].some((share) => name === share || name === texts.parameters[share]))
       return { title: name, factor: 100, suffix: texts.percent(0).slice(1) };
-    if (!name.endsWith(MS)) return { title: name, factor: 1, suffix: '' };
+    const isSelfExplanatory = name === (texts.parameters['design'] ?? 'design');
+    if (!name.endsWith(MS)) return { title: name, factor: 1, suffix: '', isSelfExplanatory };
     const title = name.slice(0, -MS.length);
     return inSeconds.includes(name)
       ? { title, factor: 0.001, suffix: texts.seconds('') }
@@ -50,11 +53,11 @@ export function settingsWithUnits(settings: Row, units: Units): string {
     .join(', ');
 }
 
-/** In English, a count or a share comes before its name, and a design needs none. */
+/** In English, a count or a share comes before its name. */
 function settingText(value: unknown, unit: Unit): string {
   const { suffix, title } = unit;
   const text = valueText(value, unit);
-  if (title === 'design') return text;
+  if (unit.isSelfExplanatory) return text;
   const isAmount = typeof value === 'number' && /^[a-z -]+s$/.test(title) && !suffix.endsWith('s');
   if (!isAmount) return `${title} ${text}`;
   return `${text} ${text === '1' ? title.replace(/(?<=sh)es$|s$/, '') : title}`;
