@@ -34,22 +34,27 @@ export function couldBeNoise(means: readonly Estimate[]): boolean {
   return means.every((a) => means.every((b) => couldBeEqual(a, b)));
 }
 
-/** The direction of each series. If one has a clear trend, a t-test is enough for the others. */
-export function directionsOf(series: readonly (readonly TrendPoint[])[]): number[] {
-  const clear = series.map((points) => directionOf(points));
-  if (clear.every((direction) => direction === 0)) return clear;
-  return series.map((points, i) => clear[i] || directionOf(points, (a, b) => !couldBeEqual(a, b)));
+/** The direction of all series, or 0. If one has a clear trend, the others need only a t-test. */
+export function sharedDirection(series: readonly (readonly TrendPoint[])[]): number {
+  const clear = series.map(directionOf).find((direction) => direction !== 0) ?? 0;
+  const follows = (first: TrendPoint, last: TrendPoint): boolean =>
+    Math.sign(last.mean - first.mean) === clear && !couldBeEqual(first, last);
+  const isShared = series.every(
+    (points) => directionOf(points) === clear || follows(points[0]!, points.at(-1)!),
+  );
+  return isShared ? clear : 0;
 }
 
 /** 1 if the series rises, −1 if it falls, and 0 if it turns around or could be noise. */
-function directionOf(points: readonly TrendPoint[], differs = differsClearly): number {
+function directionOf(points: readonly TrendPoint[]): number {
   const [first, last] = [points[0]!, points.at(-1)!];
   const sign = Math.sign(last.mean - first.mean);
   const pairs = points.flatMap((a, i) => points.slice(i + 1).map((b) => [a, b] as const));
   const along = (a: TrendPoint, b: TrendPoint): number => sign * (b.mean - a.mean);
   const isSupported = points.some(({ confidence }) => Number.isNaN(confidence))
     ? points.length >= SINGLE_RUNS_MIN && pairs.every(([a, b]) => along(a, b) > 0)
-    : differs(first, last) && !pairs.some(([a, b]) => along(a, b) < 0 && differs(a, b));
+    : differsClearly(first, last) &&
+      !pairs.some(([a, b]) => along(a, b) < 0 && differsClearly(a, b));
   return isSupported ? sign : 0;
 }
 

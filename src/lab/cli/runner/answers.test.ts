@@ -99,6 +99,15 @@ test('two answers out of many differ only in what the user varied', async () => 
   );
 });
 
+test('a large table answers for each setting that the user varied', async () => {
+  const text = await headline('sync --facts 100,200 --differences 2,3');
+  expect(text.match(/With \d+ facts, \d differences/g)).toEqual([
+    'With 100 facts, 2 differences',
+    'With 200 facts, 2 differences',
+    'With 100 facts, 3 differences',
+  ]);
+});
+
 test('a range compares what the user varied, not the two default modes', async () => {
   const text = await headline('converge --nodes 10,20,40 --fanout 1..3 --runs 5');
   expect(text).toMatch(/^With mode push.* ranges from .*\((fanout \d|\d+ nodes)\)\.$/);

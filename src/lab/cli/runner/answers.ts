@@ -7,7 +7,7 @@ import { sentences } from '../text/results.ts';
 import { settingsWithUnits, unitsOf } from '../text/setting-units.ts';
 import { askedNames, labelled, rawSamplesOf, type Shown } from './shown.ts';
 
-/** More would bury the table, so only the first and the last are answered then. */
+/** More would bury the table, so only the ends are answered then. */
 const ANSWERS_MAX = 3;
 
 /** Undefined if the view has no answer for these results. */
@@ -31,11 +31,15 @@ export function answersText(shown: Shown, measure: ShownMeasure): string | undef
   );
 }
 
-/** The first and the last group along one setting that the user varied, with the others fixed. */
+/** The first group, and the last one along each setting that the user varied, with others fixed. */
 function endsOf(shown: Shown, all: Shown['runs'][], others: readonly string[]): Shown['runs'][] {
-  const along = askedNames(shown).find((name) => others.includes(name));
-  const fixed = others.filter((name) => name !== along);
-  const keyOf = (runs: Shown['runs']): string => JSON.stringify(pick(runs[0]!.settings, fixed));
-  const alike = all.filter((runs) => keyOf(runs) === keyOf(all[0]!));
-  return [all[0]!, (alike.length > 1 ? alike : all).at(-1)!];
+  const [first, ...rest] = all;
+  const differences = (runs: Shown['runs']): string[] => {
+    const [a, b] = [first!, runs].map((same) => pick(same[0]!.settings, others));
+    return others.filter((name) => a![name] !== b![name]);
+  };
+  const ends = askedNames(shown).flatMap(
+    (name) => rest.findLastIndex((runs) => differences(runs).join() === name) + 1 || [],
+  );
+  return [0, ...(ends.length > 0 ? ends : [rest.length])].slice(0, ANSWERS_MAX).map((i) => all[i]!);
 }

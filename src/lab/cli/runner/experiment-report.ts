@@ -86,7 +86,11 @@ function questionOf(
   measure: ShownMeasure,
 ): string {
   const names = dimensionsOf(samples).map(({ name }) => unitsOf(samples, texts)(name).title);
-  return texts.finding.question(subjectOf({ measure, texts }), names);
+  const subject = subjectOf({ measure, texts });
+  // One sentence can't describe the effects of three settings.
+  return names.length > 2
+    ? texts.finding.rangeQuestion(subject)
+    : texts.finding.question(subject, names);
 }
 
 /** States the result for the main measure, and its price unless that is zero in all runs. */

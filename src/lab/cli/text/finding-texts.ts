@@ -38,6 +38,7 @@ export const englishFinding = {
     names.length > 0
       ? `How does ${subject} depend on ${listed(names.map(settingSubject))}?`
       : `What is ${subject} in this simulation?`,
+  rangeQuestion: (subject: string) => `How much does ${subject} vary with the settings?`,
   value: (subject: string, value: string, isMean: boolean, settings: string) =>
     sentence(`${subject} is ${value}${isMean ? ' on average' : ''}${settings && ` (${settings})`}`),
   range: (subject: string, least: Point, most: Point) =>
@@ -57,15 +58,16 @@ export const englishFinding = {
   /** Limits a sentence to some settings, if there are any. */
   at: (settings: string, text: string) =>
     settings ? `With ${settings}, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text,
-  direction: (subject: string, isRising: boolean, name: string, span: Texts, changes: Texts) =>
+  /** `sign` is 0 if the series don't share a clear direction. */
+  direction: (subject: string, sign: number, name: string, span: Texts, changes: Texts) =>
     `As ${settingSubject(name)} goes from ${span.join(' to ')}, ` +
-    `${subject} ${isRising ? 'rises' : 'falls'} ${listed(changes)}.`,
+    `${subject} ${['falls', 'changes', 'rises'][sign + 1]} ${listed(changes)}.`,
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
   turn: (isPeak: boolean, settings: string) =>
     `It ${isPeak ? 'rises' : 'falls'} until ${settings}, and then ${isPeak ? 'falls' : 'rises'}.`,
   enoughFanout: (fanout: number) => `A fanout of ${fanout} already gives most of that drop.`,
-  unclear: (settings: Texts) => `There is no clear trend with ${settings.join(' or ')}.`,
+  unclear: (settings: Texts) => `With ${settings.join(' or ')}, any change could be noise.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
     listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
@@ -109,6 +111,7 @@ export const chineseFinding: typeof englishFinding = {
   quoted: (label) => `“${label}”`,
   question: (subject, names) =>
     names.length > 0 ? `${subject}如何随${names.join('、')}变化？` : `${subject}是多少？`,
+  rangeQuestion: (subject) => `不同设置下，${subject}相差多少？`,
   value: (subject, value, isMean, settings) =>
     `${subject}${isMean ? '平均' : ''}为 ${value}${settings && `（${settings}）`}。`,
   range: (subject, least, most) =>
@@ -120,13 +123,13 @@ export const chineseFinding: typeof englishFinding = {
       : '各次运行的波动很大，看不出两者是否真有差别。',
   unknown: (subject) => `没有一次运行在时限内完成，因此无法得知${subject}。`,
   at: (settings, text) => (settings ? joinedSeconds(`${settings} 时，${text}`) : text),
-  direction: (subject, isRising, name, span, changes) =>
+  direction: (subject, sign, name, span, changes) =>
     joinedSeconds(`${name}从 ${span.join(' 增加到 ')} 时，`) +
-    joinedSeconds(`${subject}${isRising ? '上升' : '下降'}：${changes.join('，')}。`),
+    joinedSeconds(`${subject}${['下降', '的变化', '上升'][sign + 1]}：${changes.join('，')}。`),
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
   turn: (isPeak, settings) => `它先${isPeak ? '升后降' : '降后升'}，转折点为${settings}。`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
-  unclear: (settings) => `${settings.join('、')} 时则没有明显趋势。`,
+  unclear: (settings) => `其中 ${settings.join('、')} 的变化可能只是随机波动。`,
   growth: (factor, effects, dependsOn) =>
     `节点数增加到${factor === 2 ? '两' : '十'}倍，${effects.join('，')}` +
     (dependsOn.length > 0 ? `，具体取决于${dependsOn.join('、')}。` : '。'),

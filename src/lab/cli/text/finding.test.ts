@@ -90,7 +90,7 @@ test.for<[string, Row[], RegExp]>([
   [
     'series that disagree',
     [...bySize(twoPerDecade, { k: 1 }), ...bySize((nodes) => 9 - twoPerDecade(nodes), { k: 2 })],
-    /ranges/,
+    /changes from 2.0 to 6.0 \(k 1\) and from 7.0 to 3.0 \(k 2\)\.$/,
   ],
   [
     'an unfinished run',
@@ -140,8 +140,8 @@ test('each series keeps its own start and end, and a level one is not said to ri
   expect(
     finding('rounds', [...step('a', 4, 20), ...step('b', 1, 3), ...step('c', 2, 2)]),
   ).toContain(
-    'from 4.0 to 20.0 (mode a) and from 1.0 to 3.0 (mode b). ' +
-      'There is no clear trend with mode c.',
+    'changes from 4.0 to 20.0 (mode a), from 1.0 to 3.0 (mode b) and from 2.0 to 2.0 (mode c). ' +
+      'With mode c, any change could be noise.',
   );
 });
 
@@ -264,6 +264,8 @@ test('a gap that a t-test finds is not denied, even if the intervals overlap', (
   expect(finding('error', series('a', 21.1))).toContain('no clear difference');
   expect(finding('error', series('a', 21.2))).toMatch(/ranges from [^.]*20.0 .* 21.2 \(k 2\)\.$/);
   expect(finding('error', [...series('a', 30), ...series('b', 21.2), ...series('c', 21)])).toMatch(
-    /\(mode a\) and from 20.0 to 21.2 \(mode b\)\. There is no clear trend with mode c\.$/,
+    /changes .* \(mode c\)\. With mode c, any change could be noise\.$/,
   );
+  expect(finding('error', [...series('a', 30), ...series('b', 21.2)])).toMatch(/rises .* b\)\.$/);
+  expect(finding('error', [...series('a', 21.2), ...series('b', 21.2)])).toMatch(/changes/);
 });

@@ -2,7 +2,7 @@
 import { groupBy } from '../../../core/group-by.ts';
 import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
-import { couldBeNoise, differsClearly, directionsOf, growthOf } from '../../sweep/trend.ts';
+import { couldBeNoise, differsClearly, growthOf, sharedDirection } from '../../sweep/trend.ts';
 import { turnOf, xAtShare, type TrendPoint } from '../../sweep/trend.ts';
 import {
   settingsWithUnits,
@@ -51,7 +51,7 @@ export function sweepSummary(
   const data = { summaries, measure, texts, asked, units: unitsOf(summaries, texts) };
   const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
   const found = summaries.reduce((sum, one) => sum + one.found, 0);
-  if (found === runs) return trendText(data) ?? noiseText(data) ?? rangeText(data);
+  if (found === runs) return noiseText(data) ?? trendText(data) ?? rangeText(data);
   if (found === 0) return '';
   return sentences([rangeText(data), texts.sweep.uncounted(measure.label, runs - found, runs)]);
 }
@@ -121,29 +121,25 @@ function growthText(data: Data, series: readonly Series[], x: string): string | 
   return finding.growth(factor, effects, []);
 }
 
-/** Gives the start and the end of each series that has a trend, unless trends are opposite. */
+/** Gives the start and the end of each series, and their direction if it's clear for all. */
 function directionText(data: Data, series: readonly Series[], x: string): string | undefined {
   const { finding, parameters } = data.texts;
-  const directions = directionsOf(series.map(({ points }) => points));
-  const moving = series.filter((_, i) => directions[i] !== 0);
-  const courses = series.flatMap(({ points }, i) =>
-    directions[i] === 0 ? [] : [[directions[i]!, points[0]!.x, points.at(-1)!.x]],
+  const spans = series.map(({ points }) => [points[0]!.x, points.at(-1)!.x] as const);
+  if (series.length > NAMED_SERIES_MAX || new Set(spans.map(String)).size > 1) return undefined;
+  const direction = sharedDirection(series.map(({ points }) => points));
+  if (direction === 0 && series.length === 1) return undefined;
+  const changes = series.map(({ name, points }) =>
+    finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name),
   );
-  if (series.length > NAMED_SERIES_MAX || new Set(courses.map(String)).size !== 1) return undefined;
-  const [direction, ...ends] = courses[0]!;
-  const changeOf = ({ name, points }: Series): string =>
-    finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name);
-  const level = series
-    .filter((one) => !moving.includes(one) && couldBeNoise(one.points))
-    .map(({ name }) => name);
-  const span = ends.map((one) => settingText(one, data.units(x)));
-  const { title } = data.units(x);
-  const enough = Math.max(...moving.map(({ points }) => xAtShare(points, MOST_OF_THE_DROP)));
+  const noisy = series.filter(({ points }) => points[0]!.found > 1 && couldBeNoise(points));
+  const span = spans[0]!.map((one) => settingText(one, data.units(x)));
   const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
+  const enough = (): number =>
+    Math.max(...series.map(({ points }) => xAtShare(points, MOST_OF_THE_DROP)));
   return sentences([
-    finding.direction(subjectOf(data), direction === 1, title, span, moving.map(changeOf)),
-    isFanout && 2 * enough <= ends[1]! ? finding.enoughFanout(enough) : '',
-    level.length > 0 ? finding.unclear(level) : '',
+    finding.direction(subjectOf(data), direction, data.units(x).title, span, changes),
+    isFanout && 2 * enough() <= spans[0]![1] ? finding.enoughFanout(enough()) : '',
+    noisy.length > 0 ? finding.unclear(noisy.map(({ name }) => name)) : '',
   ]);
 }
 
