@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { trafficOf } from '../studies/membership/converge.ts';
 import { DESIGN_NAMES, openTrial, type DesignName } from './trial.ts';
 
 const ROUND_MS: Readonly<Record<DesignName, number>> = {
@@ -36,4 +37,11 @@ test.for(['hearsay', 'serf'] as const)('%s: rounds follow the interval and the s
   });
   trial.runUntil(8000);
   expect([trial.rounds(0), trial.rounds(1)]).toEqual([20, 10]);
+});
+
+test('Serf nodes that start converged have no join left to announce', () => {
+  const trial = openTrial({ design: 'serf', nodes: 20, seed: 1, start: 'converged' });
+  trial.runUntil(90_000);
+  // A ping and an ack per second, and a few push-pulls.
+  expect(trafficOf(trial, trial.size).messagesPerNode).toBeLessThan(2 * 90 + 6);
 });

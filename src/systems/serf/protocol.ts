@@ -181,6 +181,7 @@ export class SerfProtocol
     for (const member of members)
       if (!this.#members.has(member.name) && env.keep(member.peer))
         this.#members.set(member.name, newMember({ ...member, incarnation: 1 }, env.now));
+    this.#announceJoin(); // Otherwise the first push-pull would.
     this.#broadcasts.clear();
   }
 
