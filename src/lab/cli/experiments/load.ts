@@ -1,7 +1,9 @@
 import { load } from '../../experiments/load.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import type { ViewOf } from '../runner/view.ts';
+import { changesOf } from '../text/finding.ts';
 import { listed } from '../text/finding-texts.ts';
+import { sentences } from '../text/results.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
 const ANSWERS = {
@@ -28,22 +30,18 @@ Examples:
     across: ['design', 'nodes'],
     isForAnyMeasure: true,
     text({ meansOf, measure: { digits, key } }, lang) {
-      const { finding, system } = SIM_TEXTS[lang];
+      const texts = SIM_TEXTS[lang];
       const rows = meansOf(key)
-        .map(({ mean, settings: { design, nodes } }) => ({ design, nodes: Number(nodes), mean }))
-        .toSorted((a, b) => a.nodes - b.nodes);
-      const sizes = [rows[0]!.nodes, rows.at(-1)!.nodes];
+        .map((one) => ({ ...one, x: Number(one.settings['nodes']) }))
+        .toSorted((a, b) => a.x - b.x);
+      const sizes = [rows[0]!.x, rows.at(-1)!.x];
       if (sizes[0] === sizes[1]) return undefined;
-      const changes = Array.from(
-        groupBy(rows, ({ design }) => String(design)),
-        ([design, same]) =>
-          finding.change(
-            same[0]!.mean.toFixed(digits),
-            same.at(-1)!.mean.toFixed(digits),
-            system(design),
-          ),
+      const series = Array.from(
+        groupBy(rows, ({ settings }) => texts.system(String(settings['design']))),
+        ([name, points]) => ({ name, points }),
       );
-      return ANSWERS[lang](sizes, key === 'bytesPerNodePerSecond', changes);
+      const { caveat, changes } = changesOf(series, (mean) => mean.toFixed(digits), texts);
+      return sentences([ANSWERS[lang](sizes, key === 'bytesPerNodePerSecond', changes), caveat]);
     },
   },
   en: {

@@ -134,3 +134,9 @@ test("detect says that Akka's removal time isn't when it stops using a node", as
   expect(await outOf('serf,akka')).toContain('once it is unreachable');
   expect(await outOf('serf')).not.toContain('Akka');
 });
+
+test('load says if a change could be noise', async () => {
+  expect(await headline('load --design serf,heartbeat --nodes 10,12 --loss 10%')).toMatch(
+    /\(Heartbeat\)\. With Serf, any change could be noise\.$/,
+  );
+});

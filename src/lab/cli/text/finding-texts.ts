@@ -67,7 +67,8 @@ export const englishFinding = {
   turn: (isPeak: boolean, settings: string) =>
     `It ${isPeak ? 'rises' : 'falls'} until ${settings}, and then ${isPeak ? 'falls' : 'rises'}.`,
   enoughFanout: (fanout: number) => `A fanout of ${fanout} already gives most of that drop.`,
-  unclear: (settings: Texts) => `With ${settings.join(' or ')}, any change could be noise.`,
+  unclear: (settings: Texts, isAll: boolean) =>
+    `${isAll ? 'Any' : `With ${settings.join(' or ')}, any`} change could be noise.`,
   growth: (factor: 2 | 10, effects: readonly string[], dependsOn: readonly string[]) =>
     `${factor === 2 ? 'Twice' : 'Ten times'} as many agents ` +
     listed(effects).replaceAll(/(,| and) need /g, '$1 ') +
@@ -129,7 +130,8 @@ export const chineseFinding: typeof englishFinding = {
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
   turn: (isPeak, settings) => `它先${isPeak ? '升后降' : '降后升'}，转折点为${settings}。`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
-  unclear: (settings) => `其中 ${settings.join('、')} 的变化可能只是随机波动。`,
+  unclear: (settings, isAll) =>
+    `${isAll ? '这些' : `其中 ${settings.join('、')} 的`}变化可能只是随机波动。`,
   growth: (factor, effects, dependsOn) =>
     `节点数增加到${factor === 2 ? '两' : '十'}倍，${effects.join('，')}` +
     (dependsOn.length > 0 ? `，具体取决于${dependsOn.join('、')}。` : '。'),

@@ -140,8 +140,7 @@ test('each series keeps its own start and end, and a level one is not said to ri
   expect(
     finding('rounds', [...step('a', 4, 20), ...step('b', 1, 3), ...step('c', 2, 2)]),
   ).toContain(
-    'changes from 4.0 to 20.0 (mode a), from 1.0 to 3.0 (mode b) and from 2.0 to 2.0 (mode c). ' +
-      'With mode c, any change could be noise.',
+    'changes from 4.0 to 20.0 (mode a), from 1.0 to 3.0 (mode b) and from 2.0 to 2.0 (mode c).',
   );
 });
 

@@ -128,10 +128,7 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   if (series.length > NAMED_SERIES_MAX || new Set(spans.map(String)).size > 1) return undefined;
   const direction = sharedDirection(series.map(({ points }) => points));
   if (direction === 0 && series.length === 1) return undefined;
-  const changes = series.map(({ name, points }) =>
-    finding.change(valueText(data, points[0]!.mean), valueText(data, points.at(-1)!.mean), name),
-  );
-  const noisy = series.filter(({ points }) => points[0]!.found > 1 && couldBeNoise(points));
+  const { changes, caveat } = changesOf(series, (mean) => valueText(data, mean), data.texts);
   const span = spans[0]!.map((one) => settingText(one, data.units(x)));
   const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
   const enough = (): number =>
@@ -139,8 +136,24 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   return sentences([
     finding.direction(subjectOf(data), direction, data.units(x).title, span, changes),
     isFanout && 2 * enough() <= spans[0]![1] ? finding.enoughFanout(enough()) : '',
-    noisy.length > 0 ? finding.unclear(noisy.map(({ name }) => name)) : '',
+    caveat,
   ]);
+}
+
+/** Describes each series by its ends. The caveat names those whose change could be noise. */
+export function changesOf(
+  series: readonly Series[],
+  textOf: (mean: number) => string,
+  { finding }: SimTexts,
+): { readonly changes: string[]; readonly caveat: string } {
+  const ends = series.map(({ points }) => [textOf(points[0]!.mean), textOf(points.at(-1)!.mean)]);
+  const noisy = series.flatMap(({ name, points }, i) =>
+    new Set(ends[i]).size > 1 && points[0]!.found > 1 && couldBeNoise(points) ? name : [],
+  );
+  return {
+    changes: series.map(({ name }, i) => finding.change(ends[i]![0]!, ends[i]![1]!, name)),
+    caveat: noisy.length > 0 ? finding.unclear(noisy, noisy.length === series.length) : '',
+  };
 }
 
 /** Undefined unless the means are close, and repeated runs show no difference between them. */
