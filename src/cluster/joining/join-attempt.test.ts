@@ -216,7 +216,8 @@ test('the advice fits the reason of a seed, also with `retry`', async () => {
   expect(warnings.at(-1)).toBe(
     `no seed accepted this node within 5 s: ${first} has a different key, or no key, ` +
       `${second} does not answer; ` +
-      "check that the `secret` option is set, and matches the seeds' keys; this node will keep trying",
+      "check that the `secret` option is set, and matches the seeds' keys; " +
+      'this node will keep trying',
   );
 });
 

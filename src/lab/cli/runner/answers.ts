@@ -16,7 +16,7 @@ export function answersText(shown: Shown, measure: ShownMeasure): string | undef
   const { answer, experiment } = view;
   if (answer === undefined) return undefined;
   const others = shown.varied.filter((name) => !answer.across.includes(name));
-  const all = [...groupBy(runs, ({ settings }) => JSON.stringify(pick(settings, others))).values()];
+  const all = [...groupBy(runs, (run) => keyOf(run, others)).values()];
   const groups = (all.length > ANSWERS_MAX ? endsOf(shown, all, others) : all).map((same) => {
     const samples = same.flatMap((run) => rawSamplesOf(experiment, run, answer.across));
     const { settings } = same[0]!;
@@ -33,13 +33,15 @@ export function answersText(shown: Shown, measure: ShownMeasure): string | undef
 
 /** The first group, and the last one along each setting that the user varied, with others fixed. */
 function endsOf(shown: Shown, all: Shown['runs'][], others: readonly string[]): Shown['runs'][] {
-  const [first, ...rest] = all;
-  const differences = (runs: Shown['runs']): string[] => {
-    const [a, b] = [first!, runs].map((same) => pick(same[0]!.settings, others));
-    return others.filter((name) => a![name] !== b![name]);
-  };
-  const ends = askedNames(shown).flatMap(
-    (name) => rest.findLastIndex((runs) => differences(runs).join() === name) + 1 || [],
-  );
-  return [0, ...(ends.length > 0 ? ends : [rest.length])].slice(0, ANSWERS_MAX).map((i) => all[i]!);
+  const first = all[0]!;
+  const differences = (runs: Shown['runs']): string[] =>
+    others.filter((name) => keyOf(runs[0]!, [name]) !== keyOf(first[0]!, [name]));
+  const ends = askedNames(shown)
+    .map((name) => all.findLast((runs) => differences(runs).join() === name))
+    .filter((runs) => runs !== undefined);
+  return [first, ...(ends.length > 0 ? ends : all.slice(-1))].slice(0, ANSWERS_MAX);
+}
+
+function keyOf({ settings }: Shown['runs'][number], names: readonly string[]): string {
+  return JSON.stringify(pick(settings, names));
 }

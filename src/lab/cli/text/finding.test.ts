@@ -268,3 +268,8 @@ test('a gap that a t-test finds is not denied, even if the intervals overlap', (
   expect(finding('error', [...series('a', 30), ...series('b', 21.2)])).toMatch(/rises .* b\)\.$/);
   expect(finding('error', [...series('a', 21.2), ...series('b', 21.2)])).toMatch(/changes/);
 });
+
+test('series that never change are summed up by their value', () => {
+  const rows = ['a', 'b'].flatMap((mode) => [1, 2].map((k): Row => [{ mode, k }, 0, 0]));
+  expect(finding('error', rows)).toBe('The error in percent is 0.0 on average.');
+});

@@ -127,7 +127,8 @@ function directionText(data: Data, series: readonly Series[], x: string): string
   const spans = series.map(({ points }) => [points[0]!.x, points.at(-1)!.x] as const);
   if (series.length > NAMED_SERIES_MAX || new Set(spans.map(String)).size > 1) return undefined;
   const direction = sharedDirection(series.map(({ points }) => points));
-  if (direction === 0 && series.length === 1) return undefined;
+  const isLevel = series.every(({ points }) => points[0]!.mean === points.at(-1)!.mean);
+  if (direction === 0 && (series.length === 1 || isLevel)) return undefined;
   const { changes, caveat } = changesOf(series, (mean) => valueText(data, mean), data.texts);
   const span = spans[0]!.map((one) => settingText(one, data.units(x)));
   const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
