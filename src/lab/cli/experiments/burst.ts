@@ -9,6 +9,7 @@ import { quantile, sorted } from '../../basics/statistics.ts';
 import { barRows } from '../charts/row-charts.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { listed } from '../text/finding-texts.ts';
+import { sentences } from '../text/results.ts';
 import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
@@ -28,6 +29,8 @@ type Texts = readonly string[];
 
 /** With more changes, the headline names only the fastest and the slowest. */
 const CHANGES_MAX = 3;
+/** If one run takes this many times as long as another, the median alone would mislead. */
+const WIDE_RATIO = 2;
 
 const DONE = {
   start: { en: 'started', zh: '启动' },
@@ -49,6 +52,8 @@ const TEXTS = {
     time: (seconds: string, design: string) => `${seconds} with ${design}`,
     answer: (changes: readonly string[], isMedian: boolean) =>
       `After ${changes.join('; after ')}${isMedian ? ' (medians)' : ''}.`,
+    range: (least: string, most: string) => ` (runs: ${least} to ${most})`,
+    ends: (design: string) => `These are the fastest and the slowest change with ${design}.`,
     median: 'Median',
     worst: 'Worst',
     legend:
@@ -76,6 +81,8 @@ const TEXTS = {
     time: (seconds: string, design: string) => `${design} ${seconds}`,
     answer: (changes: readonly string[], isMedian: boolean) =>
       `${changes.join('；')}${isMedian ? '（中位数）' : ''}。`,
+    range: (least: string, most: string) => `（各次运行：${least}至 ${most}）`,
+    ends: (design: string) => `以上是 ${design} 最快和最慢的两种变化。`,
     median: '中位数',
     worst: '最差',
     legend:
@@ -139,33 +146,26 @@ Examples:
   answer: {
     across: ['design', 'change'],
     text({ runs }, lang) {
-      const { agreed, answer, time } = TEXTS[lang];
-      const { seconds, system } = SIM_TEXTS[lang];
+      const { agreed, answer, ends } = TEXTS[lang];
       const changes = Array.from(
         groupBy(runs, ({ settings }) => settings.change).values(),
         (same) => {
-          const medians = bySetting(same).map((repeated) => ({
-            design: system(repeated[0]!.settings.design),
-            ...statistic(
-              repeated.map(({ result }) => result),
-              COLUMNS[0],
-              0.5,
-            ),
-          }));
+          const designs = bySetting(same).map((repeated) => agreementOf(repeated, lang));
           const timesOf = (isReached: boolean): string[] =>
-            medians
-              .filter(({ isExact }) => isExact === isReached)
-              .map(({ design, value }) => time(seconds(value!.toFixed(COLUMNS[0].digits)), design));
+            designs.filter(({ isExact }) => isExact === isReached).map(({ text }) => text);
           const text = agreed(same[0]!.settings, timesOf(true), timesOf(false));
-          return { value: medians[0]!.value!, text };
+          return { value: designs[0]!.value, text };
         },
       ).toSorted((a, b) => a.value - b.value);
-      const ends = changes.length > CHANGES_MAX ? [changes[0]!, changes.at(-1)!] : changes;
+      const named = changes.length > CHANGES_MAX ? [changes[0]!, changes.at(-1)!] : changes;
       const isMedian = bySetting(runs).length < runs.length;
-      return answer(
-        ends.map(({ text }) => text),
-        isMedian,
-      );
+      return sentences([
+        answer(
+          named.map(({ text }) => text),
+          isMedian,
+        ),
+        named === changes ? '' : ends(SIM_TEXTS[lang].system(runs[0]!.settings.design)),
+      ]);
     },
   },
   caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],
@@ -246,6 +246,23 @@ Examples:
 
 function label(key: string, lang: Language): string {
   return view[lang].labels[key] ?? SIM_TEXTS[lang].parameters[key] ?? key;
+}
+
+/** The median time to agree in the runs of one setting, with their range if it's wide. */
+function agreementOf(
+  runs: Results<BurstSetting, BurstResult>['runs'],
+  lang: Language,
+): { readonly value: number; readonly isExact: boolean; readonly text: string } {
+  const { range, time } = TEXTS[lang];
+  const { seconds, system } = SIM_TEXTS[lang];
+  const results = runs.map(({ result }) => result);
+  const at = (share: number) => statistic(results, COLUMNS[0], share);
+  const [least, { isExact, value }, most] = [at(0), at(0.5), at(1)];
+  const isWide = most.value! > WIDE_RATIO * least.value!;
+  const text =
+    time(seconds(value!.toFixed(COLUMNS[0].digits)), system(runs[0]!.settings.design)) +
+    (isWide ? range(seconds(least.text!), seconds(most.text!)) : '');
+  return { value: value!, isExact, text };
 }
 
 /** Says how many members take part in each change, unless it's always the same number. */

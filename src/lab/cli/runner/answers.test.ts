@@ -140,3 +140,9 @@ test('load says if a change could be noise', async () => {
     /\(Heartbeat\)\. With Serf, any change could be noise\.$/,
   );
 });
+
+test('a burst gives the range of runs that vary widely, and says what it leaves out', async () => {
+  expect(await headline('burst --design hearsay,serf --nodes 40 --loss 1% --runs 2')).toMatch(
+    /with hearsay and [\d.]+ s with Serf \(runs: [\d.]+ s to [\d.]+ s\);.* slowest change with/,
+  );
+});
