@@ -30,7 +30,7 @@ test('an agent with another key, or none, cannot join and prints the reason', as
   for (const env of [{}, { HEARSAY_SECRET: other }]) {
     const refused = run(join, { env });
     expect(refused.code).toBe(7);
-    expect(refused.error).toMatch(/different key.*--secret/);
+    expect(refused.error).toMatch(/shares no key.*--secret/);
   }
   expect((await a.client.members()).map(({ name }) => name)).toEqual(['a']);
   const plain = await agent('p');

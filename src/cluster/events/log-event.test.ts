@@ -75,8 +75,8 @@ test.each<[string, ClusterEvent]>([
     { type: 'value-refused', name: 'a', key: 'k', length: 9 },
   ],
   [
-    'warn rejected input from 10.0.0.3:7946: a reply from a node with a different key, or no key ' +
-      '(wrong-key, 7 times)',
+    'warn rejected input from 10.0.0.3:7946: a reply from a node that shares no key with this ' +
+      'one (wrong-key, 7 times)',
     { type: 'rejected', reason: 'wrong-key', source, count: 7 },
   ],
   [

@@ -214,7 +214,7 @@ test('the advice fits the reason of a seed, also with `retry`', async () => {
   fail(second, 'UNREACHABLE');
   expire();
   expect(warnings.at(-1)).toBe(
-    `no seed accepted this node within 5 s: ${first} has a different key, or no key, ` +
+    `no seed accepted this node within 5 s: ${first} shares no key with this node, ` +
       `${second} does not answer; ` +
       "check that the `secret` option is set, and matches the seeds' keys; " +
       'this node will keep trying',

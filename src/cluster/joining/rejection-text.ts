@@ -18,7 +18,7 @@ const REASONS: Readonly<Record<string, string>> = {
   plain: 'not encrypted, but this node has a key',
   key: 'encrypted with a key that this node does not have',
   auth: 'modified or reordered in transit, or not from the address or cluster it claims',
-  'wrong-key': 'a reply from a node with a different key, or no key',
+  'wrong-key': 'a reply from a node that shares no key with this one',
   'wrong-cluster': 'from a cluster with a different name',
   replay: 'a duplicate or replayed packet',
   late: 'a packet too old to check for replay',

@@ -18,7 +18,7 @@ export const PROBLEMS = {
     'this node does not',
   TLS_REFUSED: 'cannot be used',
   IDENTITY_REFUSED: 'rejects this node',
-  WRONG_KEY: 'has a different key, or no key',
+  WRONG_KEY: 'shares no key with this node',
   WRONG_CLUSTER: 'belongs to another cluster',
 };
 export type ProblemCode = keyof typeof PROBLEMS;

@@ -38,7 +38,7 @@ test('a node with another key than its saved members says why it starts alone', 
   const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
   const other = Buffer.alloc(32, 3).toString('base64');
   expect((await start('b', { secret: other, logger })).members.size).toBe(1);
-  expect(warnings).toContain(`seed ${a.self.address} has a different key, or no key`);
+  expect(warnings).toContain(`seed ${a.self.address} shares no key with this node`);
   expect(warnings.join()).toMatch(
     /new cluster, because .* rejected it: check that the `secret` option/,
   );
