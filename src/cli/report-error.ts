@@ -47,11 +47,12 @@ export function usageText(text: string, flags: readonly string[]): string {
   return !flags.includes(flag) ? line : `${line.replace(/ \(Did.*/, '')} (Did you mean ${flag}?)`;
 }
 
-/** Replaces `bind: …` by `--bind: …`, if the command has this flag. */
+/** Replaces `bind: …` by `--bind: …`, if the command has this flag, and `seeds.0` by `seeds`. */
 function withFlags(text: string, flags: readonly string[]): string {
   const named = text.replaceAll(/(?<=^|; )(\w+)(?:\.[\w.]+)?(?=: )/g, (whole, option: string) => {
     const meant = [flagOf(option) ?? '', `--${kebabCase(whole.replace('.', '-'))}`];
-    return meant.find((flag) => flags.includes(flag)) ?? whole;
+    const argument = whole.replace(/\.\d+$/, '');
+    return [...meant, argument].find((flag) => flags.includes(flag)) ?? whole;
   });
   return withFlagNames(named);
 }

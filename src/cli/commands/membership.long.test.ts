@@ -80,3 +80,9 @@ test.for(['socket', 'HTTP'])('evict takes several names, by %s', async (way) => 
   expect(JSON.parse(evict('e', '--json').out)).toEqual({ evicted: true });
   expect(await Promise.all(others.map(async ({ ended }) => ended))).toEqual([4, 4, 4, 4]);
 });
+
+test('join names its argument if an address is invalid', async () => {
+  await program.agent('a');
+  const { code, error } = run(['join', '--name', 'a', '127.0.0.1:99999']);
+  expect([code, error]).toEqual([2, expect.stringMatching(/^hearsay: seeds: expected host:port/)]);
+});

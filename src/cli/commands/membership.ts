@@ -21,7 +21,7 @@ export function registerMembership(program: Command): void {
 function registerJoin(program: Command): void {
   addControlOptions(program.command('join'))
     .description('tell a running agent to join a cluster')
-    .argument('<host:port...>', 'members of the cluster; one reachable address is enough')
+    .argument('<seeds...>', 'members of the cluster as host:port; one that answers is enough')
     .addHelpText(
       'after',
       `
