@@ -19,7 +19,7 @@ export interface CacheOptions<T = Untyped> {
   readonly ttlMs?: number | undefined;
   /**
    * Memory limit for this process's entries, in bytes. The least recently used entries are evicted
-   * first. Default: 64 MiB.
+   * first. At least 64 KiB. Default: 64 MiB.
    */
   readonly bytesMax?: number | undefined;
   /**
