@@ -47,12 +47,11 @@ export function usageText(text: string, flags: readonly string[]): string {
   return !flags.includes(flag) ? line : `${line.replace(/ \(Did.*/, '')} (Did you mean ${flag}?)`;
 }
 
-/** Replaces `bind: …` by `--bind: …`, if the command has this flag, and `seeds.0` by `seeds`. */
+/** Replaces `bind: …` by `--bind: …`, if the command has this flag. */
 function withFlags(text: string, flags: readonly string[]): string {
   const named = text.replaceAll(/(?<=^|; )(\w+)(?:\.[\w.]+)?(?=: )/g, (whole, option: string) => {
     const meant = [flagOf(option) ?? '', `--${kebabCase(whole.replace('.', '-'))}`];
-    const argument = whole.replace(/\.\d+$/, '');
-    return [...meant, argument].find((flag) => flags.includes(flag)) ?? whole;
+    return meant.find((flag) => flags.includes(flag)) ?? whole;
   });
   return withFlagNames(named);
 }

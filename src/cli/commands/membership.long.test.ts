@@ -81,8 +81,8 @@ test.for(['socket', 'HTTP'])('evict takes several names, by %s', async (way) => 
   expect(await Promise.all(others.map(async ({ ended }) => ended))).toEqual([4, 4, 4, 4]);
 });
 
-test('join names its argument if an address is invalid', async () => {
+test('join quotes an invalid address, without the name of the request field', async () => {
   await program.agent('a');
   const { code, error } = run(['join', '--name', 'a', '127.0.0.1:99999']);
-  expect([code, error]).toEqual([2, expect.stringMatching(/^hearsay: seeds: expected host:port/)]);
+  expect([code, error]).toEqual([2, expect.stringMatching(/^hearsay: expected host.*:99999/)]);
 });

@@ -21,7 +21,7 @@ export function registerMembership(program: Command): void {
 function registerJoin(program: Command): void {
   addControlOptions(program.command('join'))
     .description('tell a running agent to join a cluster')
-    .argument('<seeds...>', 'members of the cluster as host:port; one that answers is enough')
+    .argument('<host:port...>', 'members of the cluster; one reachable address is enough')
     .addHelpText(
       'after',
       `
@@ -31,10 +31,16 @@ Examples:
     )
     .action(async (seeds: string[], flags: ControlFlags) => {
       const answer = await withAgent(flags, async (client) =>
-        client.join(seeds.flatMap(splitList)),
+        client.join(seeds.flatMap(splitList)).catch(withoutFieldName),
       );
       print(flags, answer, [`joined: ${counted(answer.members, 'member')}`]);
     });
+}
+
+/** The agent names the field of the request, such as `seeds.0`, which the user never typed. */
+function withoutFieldName(error: unknown): never {
+  if (!(error instanceof HearsayError) || error.code !== 'BAD_OPTION') throw error;
+  throw new UsageError(error.code, error.message.replaceAll(/(?<=^|; )seeds\.\d+: /g, ''));
 }
 
 function registerLeave(program: Command): void {
