@@ -27,6 +27,8 @@ export interface Protocol<M, E> {
   snapshot?(): Iterable<LogRecord>;
   /** True if the host must send a packet of this size over a stream. Default: false. */
   needsStream?(to: Peer, bytes: number): boolean;
+  /** If a dial hasn't connected after this long, the host races it with another. Default: never. */
+  readonly hedgeAfterMs?: number;
 
   /** Returns the environment that the host passes to a command. Default: the host's own. */
   wrapEnv?(env: Env<M, E>): Env<M, E>;

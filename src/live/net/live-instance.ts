@@ -116,6 +116,7 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
       listener: runner,
     });
     this.streams = new StreamTransport(this.#context, {
+      hedgeAfterMs: this.protocol.hedgeAfterMs,
       onOpened: (connection, open) => this.#handleStreamOpened(connection, open),
       onMessage: (from, body) => runner.handleMessage(from, new ByteReader(body), true),
       onFailed: (send, why) => runner.handleSendFailure(send.peer, send.token, why),

@@ -1,3 +1,4 @@
+import type { HearsayConfig } from './config.ts';
 import type { SharedConfig } from './process-shared-data.ts';
 import { sizeFactor } from './sync-interval.ts';
 
@@ -15,3 +16,12 @@ export interface Pace {
 export function maySlowDown(config: SharedConfig, live: number): boolean {
   return config.adaptivePace && sizeFactor(live) > 1;
 }
+
+/** Longer than a round trip, which the probe timeout bounds: 200 ms by default. */
+export function hedgeAfterMs({ probeTimeoutMs }: HearsayConfig): number {
+  return Math.min(probeTimeoutMs * HEDGE_SHARE, HEDGE_MS_MAX);
+}
+
+const HEDGE_SHARE = 0.4;
+/** Half of the time after which the kernel repeats the SYN anyway. */
+const HEDGE_MS_MAX = 500;
