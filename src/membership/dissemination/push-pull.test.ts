@@ -140,7 +140,9 @@ test.each([
   const world = new IsolatedNode({ exchangeIntervalMs: 3_600_000 }).startAmong('b', 'c');
   world.run(5000);
   world.clearEffects();
-  world.gossip('b', ...Array.from({ length: updates }, (_, i) => world.update(`m${i}`)));
+  const members = Array.from({ length: updates }, (_, i) => `m${i}`);
+  for (const name of members) world.responsive.add(name);
+  world.gossip('b', ...members.map((name) => world.update(name)));
   world.run(10_000);
   expect(world.sentOf('sync')).toHaveLength(times);
 });
