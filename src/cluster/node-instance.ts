@@ -67,6 +67,7 @@ export class NodeInstance {
         if (this.phase !== 'running' || !STRANGERS.has(reason)) return;
         this.host.call((protocol, env) => protocol.handleStranger(env, source));
       }),
+      router.on('introduced', ({ address, nodeId }) => this.protocol.handleAlias(address, nodeId)),
       this.host.on((event) => {
         const shown = this.#guests.filter(event);
         if (shown !== undefined) router.dispatch(shown);

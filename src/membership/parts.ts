@@ -7,6 +7,7 @@ import { PeerSnapshot } from './joining/peer-snapshot.ts';
 import { PushPull } from './dissemination/push-pull.ts';
 import { PushPullScheduler } from './dissemination/push-pull-scheduler.ts';
 import { Reconnector } from './joining/reconnector.ts';
+import { SeedAddresses } from './joining/seed-addresses.ts';
 import type { MembershipView } from './swim/membership-view.ts';
 import type { SavedMembership } from './contract/saved-records.ts';
 import { PingRequestHandler } from './swim/ping-request-handler.ts';
@@ -38,6 +39,7 @@ export class Parts {
   readonly massFailure: MassFailureDetector;
   readonly pushPull: PushPull;
   readonly scheduler: PushPullScheduler;
+  readonly addresses: SeedAddresses;
   readonly joinClient: JoinClient;
   readonly joinServer: JoinServer;
   readonly reconnector: Reconnector;
@@ -65,10 +67,11 @@ export class Parts {
     this.pushPull = new PushPull(view);
     this.scheduler = new PushPullScheduler(view, this.pushPull);
     view.bursts = this.scheduler;
-    this.joinClient = new JoinClient(view);
-    this.joinServer = new JoinServer(view, this.pingSender, this.pushPull, this.joinClient);
-    this.reconnector = new Reconnector(view, this.joinClient, this.pushPull);
-    this.peerSnapshot = new PeerSnapshot(view, this.joinClient, saved);
+    this.addresses = new SeedAddresses(view);
+    this.joinClient = new JoinClient(view, this.addresses);
+    this.joinServer = new JoinServer(view, this.pingSender, this.pushPull, this.addresses);
+    this.reconnector = new Reconnector(view, this.joinClient, this.addresses, this.pushPull);
+    this.peerSnapshot = new PeerSnapshot(view, this.addresses, saved);
     this.lifecycle = new Lifecycle(this);
   }
 }

@@ -1,5 +1,5 @@
 import type { ResourceUsage } from '../core/index.ts';
-import { PENDING_JOINS_MAX } from './joining/join-server.ts';
+import { PENDING_JOINS_MAX, QUEUED_JOINS_MAX } from './joining/join-server.ts';
 import { RECENT_DIALS_MAX } from './swim/ping-sender.ts';
 import { BUFFERED_UPDATES_MAX } from './dissemination/push-pull.ts';
 import { INDIRECT_PINGS_MAX } from './swim/ping-request-handler.ts';
@@ -71,6 +71,7 @@ export function resourceUsage(parts: Parts): ResourceUsage[] {
     { what: 'queued updates', count: counts.hot, countMax: counts.members },
     { what: 'indirect pings', count: counts.relays, countMax: INDIRECT_PINGS_MAX },
     { what: 'join requests', count: counts.admissions, countMax: PENDING_JOINS_MAX },
+    { what: 'queued joins', count: parts.joinServer.queuedCount, countMax: QUEUED_JOINS_MAX },
     { what: 'buffered updates', count: counts.told, countMax: BUFFERED_UPDATES_MAX },
     { what: 'recent streams', count: counts.dialled, countMax: RECENT_DIALS_MAX },
     ...(features?.resourceUsage() ?? []),

@@ -1,5 +1,6 @@
 /** Limits for data that other nodes can create in a node's memory. Rejections are counted. */
 import { expect, test } from 'vitest';
+import { QUEUED_JOINS_MAX } from '../../src/membership/joining/join-server.ts';
 import type { MemberUpdate } from '../../src/membership/members/member-info.ts';
 import { IsolatedNode, timersSet } from '../support/isolated-node.ts';
 
@@ -43,9 +44,9 @@ test('forgets old connections for indirect pings', () => {
 
 const ID = '00000000000000bb';
 
-test('limits open join requests', () => {
+test('limits open and queued join requests', () => {
   const world = among('b');
-  for (const i of range(1500)) {
+  for (const i of range(1500 + QUEUED_JOINS_MAX)) {
     const peer = world.book.peer(`10.9.${i >> 8}.${i & 255}:1`, ID);
     const info = world.info('new', { peer });
     world.command((node, env) => node.receive(env, peer, { type: 'join', info: info }));

@@ -123,7 +123,7 @@ export class Crowd {
       if (now < this.#treeUntilMs || acceptedAtMs >= fromMs || this.#waiting.has(nodeId)) break;
       this.#relays.delete(nodeId);
     }
-    const others = roster.size - this.#relays.size;
+    const others = roster.live - this.#relays.size;
     const needed = Math.min(CROWD_ALWAYS, Math.max(CROWD_MIN, others / OTHERS_PER_JOIN));
     if (joins.length < needed || !config.adaptivePace) return false;
     if (now >= this.#treeUntilMs) this.#treeUntilMs = now + TREE_MS;

@@ -7,10 +7,13 @@ import { sendOwnEntry } from '../dissemination/list-pages.ts';
 import type { PushPullScheduler } from '../dissemination/push-pull-scheduler.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
+import type { JoinServer } from './join-server.ts';
 import type { Prober } from '../swim/prober.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { Reconnector } from './reconnector.ts';
 import type { PeerSnapshot } from './peer-snapshot.ts';
+import type { SeedAddresses } from './seed-addresses.ts';
+import type { WatchedMembers } from '../crash-evidence/watched-members.ts';
 import { Timer } from '../contract/timers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import type { ConditionMonitor } from '../local-condition/condition-monitor.ts';
@@ -22,9 +25,12 @@ interface LifecycleParts {
   readonly prober: Prober;
   readonly pushPull: PushPull;
   readonly scheduler: PushPullScheduler;
+  readonly addresses: SeedAddresses;
   readonly joinClient: JoinClient;
+  readonly joinServer: JoinServer;
   readonly reconnector: Reconnector;
   readonly peerSnapshot: PeerSnapshot;
+  readonly watchedMembers: WatchedMembers;
 }
 
 export class Lifecycle {
@@ -60,8 +66,8 @@ export class Lifecycle {
 
   /** Returns the new ones. */
   addSeeds(env: MembershipEnv, seeds: readonly Address[]): Address[] {
-    const { joinClient, reconnector } = this.#parts;
-    const newSeeds = joinClient.addSeeds(env, seeds);
+    const { addresses, joinClient, reconnector } = this.#parts;
+    const newSeeds = addresses.add(env, seeds);
     if (joinClient.hasJoined) reconnector.trySeeds(env, seeds);
     else joinClient.sendJoins(env, 0);
     return newSeeds;
@@ -98,6 +104,7 @@ export class Lifecycle {
     if (server === undefined) return;
     sendOwnEntry(env, view, server);
     scheduler.noteJoin(env);
+    this.#parts.watchedMembers.noteJoin();
   }
 
   /** Announces this node to a seed that replies late, because the gossip about it may be over. */
@@ -141,10 +148,10 @@ export class Lifecycle {
   changeAddress(env: MembershipEnv): void {
     if (env.self === this.#checkedPeer) return;
     this.#checkedPeer = env.self;
-    const { joinClient, view } = this.#parts;
+    const { addresses, view } = this.#parts;
     if (this.isLeaving || !view.self.changeAddress(env)) return;
     coverageMark('readdress');
-    joinClient.excludeOwnAddress(env);
+    addresses.excludeOwn(env);
     view.announceChange(env);
   }
 
@@ -173,7 +180,7 @@ export class Lifecycle {
     this.#handOver = undefined;
     const { joinClient, view } = this.#parts;
     view.self.leave();
-    if (!joinClient.hasJoined) joinClient.lists?.withdraw(env);
+    if (!joinClient.hasJoined) this.#withdraw(env);
     if (handOver.isAlone) {
       this.stop(env);
       return;
@@ -208,6 +215,20 @@ export class Lifecycle {
       ...(unsynced.length > 0 && { unsynced }),
     });
     env.stop('left');
+  }
+
+  /**
+   * Tells the nodes that may list this one that it leaves before its join has ended: the seeds that
+   * invited it, the nodes that it accepted itself, and a few others in case those have failed.
+   */
+  #withdraw(env: MembershipEnv): void {
+    const { joinClient, joinServer, view } = this.#parts;
+    const inviters = joinClient.lists?.inviters ?? [];
+    if (inviters.length === 0 && joinServer.lists === undefined) return;
+    for (const seed of inviters) sendOwnEntry(env, view, seed);
+    const message = { type: 'gossip', updates: [view.self.currentUpdate] } as const;
+    for (const peer of joinServer.lists?.newcomers(env.now) ?? []) env.send(peer, message);
+    view.gossipTo(env, view.pickNear(view.config.gossipFanout, env.random), message);
   }
 
   #startTimers(env: MembershipEnv): void {

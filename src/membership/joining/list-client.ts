@@ -29,6 +29,8 @@ export class ListClient {
   #wasReferred = false;
   /** The seeds whose wave this node is waiting for. */
   readonly #invitations = new BoundedMap<NodeId, Address>(SEEDS_MAX);
+  /** The same seeds, even after their wave. */
+  readonly #inviters = new BoundedMap<NodeId, Address>(SEEDS_MAX);
   /** Parents that owe this node pages, and those whose pages have come. */
   readonly #parents = new BoundedMap<NodeId, 'offered' | 'received'>(SEEDS_MAX);
   /** A digest can be thousands of times as long as the message that asks for it. */
@@ -53,14 +55,14 @@ export class ListClient {
     if (!this.#limit.allow(env.now)) return;
     const { book, self } = this.#list;
     this.#invitations.set(book.nodeIdOf(seed), book.addressOf(seed));
+    this.#inviters.set(book.nodeIdOf(seed), book.addressOf(seed));
     self.saveGeneration(env);
     sendOwnEntry(env, this.#list, seed);
   }
 
-  /** Tells the seeds that list this node already that it leaves before its join has ended. */
-  withdraw(env: MembershipEnv): void {
-    for (const [nodeId, address] of this.#invitations)
-      sendOwnEntry(env, this.#list, this.#list.book.peer(address, nodeId));
+  /** The seeds that list this node, although its join may not have ended. */
+  get inviters(): Peer[] {
+    return Array.from(this.#inviters, ([nodeId, address]) => this.#list.book.peer(address, nodeId));
   }
 
   handleOffer(env: MembershipEnv, parent: Peer): void {

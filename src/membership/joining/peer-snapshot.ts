@@ -5,7 +5,7 @@
  * the other members keep its tombstone.
  */
 import { coverageMark, type Address } from '../../core/index.ts';
-import type { JoinClient } from './join-client.ts';
+import type { SeedAddresses } from './seed-addresses.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { encodeTime, SAVED_ADDRESSES_MAX, encodeSaved, sample } from '../contract/saved-records.ts';
 import type { SavedMembership } from '../contract/saved-records.ts';
@@ -14,14 +14,14 @@ import { Timer } from '../contract/timers.ts';
 
 export class PeerSnapshot {
   readonly #view: MembershipView;
-  readonly #joinClient: JoinClient;
+  readonly #seeds: SeedAddresses;
   #saved: SavedMembership;
   /** Start of the wait before the time is saved. */
   #waitSinceMs: number | undefined;
 
-  constructor(view: MembershipView, joinClient: JoinClient, saved: SavedMembership) {
+  constructor(view: MembershipView, seeds: SeedAddresses, saved: SavedMembership) {
     this.#view = view;
-    this.#joinClient = joinClient;
+    this.#seeds = seeds;
     this.#saved = saved;
   }
 
@@ -31,7 +31,7 @@ export class PeerSnapshot {
     const ageMs = wallMs === undefined ? 0 : Math.max(0, env.wallMs - wallMs);
     if (ageMs > tombstoneMs) coverageMark('long-absent');
     const all = [...addresses, ...knownAddresses];
-    this.#joinClient.addPreviousAddresses(env, all, env.now + tombstoneMs - ageMs);
+    this.#seeds.addPrevious(env, all, env.now + tombstoneMs - ageMs);
   }
 
   /**
@@ -81,7 +81,7 @@ export class PeerSnapshot {
       book.addressOf(peer),
     );
     const all = new Set(known.reverse());
-    for (const address of [...this.#joinClient.previousAddresses].reverse()) all.add(address);
+    for (const address of [...this.#seeds.previous].reverse()) all.add(address);
     return [...all].slice(0, SAVED_ADDRESSES_MAX).reverse();
   }
 }

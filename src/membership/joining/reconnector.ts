@@ -5,6 +5,7 @@
 import { ANYONE, coverageMark, type Address, type Peer } from '../../core/index.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
 import type { JoinClient } from './join-client.ts';
+import type { SeedAddresses } from './seed-addresses.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { Timer } from '../contract/timers.ts';
 import type { MemberInfo } from '../members/member-info.ts';
@@ -13,6 +14,7 @@ import type { MembershipView } from '../swim/membership-view.ts';
 export class Reconnector {
   readonly #view: MembershipView;
   readonly #joinClient: JoinClient;
+  readonly #addresses: SeedAddresses;
   readonly #pushPull: PushPull;
   #nextReplacementMs = -Infinity;
   /** Every second round uses streams, because UDP may be blocked. */
@@ -24,9 +26,15 @@ export class Reconnector {
     | WeakMap<MemberInfo, { readonly sinceMs: number; readonly untilMs: number }>
     | undefined;
 
-  constructor(view: MembershipView, joinClient: JoinClient, pushPull: PushPull) {
+  constructor(
+    view: MembershipView,
+    joinClient: JoinClient,
+    addresses: SeedAddresses,
+    pushPull: PushPull,
+  ) {
     this.#view = view;
     this.#joinClient = joinClient;
+    this.#addresses = addresses;
     this.#pushPull = pushPull;
   }
 
@@ -42,8 +50,9 @@ export class Reconnector {
   handleTimer(env: MembershipEnv): void {
     const chance = env.random.float();
     // Most nodes of a large cluster contact nobody, so they need not search their member list.
-    const { hasJoined, previousAddresses, seeds } = this.#joinClient;
-    const lengthMax = this.#view.tombstones.size + seeds.size + previousAddresses.size;
+    const { hasJoined } = this.#joinClient;
+    const { previous, seeds } = this.#addresses;
+    const lengthMax = this.#view.tombstones.size + seeds.size + previous.size;
     const candidates = hasJoined && this.#tries(lengthMax, chance) > 0 ? this.#candidates(env) : [];
     const { length } = candidates;
     const count = this.#tries(length, chance);
@@ -80,7 +89,7 @@ export class Reconnector {
 
   trySeeds(env: MembershipEnv, seeds: readonly Address[]): void {
     for (const seed of seeds) {
-      if (this.#joinClient.seeds.has(seed)) {
+      if (this.#addresses.seeds.has(seed)) {
         this.#contact(env, this.#view.book.peer(seed, ANYONE));
       }
     }
@@ -135,7 +144,7 @@ export class Reconnector {
     const { book } = this.#view;
     const candidates: Peer[] = [];
     for (const { peer } of this.#membersToRetry(now)) candidates.push(peer);
-    const missing = this.#view.withoutMembers(this.#joinClient.expectedAddresses(now));
+    const missing = this.#view.withoutMembers(this.#addresses.expected(now));
     for (const seed of missing) candidates.push(book.peer(seed, ANYONE));
     return candidates.filter((peer) => book.addressOf(peer) !== book.addressOf(self));
   }
