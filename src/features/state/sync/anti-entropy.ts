@@ -71,7 +71,7 @@ export class AntiEntropy {
 
   rejectionCounts(): Readonly<Record<string, number>> {
     return {
-      comparisons: this.#responder.replyLimit.rejected,
+      comparisons: this.#responder.rejectedCount,
       'data-symbols': this.#initiator.invalidSyncs,
       'data-readings': this.#abandonedSyncs,
     };
@@ -197,7 +197,7 @@ export class AntiEntropy {
     const isStale = this.#replica.mapStatus === 'doubtful';
     if (!isStale || message.mapStatus === 'doubtful') {
       this.#responder.handleChecksum(env, from, message);
-    } else if (this.#responder.replyLimit.allow(env.now)) this.syncWith(env, from, false);
+    } else if (this.#responder.mayReply(env.now, from)) this.syncWith(env, from, false);
   }
 
   #handleEntries(env: StateEnv, from: Peer, page: StateEntries): SyncOutcome | undefined {
@@ -228,7 +228,7 @@ export class AntiEntropy {
     this.#receivedRows.delete(from);
     // A member with a session was already counted against the limit of replies.
     const isCounted = this.#responder.sessions.delete(from);
-    if (!isCounted && !this.#responder.replyLimit.allow(env.now)) return;
+    if (!isCounted && !this.#responder.mayReply(env.now, from)) return;
     const missingRows = [...table.rows()].filter((row) => !receivedRows.has(row));
     this.#responder.sendEntries(env, from, missingRows);
   }

@@ -1,5 +1,6 @@
 /** Sends the requests of the first sync, and repeats them with backoff in case they are lost. */
 import type { Peer } from '../../../core/index.ts';
+import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { StateEnv } from '../env.ts';
 import type { StateMessage } from '../messages.ts';
@@ -13,15 +14,25 @@ export class SyncAttempts {
   readonly #view: FeatureView;
   readonly #antiEntropy: AntiEntropy;
   readonly #replica: StateReplica;
+  readonly #join: JoinProgress;
   #partner: Peer | undefined;
+  #planType: SyncPlan['type'] = 'waiting';
+  /** Time since the last message from the partner. */
+  #silentMs = 0;
   /** Requests sent to the current partner. */
   #count = 0;
   #retryInMs = 0;
 
-  constructor(view: FeatureView, antiEntropy: AntiEntropy, replica: StateReplica) {
+  constructor(
+    view: FeatureView,
+    antiEntropy: AntiEntropy,
+    replica: StateReplica,
+    join: JoinProgress,
+  ) {
     this.#view = view;
     this.#antiEntropy = antiEntropy;
     this.#replica = replica;
+    this.#join = join;
   }
 
   /** True if the first request was not enough. */
@@ -29,8 +40,15 @@ export class SyncAttempts {
     return this.#count > 1;
   }
 
-  handleTick(tickMs: number): void {
+  /** Returns the source if it has ignored this node's requests for too long. */
+  handleTick(tickMs: number): Peer | undefined {
+    const { condition, config } = this.#view;
     this.#retryInMs -= tickMs;
+    this.#silentMs += tickMs;
+    if (this.#silentMs < SILENT_TIMEOUTS * config.probeTimeoutMs * condition.lagFactor)
+      return undefined;
+    this.#silentMs = 0;
+    return this.#planType === 'merging' ? undefined : this.#partner;
   }
 
   /** Contacts a new partner immediately, and the same one when the retry is due. */
@@ -38,8 +56,10 @@ export class SyncAttempts {
     const partners = plan.type === 'waiting' ? [] : plan.partners;
     const isSame =
       this.#partner === undefined ? partners.length === 0 : partners.includes(this.#partner);
-    if (isSame && this.#retryInMs > 0) return;
-    if (!isSame) [this.#partner, this.#count] = [partners[0], 0];
+    const hasNewList = this.#planType === 'listing' && plan.type === 'copying';
+    this.#planType = plan.type;
+    if (!isSame || hasNewList) [this.#partner, this.#count, this.#silentMs] = [partners[0], 0, 0];
+    else if (this.#retryInMs > 0) return;
     const [view, partner] = [this.#view, this.#partner];
     // Members don't broadcast that they have the data now, so this node has to ask.
     if (partner === undefined || this.#count > 0) this.#askRandomMember(env);
@@ -47,6 +67,7 @@ export class SyncAttempts {
     this.#count++;
     if (partner === undefined) return;
     if (plan.type === 'merging') view.sendPhase(env, partner, 'ask');
+    if (plan.type === 'listing') this.#join.requestList(env, partner);
     // Members that have left may stop at any moment, so there is no time to try them in turn.
     const targets = hasLeft(view, partner) ? partners : [partner];
     for (const target of targets) this.#antiEntropy.syncWith(env, target, true);
@@ -54,6 +75,7 @@ export class SyncAttempts {
 
   handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
     if (from !== this.#partner) return;
+    this.#silentMs = 0;
     if (message.type === 'data-symbols' || message.type === 'data-ask') {
       // The sync is making progress, and a retry would restart it.
       this.#retryInMs = Math.max(this.#retryInMs, this.#view.config.probeTimeoutMs / 2);
@@ -75,3 +97,5 @@ export class SyncAttempts {
 
 /** Time until the first retry. Most round trips are shorter. */
 const RETRY_MS = 250;
+/** Probe timeouts until another source is tried: 1 s by default, or three requests. */
+const SILENT_TIMEOUTS = 2;

@@ -20,8 +20,7 @@ import { entryWithAge, type EntryRow } from '../entry-table.ts';
 
 export class SyncResponder {
   readonly sessions = new Map<Peer, ResponderSession>();
-  /** For replies that may cost much more than the request. */
-  readonly replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX);
+  readonly #replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX * FULL_COST);
   readonly #view: FeatureView;
   readonly #replica: StateReplica;
   readonly #preparation: SymbolPreparation<unknown>;
@@ -32,6 +31,21 @@ export class SyncResponder {
     this.#preparation = preparation;
   }
 
+  /** Number of times that `mayReply` has returned false. */
+  get rejectedCount(): number {
+    return this.#replyLimit.rejected;
+  }
+
+  /**
+   * Limits the replies that may cost much more than the request. A whole crowd needs its first sync
+   * from the same seed, so new members are only charged for the size of the data.
+   */
+  mayReply(now: number, to: Peer): boolean {
+    const isNew = this.#view.isOtherMember(to) && this.#view.phases.of(to)?.hasData === false;
+    const cost = isNew ? Math.ceil((this.#replica.table.bytes + 1) / COST_BYTES) : FULL_COST;
+    return this.#replyLimit.allow(now, Math.min(cost, FULL_COST));
+  }
+
   handleChecksum(env: StateEnv, from: Peer, { checksum }: StateChecksum): void {
     const { mapStatus, table } = this.#replica;
     if (isSameChecksum(checksum, table.digests.checksum)) {
@@ -39,7 +53,7 @@ export class SyncResponder {
       env.send(from, { type: 'data-agree', checksum, mapStatus });
       return;
     }
-    if (!this.replyLimit.allow(env.now)) return;
+    if (!this.mayReply(env.now, from)) return;
     coverageMark('data-differ');
     removeOldSessions(this.sessions, env.now, RESPONDER_SESSIONS_MAX);
     const encoder = new SymbolEncoder(table.digests, randomSaltKey(env.random));
@@ -142,6 +156,9 @@ const SESSION_MS = 60_000;
 export const RESPONDER_SESSIONS_MAX = 16;
 /** Usually a node gets one request in each sync interval, but more after a partition. */
 const REPLIES_PER_SECOND_MAX = 32;
+/** A reply costs one unit per this many bytes of data, up to `FULL_COST`: 8 MB/s at most. */
+const COST_BYTES = 2048;
+const FULL_COST = 128;
 /** With at most 29 bytes for each symbol. */
 const SYMBOLS_PER_MESSAGE_MAX = Math.floor(
   (STREAM_BYTES_MAX - ENVELOPE_BYTES - STATE_MESSAGE_BYTES['data-symbols']) / 29,
