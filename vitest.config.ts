@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type Plugin } from 'vitest/config';
 import { QuietReporter } from './test/support/quiet-reporter.ts';
 
 const all = '{src,test,bench}/**/*.test.ts';
@@ -43,8 +44,8 @@ const common = {
   hookTimeout: 60_000,
   // Test files share a worker and its loaded modules, which saves half of the time.
   isolate: false,
-  // CI starts vitest many times, and each run would transform the same sources again.
-  experimental: { fsModuleCache: 'HEARSAY_CI' in process.env, fsModuleCachePath: '.cache/vitest' },
+  // Saves each run from transforming the same sources again.
+  experimental: { fsModuleCache: true, fsModuleCachePath: '.cache/vitest' },
 };
 const first = {
   ...common,
@@ -81,10 +82,22 @@ const projects = [
   { name: 'peers', include: [peers], ...last },
 ];
 
+/** Compiler options change the transformed code, but vitest's cache key leaves them out. */
+const tsconfigInCacheKey: Plugin = {
+  name: 'tsconfig-in-cache-key',
+  configureVitest({ project, experimental_defineCacheKeyGenerator: addToCacheKey }) {
+    const read = (path: string) => readFileSync(join(project.config.root, path), 'utf8');
+    const folders = ['.', 'src', 'web', 'bench'];
+    const paths = ['tsconfig.base.json', ...folders.map((folder) => `${folder}/tsconfig.json`)];
+    const options = paths.map(read).join('');
+    addToCacheKey(() => options);
+  },
+};
+
 export default defineConfig({
   test: {
     experimental: common.experimental,
     reporters: [new QuietReporter()],
-    projects: projects.map((test) => ({ test })),
+    projects: projects.map((test) => ({ test, plugins: [tsconfigInCacheKey] })),
   },
 });
