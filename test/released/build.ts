@@ -79,12 +79,14 @@ export const RELEASE_0_4 = new Release('78e4acea', BUNDLING);
 export const RELEASE_0_5 = new Release('06c9135b', BUNDLING);
 /** 0.6.0. It added protocol level 2, `status`, `member-batch`, `sim burst` and `done`. */
 export const RELEASE_0_6 = new Release('8c34807f', BUNDLING);
+/** 0.7.0. It added protocol level 3, `ring.send`, `sim tour`, `sim load` and `sim zones`. */
+export const RELEASE_0_7 = new Release('0ebb1c2b', BUNDLING);
 /**
- * The only release that shares a cluster with this build.
+ * The only release that is guaranteed to share a cluster with this build.
  *
  * @alias
  */
-export const LAST_RELEASE = RELEASE_0_6;
+export const LAST_RELEASE = RELEASE_0_7;
 /** The programs, flags, files and stored data of all of them keep working. */
 export const RELEASES = [
   FIRST_RELEASE,
@@ -94,4 +96,5 @@ export const RELEASES = [
   RELEASE_0_4,
   RELEASE_0_5,
   RELEASE_0_6,
+  RELEASE_0_7,
 ];

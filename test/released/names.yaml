@@ -13,16 +13,16 @@ hearsay:
     LockBlocker LockHandle LockInfo LockOptions LockStatus Logger MapChange Member MemberValue
     MembersChange MessageCounts MessageHandler Met NodeId ObserveOptions ObserveTls ObservedEvent
     ObservedEventOf ObservedEventType ObservedMember ObservedSystem Offer OfferOptions Overflow
-    Preset ProbeFailure ProbePath ProbeRecord Program ProtocolCounters PublishOptions QueryHandler
-    QueryOptions QuerySummary ReceivedMessage ReceivedQuery Referee RefereeAnswer RefereeChange
-    RefereeRecord RefereeRequest RingMove RingOptions RotateKeysOptions RotatedKeys RotationProgress
-    RunOnceOptions RunOnceResult SeedsFunction SeedsRequest SendOptions SerfAnswer SerfNodeEvents
-    SerfNodeHost SerfPublishOptions SerfQueryHandler SerfUserEvent Serializer ServiceEvent
-    ServiceFilter ServiceInstance Services ShareOptions Singleton SingletonOptions SingletonSteps
-    StateChange Status Streams SubscribeOptions Tags TlsOptions TopicListener TopicNotice Trace
-    TraceNode Traced Trouble TroubleCause Tuning TypedCluster TypedEverywhere TypedMap
-    TypedMemberState TypedOwnState TypedTopic Undelivered Unsubscribe WatchOptions WriteOptions
-    ZoneSummary
+    PickOptions Preset ProbeFailure ProbePath ProbeRecord Program ProtocolCounters PublishOptions
+    QueryHandler QueryOptions QuerySummary ReceivedMessage ReceivedQuery Referee RefereeAnswer
+    RefereeChange RefereeRecord RefereeRequest RingMove RingOptions RingSendOptions
+    RotateKeysOptions RotatedKeys RotationProgress RunOnceOptions RunOnceResult SeedsFunction
+    SeedsRequest SendOptions SerfAnswer SerfNodeEvents SerfNodeHost SerfPublishOptions
+    SerfQueryHandler SerfUserEvent Serializer ServiceEvent ServiceFilter ServiceInstance Services
+    ShareOptions Singleton SingletonOptions SingletonSteps StateChange Status Streams
+    SubscribeOptions Tags TlsOptions TopicListener TopicNotice Trace TraceNode Traced Trouble
+    TroubleCause Tuning TypedCluster TypedEverywhere TypedMap TypedMemberState TypedOwnState
+    TypedTopic Undelivered Unsubscribe WatchOptions WriteOptions ZoneSummary
 hearsay/client:
   classes: HearsayClient HearsayError UsageError
   values: BYTES_TYPE

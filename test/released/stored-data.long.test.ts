@@ -10,7 +10,7 @@ import { eventually, Nodes } from '../live/security/nodes.ts';
 import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
 import { Program } from '../support/program.ts';
 import { skipWithout } from '../support/required-tool.ts';
-import { RELEASE_0_3, RELEASE_0_4, RELEASE_0_5, RELEASE_0_6 } from './build.ts';
+import { RELEASE_0_3, RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7 } from './build.ts';
 import { RELEASES, SECOND_RELEASE, type Release } from './build.ts';
 import { Shell } from './shell.ts';
 
@@ -137,7 +137,7 @@ function valuesOf({ map }: library.Cluster): unknown[] {
   return ['key', 'ballast', 'later'].map((key) => map.get(key));
 }
 
-test.for([RELEASE_0_5, RELEASE_0_6])(
+test.for([RELEASE_0_5, RELEASE_0_6, RELEASE_0_7])(
   'a value that $commit has marked as missing is read the same by both builds',
   async (release, context) => {
     skipWithoutCommit(context, release);

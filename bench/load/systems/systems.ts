@@ -31,7 +31,7 @@ interface Server {
 
 export const SYSTEMS: Readonly<Record<SystemName, System>> = {
   hearsay: { title: 'hearsay' },
-  released: { title: 'v0.6.0' },
+  released: { title: 'v0.7.0' },
   bare: { title: 'bare TCP', lacks: ['topics', 'writes', 'emits'] },
   serf: { title: 'Serf', command: 'serf' },
   // The version is pinned in bench/fleet/memberlist/go.mod. Its default compression costs CPU time.
