@@ -3,13 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../support/sim-command.ts';
-import { RELEASE_0_5, RELEASE_0_6, type Release } from './build.ts';
+import { RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, type Release } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 requireRelease(RELEASE_0_5);
 requireRelease(RELEASE_0_6);
+requireRelease(RELEASE_0_7);
 
 const SETTINGS = /^(nodes|fanout|loss|seed|runs|crash|clusters|facts|design|mode|strategy|stop)$/;
+const SETTINGS_0_7 = /^(zones|failed|cutOff|failedMasters)$/;
 
 type Run = (...words: string[]) => Promise<{ readonly out: string }>;
 
@@ -22,7 +24,7 @@ async function outputOf(run: Run, line: string) {
   const file = scratch()('a.csv');
   const { out } = await run('sim', ...line.split(' '), '--json', '--csv', file);
   const json = JSON.parse(out, (key, value) =>
-    SETTINGS.test(key) || value instanceof Object ? value : null,
+    SETTINGS.test(key) || SETTINGS_0_7.test(key) || value instanceof Object ? value : null,
   );
   const [head = '', ...rows] = readFileSync(file, 'utf8').split('\n');
   return { json, head, rows: rows.length };
@@ -70,3 +72,15 @@ test.for([
   'detect --nodes 4,5 --runs 1',
   'compare --vary nodes=4 --vary design=serf --runs 1',
 ])('0.6: sim %s', (line) => expectSameShape(RELEASE_0_6, line));
+
+// The experiments that 0.7 added, or extended with new settings or columns.
+test.for([
+  'load --nodes 4 --design hearsay --runs 1',
+  'zones --nodes 6 --runs 1',
+  'converge --nodes 6 --failed 0,30% --runs 1',
+  'rumor --nodes 100 --failed 30% --runs 2',
+  'quorum --cut-off 1 --runs 1',
+  'redis --timeout 1s --failed-masters 1,2 --runs 1',
+  'compare --design akka --nodes 5 --runs 1',
+  'tour push-pull --workers 1',
+])('0.7: sim %s', (line) => expectSameShape(RELEASE_0_7, line));

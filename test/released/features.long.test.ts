@@ -52,6 +52,16 @@ describe.for([
     await expect(a.send('b', 'other')).rejects.toMatchObject({ code: 'NO_HANDLER' });
   });
 
+  test('`ring.send` reaches the owner of a key', async () => {
+    const [a, b] = await pair();
+    b.receive('echo', ({ payload }) => ['b', payload]);
+    const ring = a.ring('rooms');
+    const key = Array.from({ length: 100 }, (_, i) => `k${i}`).find(
+      (one) => ring.ownerOf(one)?.name === 'b',
+    );
+    expect(await ring.send(key!, 'echo', 1)).toEqual(['b', 1]);
+  });
+
   test('a waiting write resolves when the other member has it', async () => {
     const [a, b] = await pair();
     const options = { replicas: 1, timeoutMs: 60_000 };
@@ -175,15 +185,23 @@ test('the last release accepts a certificate that limits rights', async () => {
   expect(nodes.log).not.toContain('rejected');
 });
 
-test('no metric of the last release is gone', async () => {
+/** Metrics whose label values depend on the node, or on the messages it has seen so far. */
+const VARYING = /^hearsay_(node_info|messages_total|message_bytes_total)\{/;
+
+test('no metric or label value of the last release is gone', async () => {
   const released = LAST_RELEASE.load('hearsay/metrics') as { createMetrics: typeof createMetrics };
   const namesOf = async (node: Cluster, create: typeof createMetrics): Promise<string[]> => {
     const metrics = create(node);
     await node.cache('x').set('k', 1);
-    return (await metrics.text()).match(/(?<=^# TYPE ).*/gm)!;
+    const text = await metrics.text();
+    const series = text
+      .match(/^\w+\{.*\}/gm)!
+      .map((one) => (VARYING.test(one) ? one.replaceAll(/".*?"/g, '') : one));
+    return [...text.match(/(?<=^# TYPE ).*/gm)!, ...series];
   };
   const old = await nodes.join('a', {}, LAST_RELEASE.library().joinCluster);
   const present = await namesOf(await nodes.join('b', {}), createMetrics);
   const earlier = await namesOf(old, released.createMetrics);
+  expect(earlier).toContain('hearsay_members{status="alive"}');
   expect(earlier.filter((name) => !present.includes(name))).toEqual([]);
 });

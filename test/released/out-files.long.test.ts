@@ -1,13 +1,14 @@
-/** This build merges and resumes the `--out` files of releases 0.5 and 0.6. */
+/** This build merges and resumes the `--out` files of releases since 0.5. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../support/sim-command.ts';
-import { RELEASE_0_5, RELEASE_0_6 } from './build.ts';
+import { RELEASE_0_5, RELEASE_0_6, RELEASE_0_7 } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 requireRelease(RELEASE_0_5);
 requireRelease(RELEASE_0_6);
+requireRelease(RELEASE_0_7);
 
 const linesOf = (file: string): string[] => readFileSync(file, 'utf8').trim().split('\n');
 
@@ -22,10 +23,18 @@ const LINES_0_6 = [
   'detect --nodes 4 --design heartbeat,serf --runs 1',
   'converge --design examples/gossip/average.mjs --goal done --nodes 4,9 --runs 1',
 ];
+const LINES_0_7 = [
+  'load --nodes 4 --design hearsay,heartbeat --runs 1',
+  'zones --nodes 6 --zones off,on --runs 1',
+  'converge --design hearsay --nodes 6 --failed 0,30% --runs 1',
+  'redis --timeout 1s --failed-masters 1,2 --runs 1',
+  'quorum --nodes 5 --cut-off 1,2 --runs 1',
+];
 
 test.for([
   ...LINES_0_5.map((line) => ({ release: RELEASE_0_5, label: '<=0.5', line })),
   ...LINES_0_6.map((line) => ({ release: RELEASE_0_6, label: '0.6.0', line })),
+  ...LINES_0_7.map((line) => ({ release: RELEASE_0_7, label: '0.7.0', line })),
 ])('$label: sim $line', async ({ release, label, line }) => {
   const released = (...words: string[]): string =>
     String(execFileSync(process.execPath, [release.program(), 'sim', ...words]));

@@ -1,19 +1,15 @@
-/** What scripts read from `status` and `member-batch` after an outage is the same as in 0.6. */
+/** What scripts read from `status` and `member-batch` after an outage is as in the releases. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { expect, test, vi, type TestContext } from 'vitest';
+import { describe, expect, test, vi, type TestContext } from 'vitest';
 import { FLEETS } from '../support/crowd/fleets.ts';
 import { startCrowd } from '../support/crowd/start-crowd.ts';
 import { Program } from '../support/program.ts';
-import { RELEASE_0_6 } from './build.ts';
+import { RELEASE_0_6, RELEASE_0_7 } from './build.ts';
 import { keysOf } from './keys-of.ts';
 import { requireRelease } from './required-release.ts';
 
-requireRelease(RELEASE_0_6);
-
-const now = new Program();
-const released = new Program(() => (RELEASE_0_6.isIn() ? RELEASE_0_6.program() : ''));
 /** Saves the events, and the variables of the batch that reports the outage. */
 const HOOK = 'cat >> events; test "$HEARSAY_FAILURES" = 0 || { env > draft; mv draft variables; }';
 
@@ -35,17 +31,26 @@ async function outputsOf(program: Program, context: TestContext) {
   };
 }
 
-test('the verdict, JSON keys and hook variables of 0.6 remain', async (context) => {
-  const [before, after] = await Promise.all([
-    outputsOf(released, context),
-    outputsOf(now, context),
-  ]);
-  expect([before.verdict, after.verdict]).toEqual(['failing', 'failing']);
-  expect(before.keys).toContain('status.failed.common.key');
-  expect(before.keys.filter((key) => !after.keys.includes(key))).toEqual([]);
-});
+describe.for([
+  { release: RELEASE_0_6, addedKey: 'status.failed.common.key' },
+  { release: RELEASE_0_7, addedKey: 'status.unreachableSeeds.count' },
+])('$release.commit', ({ release, addedKey }) => {
+  requireRelease(release);
+  const now = new Program();
+  const released = new Program(() => (release.isIn() ? release.program() : ''));
 
-test('`status` without an agent has the exit code of 0.6', () => {
-  const args = ['status', '--socket', join(now.folder, 'missing.sock')];
-  expect([released.run(args).code, now.run(args).code]).toEqual([3, 3]);
+  test('its verdict, JSON keys and hook variables remain', async (context) => {
+    const [before, after] = await Promise.all([
+      outputsOf(released, context),
+      outputsOf(now, context),
+    ]);
+    expect([before.verdict, after.verdict]).toEqual(['failing', 'failing']);
+    expect(before.keys).toContain(addedKey);
+    expect(before.keys.filter((key) => !after.keys.includes(key))).toEqual([]);
+  });
+
+  test('`status` without an agent has the same exit code', () => {
+    const args = ['status', '--socket', join(now.folder, 'missing.sock')];
+    expect([released.run(args).code, now.run(args).code]).toEqual([3, 3]);
+  });
 });

@@ -3,13 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { scratch } from '../support/sim-command.ts';
-import { RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, type Release } from './build.ts';
+import { RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, type Release } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 const PROGRAM = 'dist/cli/main.js';
 const FILES: Readonly<Record<string, string>> = {
   'cities.csv': 'source,target,km\noslo,paris,1340\nparis,são paulo,9400\nparis,北京,8220\n',
   'routes.csv': 'id,km,source,target\n1,1340,oslo,paris\n2,9400,paris,rome\n3,8220,paris,北京\n',
+  'weights.txt': 'a b 0.5\nb c 2\nc a 1\nx y 3\n',
   'line.yaml': `nodes: 4
 topology: [[0, 1], [1, 2], [2, 3]]
 untilMs: 5000
@@ -24,6 +25,7 @@ checks: [{ type: no-false-failure }, { type: watched-crash, boundMs: 10000 }]`,
 requireRelease(RELEASE_0_4);
 requireRelease(RELEASE_0_5);
 requireRelease(RELEASE_0_6);
+requireRelease(RELEASE_0_7);
 
 function sim(program: string, design: string, ...words: string[]) {
   const args = [program, 'sim', ...words, '--json', '--design', `examples/gossip/${design}.mjs`];
@@ -37,6 +39,7 @@ test.for([
   { release: RELEASE_0_4, design: 'exercises/5-version' },
   { release: RELEASE_0_5, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
   { release: RELEASE_0_6, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
+  { release: RELEASE_0_7, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
 ])(
   'a run of $design saved by $release.commit has the same trace',
   ({ release, design, flags = [] }) => {
@@ -63,6 +66,12 @@ test.for([
   ['flood', 'run --topology routes.csv --rounds 20 --runs 1'],
 ] as const)('%s: sim %s has the exit code, results and columns of 0.6', ([design, line]) => {
   expectSameOutput(RELEASE_0_6, design, line);
+});
+
+test('weighted edges in two components give the exit code, results and columns of 0.7', () => {
+  const line =
+    'run --topology weights.txt --largest-component --ignore-weights --rounds 3 --runs 1';
+  expectSameOutput(RELEASE_0_7, 'flood', line);
 });
 
 test('a scenario with the checks that 0.6 added still runs them', () => {
