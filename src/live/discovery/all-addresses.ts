@@ -4,15 +4,15 @@
  * musl, the C library of Alpine, returns at most 48 addresses, and does not tell if there are more.
  * Locks need them all. So an answer of exactly that length is asked again from the name servers.
  */
-import { readFile } from 'node:fs/promises';
 import { UsageError } from '../../core/index.ts';
 import type { NameResolver } from './name-resolver.ts';
+import { readResolvConf, RESOLV_CONF, searchDomains } from './search-domains.ts';
 
 /** @param askServers asks the name servers of the system, for exactly the given name */
 export function withAllAddresses(
   names: NameResolver,
   askServers: NameResolver['addresses'],
-  configFile = '/etc/resolv.conf',
+  configFile = RESOLV_CONF,
 ): NameResolver {
   const addresses: NameResolver['addresses'] = async (host, families) => {
     const some = await names.addresses(host, families);
@@ -25,19 +25,13 @@ export function withAllAddresses(
         throw new Error(`${name} resolves to different addresses`);
       return [...new Set([...some, ...all])];
     };
-    const domains = searchDomains(await readFile(configFile, 'utf8').catch(() => ''));
+    const domains = searchDomains(await readResolvConf(configFile));
     const fullNames = [host, ...domains.map((domain) => `${host}.${domain}`)];
     return Promise.any(fullNames.map(complete)).catch((cause: unknown) => {
       throw new UsageError('SEEDS_FAILED', CUT_TEXT, { cause });
     });
   };
   return { ...names, addresses };
-}
-
-/** The last such line counts, as resolv.conf(5) says. */
-function searchDomains(config: string): string[] {
-  const last = [...config.matchAll(/^(?:search|domain)[ \t]+([^#;\n]*)/gm)].at(-1);
-  return last?.[1]?.match(/\S+/g) ?? [];
 }
 
 const MUSL_ADDRESSES_MAX = 48;

@@ -1,6 +1,8 @@
 /** Resolves host names with the system's resolver or with given DNS servers. */
+import type { SrvRecord } from 'node:dns';
 import { lookup, Resolver } from 'node:dns/promises';
 import { codeOf } from '../net/error-code.ts';
+import { namesToTry, readResolvConf, RESOLV_CONF } from './search-domains.ts';
 
 export interface NameResolver {
   /** Resolves to the addresses of a host. Rejects with a system error. */
@@ -12,15 +14,24 @@ export interface NameResolver {
 const TIMEOUT_MS = 2000;
 const TRIES = 2;
 
-/** @param servers `ip:port` of DNS servers; without any, the system's resolver with /etc/hosts */
-export function createNameResolver(servers: readonly string[] = []): NameResolver {
+/**
+ * @param servers `ip:port` of DNS servers, which are asked for each name exactly as given. Without
+ *   any, the system's settings apply, including /etc/hosts and the search domains.
+ */
+export function createNameResolver(
+  servers: readonly string[] = [],
+  configFile = RESOLV_CONF,
+): NameResolver {
   return {
     addresses: async (host, families) =>
       servers.length > 0
         ? resolveByServers(host, families, servers)
         : resolveBySystem(host, families),
     services: async (name) => {
-      const records = await openResolver(servers).resolveSrv(name);
+      const records =
+        servers.length > 0
+          ? await openResolver(servers).resolveSrv(name)
+          : await searchSrv(name, configFile);
       return records.map(({ name: host, port }) => ({ host, port }));
     },
   };
@@ -51,6 +62,28 @@ async function resolveBySystem(host: string, families: readonly (4 | 6)[]): Prom
   const [only] = families;
   const family = families.length === 1 && only !== undefined ? only : 0;
   return (await lookup(host, { all: true, family })).map(({ address }) => address);
+}
+
+/**
+ * Returns the first answer among the names to try. As in glibc, a failed query doesn't end the
+ * search, but a timeout in one search domain skips the others, so that the waits don't add up.
+ */
+async function searchSrv(name: string, configFile: string): Promise<SrvRecord[]> {
+  const resolver = openResolver([]);
+  const errors: unknown[] = [];
+  let hasTimedOut = false;
+  for (const fullName of namesToTry(name, await readResolvConf(configFile), process.env)) {
+    const isExpanded = fullName !== name;
+    if (isExpanded && hasTimedOut) continue;
+    try {
+      return await resolver.resolveSrv(fullName);
+    } catch (error) {
+      errors.push(error);
+      hasTimedOut ||= isExpanded && codeOf(error) === 'ETIMEOUT';
+    }
+  }
+  // If a query failed, the record may still exist.
+  throw errors.find((error) => !isAbsent(error)) ?? errors[0];
 }
 
 /** For one lookup, because a resolver reads the name servers of the system only once. */

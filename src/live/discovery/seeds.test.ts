@@ -77,6 +77,29 @@ test('an SRV record resolves to all its hosts and ports', async () => {
   });
 });
 
+const SRV = 'srv:_gossip._tcp.example';
+
+test.each([
+  [undefined, /cannot be resolved \(ENOTFOUND\).*no such SRV record/],
+  [['a.example:0'], /a\.example with port 0/],
+  [['.:0'], /target "\."/],
+  [['.:5'], /target "\."/],
+  [['gone.example:5'], /gone\.example, which has no IPv4 address/],
+  [['six.example:5'], /only IPv6.*`bind`/],
+])('the problem with the SRV records %j is named', async (targets, why) => {
+  if (targets !== undefined) dns.records.set('_gossip._tcp.example SRV', targets);
+  dns.records.set('a.example A', ['10.0.0.1']).set('six.example AAAA', ['::1']);
+  expect(await seeds().resolveOne(SRV)).toEqual({ addresses: [], why: expect.stringMatching(why) });
+});
+
+test('unusable SRV records do not spoil a list that must be complete', async () => {
+  dns.records.set('_gossip._tcp.example SRV', ['a.example:0', '.:5', 'a.example:6']);
+  dns.records.set('a.example A', ['10.0.0.1']);
+  const names = createNameResolver([dns.server]);
+  const strict = new Seeds({ names, families: [4], isStrict: true });
+  expect(await strict.resolveOne(SRV)).toEqual({ addresses: ['10.0.0.1:6'] });
+});
+
 test('a file has one seed in each line and is read again each time', async () => {
   const path = join(folder, 'seeds');
   await writeFile(path, '# ours\n10.0.0.1\n\ndb.internal:5 # the old one\nfile:/etc/passwd\n');

@@ -77,13 +77,28 @@ async function resolveSeed(
     if (addresses.length > 0) return { addresses };
     return { addresses, why: (await otherFamilyText(seed, options)) ?? noAddressText(options) };
   } catch (error) {
-    if (error instanceof UsageError)
-      return { addresses: [], why: `is not usable: ${error.message}` };
-    const code = (error as NodeJS.ErrnoException).code ?? String(error);
+    const lacksAddress = error instanceof SrvError ? error.lacksAddress : isAbsent(error);
     const why =
-      seed.type !== 'file' && isAbsent(error) ? await otherFamilyText(seed, options) : undefined;
-    return { addresses: [], why: why ?? `cannot be resolved (${code})` };
+      seed.type !== 'file' && lacksAddress ? await otherFamilyText(seed, options) : undefined;
+    return { addresses: [], why: why ?? failureText(error) };
   }
+}
+
+/** Explains why an SRV seed has no address. The message follows the seed in a sentence. */
+class SrvError extends Error {
+  /** True if a target has no address in the IP families that were looked up. */
+  readonly lacksAddress: boolean;
+
+  constructor(why: string, lacksAddress = false) {
+    super(why);
+    this.lacksAddress = lacksAddress;
+  }
+}
+
+function failureText(error: unknown): string {
+  if (error instanceof SrvError) return error.message;
+  if (error instanceof UsageError) return `is not usable: ${error.message}`;
+  return `cannot be resolved (${(error as NodeJS.ErrnoException).code ?? String(error)})`;
 }
 
 /** Explains a seed that has addresses only of the IP family for which this node has no socket. */
@@ -107,24 +122,53 @@ async function resolve(
   options: SeedsOptions,
   onFound: OnFound,
 ): Promise<Address[]> {
-  if (seed.type === 'service') {
-    const services = await options.names.services(seed.name);
-    const all = await Promise.allSettled(
-      services.map(async ({ host, port }) => {
-        const places = await placesOf(host, port, options);
-        onFound(places);
-        return places;
-      }),
-    );
-    const resolved = all.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-    const failed = all.find((result) => result.status === 'rejected');
-    if (failed !== undefined && (resolved.length === 0 || options.isStrict)) throw failed.reason;
-    return resolved;
-  }
+  if (seed.type === 'service') return resolveService(seed.name, options, onFound);
   const places = await placesOf(seed.host, seed.port, options);
   const addresses = seed.isStreamed ? places.map(streamed) : places;
   onFound(addresses);
   return addresses;
+}
+
+async function resolveService(
+  name: string,
+  options: SeedsOptions,
+  onFound: OnFound,
+): Promise<Address[]> {
+  const all = await Promise.allSettled(
+    (await usableTargets(name, options)).map(async ({ host, port }) => {
+      const places = await placesOf(host, port, options).catch((error: unknown) => {
+        const problem = isAbsent(error) ? noAddressText(options) : failureText(error);
+        throw new SrvError(`points to ${host}, which ${problem}`, isAbsent(error));
+      });
+      onFound(places);
+      return places;
+    }),
+  );
+  const resolved = all.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  const failed = all.find((result) => result.status === 'rejected');
+  if (failed !== undefined && (resolved.length === 0 || options.isStrict)) throw failed.reason;
+  return resolved;
+}
+
+/** Skips records that no process can listen at, and rejects if there are no others. */
+async function usableTargets(
+  name: string,
+  { names }: SeedsOptions,
+): ReturnType<NameResolver['services']> {
+  const records = await names.services(name).catch((error: unknown) => {
+    throw isAbsent(error)
+      ? new SrvError(`${failureText(error)}: there is no such SRV record`)
+      : error;
+  });
+  // Node.js returns the target "." as an empty string.
+  const named = records.filter(({ host }) => host !== '' && host !== '.');
+  const usable = named.filter(({ port }) => port !== 0);
+  if (usable.length > 0 || records.length === 0) return usable;
+  throw new SrvError(
+    named[0] === undefined
+      ? 'has the target ".", which means that the service is not available' // RFC 2782.
+      : `points to ${named[0].host} with port 0, instead of the port that it listens on`,
+  );
 }
 
 async function placesOf(

@@ -68,7 +68,10 @@ function record(type: number, text: string): Buffer {
 
 function service(text: string): Buffer {
   const [host = '', port = ''] = text.split(':');
-  const labels = host.split('.').flatMap((label) => [label.length, ...Buffer.from(label)]);
+  const labels = (host.match(/[^.]+/g) ?? []).flatMap((label) => [
+    label.length,
+    ...Buffer.from(label),
+  ]);
   return Buffer.from([0, 0, 0, 0, Number(port) >> 8, Number(port) & 0xff, ...labels, 0]);
 }
 

@@ -50,6 +50,18 @@ test('nodes form a cluster by the name of a service that has no records at first
   expect(stdout).toBe('a b c\nb c d\n');
 });
 
+test('SRV seeds and host names use the same search domains', (context) => {
+  skipWithout(context, 'dnsmasq');
+  skipWithout(context, 'unshare', canUnshare);
+  const script = fileURLToPath(new URL('search-domains.mjs', import.meta.url));
+  const names = ['web', 'web.shop.svc', 'web.shop.svc.example', 'web.shop.svc.example.', 'web.'];
+  const seeds = names.flatMap((name) => [name, `srv:_gossip._tcp.${name}`]);
+  const args = [...NAMESPACES, process.execPath, script, ...seeds];
+  const { stdout, stderr } = spawnSync('unshare', args, { encoding: 'utf8' });
+  expect(stderr).toBe('');
+  expect(JSON.parse(stdout)).toEqual(seeds.filter((seed) => !seed.endsWith('web.')));
+});
+
 /** A network and a file `/etc/resolv.conf` of its own. All processes there end with the first. */
 const NAMESPACES = ['--map-root-user', '--net', '--mount', '--pid', '--fork', '--kill-child'];
 
