@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import config from '../../vitest.config.ts';
-import { affectedTests, changedSince } from './affected-tests.ts';
+import { affectedTests, changedSince, readSources } from './affected-tests.ts';
 import { skipWithout } from './required-tool.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -70,4 +70,10 @@ test('committed, uncommitted and untracked changes count, but ignored files do n
   for (const name of ['edited', 'ignored', 'untracked é']) write(name, 'changed');
   expect(changedSince(folder, 'HEAD~')).toEqual(['edited', 'new', 'old', 'untracked é']);
   expect(changedSince(folder, 'nowhere')).toBeUndefined();
+
+  for (const name of ['deleted.ts', 'tracked.ts']) write(name);
+  git('add', '.');
+  rmSync(join(folder, 'deleted.ts'));
+  write('untracked.mjs');
+  expect([...readSources(folder).keys()].toSorted()).toEqual(['tracked.ts', 'untracked.mjs']);
 });
