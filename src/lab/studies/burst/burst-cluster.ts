@@ -93,10 +93,13 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
     return isLive(this.#design.statusOf(protocol, this.trial.nameOf(node)) ?? 'left');
   }
 
+  isListed(node: number): boolean {
+    return this.members.some((viewer) => viewer !== node && this.listsAsLive(viewer, node));
+  }
+
   /** In a design without watches, it's enough that another member could probe the node. */
   isWatched(node: number): boolean {
-    if (!this.#design.hasWatches)
-      return this.members.some((viewer) => viewer !== node && this.listsAsLive(viewer, node));
+    if (!this.#design.hasWatches) return this.isListed(node);
     const { watchers } = this.simulation.host(node);
     return watchers.some((watcher) => this.isMember(watcher));
   }

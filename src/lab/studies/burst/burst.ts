@@ -87,10 +87,13 @@ export function burst({ seed, tuning = {}, ...given }: BurstOptions): BurstResul
   };
 }
 
-function observe(cluster: BurstCluster, { steps }: Change, setting: BurstSetting): BurstTimes {
+function observe(cluster: BurstCluster, change: Change, setting: BurstSetting): BurstTimes {
   const { trial } = cluster;
   const startMs = trial.elapsedMs;
   const participants: number[] = [];
+  // The latest participant is the hardest case, because its update is still spreading.
+  const { steps, pickVictim = () => participants.findLast((node) => cluster.isWatched(node)) } =
+    change;
   for (const { atMs, done, run } of steps) {
     trial.at(startMs + atMs, () => {
       run(cluster);
@@ -111,8 +114,7 @@ function observe(cluster: BurstCluster, { steps }: Change, setting: BurstSetting
       agreedMs = milliseconds(ms - changeMs);
     wereListsExact ||= agreedMs !== null && crash?.knownSinceMs() !== null && cluster.agrees();
     if (setting.crash > 0 && crash === undefined && ms >= crashAfter) {
-      // The latest participant is the hardest case, because its update is still spreading.
-      const victim = participants.findLast((node) => cluster.isWatched(node));
+      const victim = pickVictim(cluster);
       if (victim !== undefined) crash = new ObservedCrash(cluster, victim);
     }
     const isKnown = setting.crash === 0 || (crash?.knownSinceMs() ?? null) !== null;

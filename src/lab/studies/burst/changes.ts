@@ -15,6 +15,8 @@ export interface Change {
   /** Runs before the warm-up. */
   readonly prepare?: (cluster: BurstCluster) => void;
   readonly steps: readonly Step[];
+  /** Picks the member to crash, if there is one yet. Default: the latest participant with a watch. */
+  readonly pickVictim?: (cluster: BurstCluster) => number | undefined;
 }
 
 interface Step {
@@ -48,7 +50,12 @@ export function planChange(
     case 'start': {
       const random = new Xoshiro128(seed, 'joins');
       const steps = changing.map((node) => startStep(random.float() * JOINS_WITHIN_MS, node, 1));
-      return { ...sizes, running: first, steps };
+      // Waiting for a watch would hide that the watches of a mass start open late.
+      const offset = random.below(count);
+      const victims = [...changing.slice(offset), ...changing.slice(0, offset)];
+      const pickVictim = (cluster: BurstCluster): number | undefined =>
+        victims.find((node) => cluster.isMember(node) && cluster.isListed(node));
+      return { ...sizes, running: first, steps, pickVictim };
     }
     case 'tags':
       return atOnce(changing, (cluster) => {
