@@ -28,7 +28,8 @@ export class PushPull {
   #equal = 0;
   #differing = 0;
   readonly #replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX);
-  /** These two are created on first use. */
+  /** These three are created on first use. */
+  #catchUpLimit: RateLimit | undefined;
   #burstLimit: RateLimit | undefined;
   digests: DigestExchange | undefined;
   /** Incomplete member lists dropped because there were too many, or they were too long. */
@@ -96,7 +97,7 @@ export class PushPull {
   handleDigestStep(env: MembershipEnv, from: Peer, step: DigestStep): void {
     // A node that is still joining only continues the exchanges that it has started.
     if (this.#view.selfSlot < 0 && this.digests?.has(from) !== true) return;
-    if (!this.#replyLimit.allow(env.now)) return;
+    if (!this.#isCatchingUp(env.now, from, step) && !this.#replyLimit.allow(env.now)) return;
     this.#useDigests().handleStep(env, from, step);
   }
 
@@ -136,6 +137,15 @@ export class PushPull {
   get #usesDigest(): boolean {
     const { live, size } = this.#view.roster;
     return sizeFactor(live) > 1 || size >= DIGEST_ENTRIES_MIN;
+  }
+
+  /** A whole crowd may ask at once in its first sync, but then each lacks only a few entries. */
+  #isCatchingUp(now: number, from: Peer, step: DigestStep): boolean {
+    const { phases, roster } = this.#view;
+    if (step.type !== 'digest' || roster.size - step.hashes.length > CATCH_UP_ENTRIES_MAX)
+      return false;
+    const isNew = this.#view.isOtherMember(from) && phases.of(from)?.hasData === false;
+    return isNew && (this.#catchUpLimit ??= new RateLimit(CATCH_UPS_PER_SECOND)).allow(now);
   }
 
   #useDigests(): DigestExchange {
@@ -197,6 +207,10 @@ interface IncomingState {
 const DIGEST_ENTRIES_MIN = 128;
 /** With fewer members, 0.5 sends its whole list anyway. */
 const OFFER_MEMBERS_MIN = 128;
+/** About 16 kB with typical tags. */
+const CATCH_UP_ENTRIES_MAX = 64;
+/** As many as a seed checks at a time. */
+const CATCH_UPS_PER_SECOND = 1024;
 /** Four times the average number of requests in a burst. */
 const BURST_REPLIES_PER_SECOND = 10;
 /** The next page follows as soon as the page before has left. */

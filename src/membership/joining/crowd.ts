@@ -61,6 +61,8 @@ export class Crowd {
     if (!isCrowd || info.streams !== 'yes') return false;
     // The other seeds of a new cluster end joins immediately, and this one's list is short too.
     if (phases.own.hasData) this.#waiting.set(nodeId, newcomer);
+    // A node that another seed has invited is listed already, so its entry would start no wave.
+    if (this.#list.roster.isLivePeer(peer)) this.#sentVersion = -1;
     return true;
   }
 

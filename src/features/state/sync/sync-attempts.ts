@@ -56,10 +56,11 @@ export class SyncAttempts {
     const partners = plan.type === 'waiting' ? [] : plan.partners;
     const isSame =
       this.#partner === undefined ? partners.length === 0 : partners.includes(this.#partner);
-    const hasNewList = this.#planType === 'listing' && plan.type === 'copying';
+    const hasChanged = !isSame || (this.#planType === 'listing') !== (plan.type === 'listing');
     this.#planType = plan.type;
-    if (!isSame || hasNewList) [this.#partner, this.#count, this.#silentMs] = [partners[0], 0, 0];
-    else if (this.#retryInMs > 0) return;
+    if (hasChanged) [this.#partner, this.#count, this.#silentMs] = [partners[0], 0, 0];
+    if (plan.type === 'listing') this.#join.readyList.request(env, this.#partner!);
+    if (this.#count > 0 && this.#retryInMs > 0) return;
     const [view, partner] = [this.#view, this.#partner];
     // Members don't broadcast that they have the data now, so this node has to ask.
     if (partner === undefined || this.#count > 0) this.#askRandomMember(env);
@@ -67,7 +68,6 @@ export class SyncAttempts {
     this.#count++;
     if (partner === undefined) return;
     if (plan.type === 'merging') view.sendPhase(env, partner, 'ask');
-    if (plan.type === 'listing') this.#join.requestList(env, partner);
     // Members that have left may stop at any moment, so there is no time to try them in turn.
     const targets = hasLeft(view, partner) ? partners : [partner];
     for (const target of targets) this.#antiEntropy.syncWith(env, target, true);
@@ -75,7 +75,7 @@ export class SyncAttempts {
 
   handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
     if (from !== this.#partner) return;
-    this.#silentMs = 0;
+    if (this.#planType !== 'listing') this.#silentMs = 0;
     if (message.type === 'data-symbols' || message.type === 'data-ask') {
       // The sync is making progress, and a retry would restart it.
       this.#retryInMs = Math.max(this.#retryInMs, this.#view.config.probeTimeoutMs / 2);

@@ -31,6 +31,12 @@ export class SyncResponder {
     this.#preparation = preparation;
   }
 
+  /** More if there are few entries, because a crowd would otherwise evict its own sessions. */
+  get sessionsMax(): number {
+    const affordable = Math.floor(SESSION_ENTRIES_MAX / (this.#replica.table.digests.size + 1));
+    return Math.min(Math.max(SESSIONS_MIN, affordable), SESSIONS_MAX);
+  }
+
   /** Number of times that `mayReply` has returned false. */
   get rejectedCount(): number {
     return this.#replyLimit.rejected;
@@ -55,7 +61,7 @@ export class SyncResponder {
     }
     if (!this.mayReply(env.now, from)) return;
     coverageMark('data-differ');
-    removeOldSessions(this.sessions, env.now, RESPONDER_SESSIONS_MAX);
+    removeOldSessions(this.sessions, env.now, this.sessionsMax);
     const encoder = new SymbolEncoder(table.digests, randomSaltKey(env.random));
     const count = firstSymbolCount(this.sessions.get(from), env.now);
     this.sessions.delete(from);
@@ -153,7 +159,11 @@ const REPEAT_MS_MAX = 1000;
 /** Time without a message after which a session has failed. */
 const SESSION_MS = 60_000;
 /** Each takes 40 bytes for each entry: 2.6 MB with 65,536 entries. */
-export const RESPONDER_SESSIONS_MAX = 16;
+const SESSIONS_MIN = 16;
+/** As many as a seed admits at a time. */
+const SESSIONS_MAX = 1024;
+/** Entries in all sessions beyond which there are only `SESSIONS_MIN`. */
+const SESSION_ENTRIES_MAX = 65_536;
 /** Usually a node gets one request in each sync interval, but more after a partition. */
 const REPLIES_PER_SECOND_MAX = 32;
 /** A reply costs one unit per this many bytes of data, up to `FULL_COST`: 8 MB/s at most. */
