@@ -37,8 +37,8 @@ export class Release {
     return this.load('hearsay') as typeof Library;
   }
 
-  load(importPath: string): unknown {
-    return createRequire(join(this.build(), 'package.json'))(importPath);
+  load(importPath: string, checkout = root): unknown {
+    return createRequire(join(this.build(checkout), 'package.json'))(importPath);
   }
 
   /** Builds it once for each checkout. Returns the folder of its package. */
