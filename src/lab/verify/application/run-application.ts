@@ -1,15 +1,14 @@
 /** Runs a scenario of an application in a `World`, with the same `Cluster` as in production. */
-import type { Violation } from '../../../sim/checkers/checker.ts';
 import { episodesOf, inForce } from '../../../sim/scenario/episodes.ts';
 import type { Outcome } from '../../../sim/scenario/scenario-design.ts';
 import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import { WorldError } from '../../../sim/testing/world-error.ts';
 import { World } from '../../../sim/testing/world.ts';
 import { shrinkSteps, type ShrinkOptions, type Shrunk } from '../search/shrink.ts';
 import { AppProcess, type Observed, type ProcessConfig } from './app-process.ts';
 import { CALM_MS, lastEntryMs } from './application-scenario.ts';
 import { Application, type Command } from './program.ts';
+import { WorldRun } from './world-run.ts';
 
 /** A cluster must stay settled for longer than a round of its comparisons of events. */
 const STEP_MS = 1000;
@@ -28,8 +27,7 @@ export async function runApplication(scenario: Scenario): Promise<Outcome> {
   const observer = new Observer(world, faults);
   const application = new Application(observer);
   startProcesses(scenario, world, observer, application);
-  let failure: Outcome['failure'];
-  try {
+  return observer.outcome(async () => {
     const calmMs = lastEntryMs(nodesOf(scenario), faults);
     await world.run(Math.min(untilMs, calmMs));
     // Most clusters settle within seconds, and the rest of the calm would only cost time.
@@ -41,20 +39,7 @@ export async function runApplication(scenario: Scenario): Promise<Outcome> {
     if (untilMs >= calmMs + CALM_MS) {
       await world.until(application.checkEnd(), LAST_READS_MS);
     }
-  } catch (error) {
-    if (!(error instanceof WorldError)) throw error;
-    failure = { node: '', atMs: error.elapsedMs, text: error.summary };
-  }
-  const { counters, marks } = world.counts;
-  const outcome = {
-    traceHash: world.trace(),
-    counters,
-    violations: observer.violations,
-    marks: Object.fromEntries([...marks, ...observer.marks]),
-    ...(failure && { failure }),
-  };
-  world.close();
-  return outcome;
+  });
 }
 
 /** Shrinks a scenario of an application. Its first violation must be that of `checker`. */
@@ -62,10 +47,11 @@ export async function shrinkApplication(
   scenario: Scenario,
   checker: string,
   options?: ShrinkOptions,
+  run = runApplication,
 ): Promise<Shrunk> {
   const steps = shrinkSteps(scenario, checker, options);
   let step = steps.next();
-  while (step.done !== true) step = steps.next(await runApplication(step.value));
+  while (step.done !== true) step = steps.next(await run(step.value));
   return step.value;
 }
 
@@ -93,33 +79,18 @@ function startProcesses(
   }
 }
 
-class Observer implements Observed {
+class Observer extends WorldRun implements Observed {
   readonly processes: AppProcess[] = [];
-  readonly violations: Violation[] = [];
-  readonly marks = new Map<string, number>();
-  readonly #world: World;
   readonly #faults: Scenario['faults'];
 
   constructor(world: World, faults: Scenario['faults']) {
-    this.#world = world;
+    super(world);
     this.#faults = faults;
-  }
-
-  now(): number {
-    return this.#world.elapsedMs;
   }
 
   wasBroken(fromMs: number, toMs: number): boolean {
     const outages = inForce(episodesOf(this.#faults, 'outage'), fromMs, toMs);
     if (outages.some((outage) => outage.fromMs >= fromMs)) return true;
     return inForce(episodesOf(this.#faults, 'cut'), fromMs, toMs).length > 0;
-  }
-
-  report(checker: string, { name: node }: AppProcess, text: string): void {
-    this.violations.push({ checker, atMs: this.now(), node, text });
-  }
-
-  mark(name: string): void {
-    this.marks.set(name, (this.marks.get(name) ?? 0) + 1);
   }
 }
