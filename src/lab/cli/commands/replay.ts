@@ -1,6 +1,5 @@
 import { Option, type Command } from 'commander';
-import { APPLICATION } from '../../verify/application/application-scenario.ts';
-import { runApplication } from '../../verify/application/run-application.ts';
+import { PROGRAM_SEARCHES } from '../../verify/application/program-searches.ts';
 import { FieldError } from '../../../sim/scenario/field-error.ts';
 import {
   compareReplay,
@@ -47,12 +46,12 @@ export function registerReplay(sim: Command): void {
     .action(async (file: string, flags: OutputFlags & { readonly strict?: boolean }) => {
       checkOutputFlags(command, flags);
       const replay = readScenarioFile(command, file, replayIn);
-      const isApplication = replay.scenario.design === APPLICATION;
-      const design = isApplication ? 'hearsay' : designKey(replay.scenario.design, knownDesigns());
+      const programs = PROGRAM_SEARCHES.get(replay.scenario.design);
+      const design = programs ? 'hearsay' : designKey(replay.scenario.design, knownDesigns());
       checkCost(command, scenarioCost({ ...replay.scenario, design }));
       const own = ownDesign();
-      const result = isApplication
-        ? compareReplay(replay, await runApplication(replay.scenario), BUILD)
+      const result = programs
+        ? compareReplay(replay, await programs.run(replay.scenario), BUILD)
         : own
           ? compareReplay(replay, examine(own, replay.scenario).outcome, BUILD)
           : runReplay(replay, knownDesigns(), BUILD);

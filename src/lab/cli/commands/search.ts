@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
-import { APPLICATION, applicationScenario } from '../../verify/application/application-scenario.ts';
-import { runApplication, shrinkApplication } from '../../verify/application/run-application.ts';
+import { JOINS } from '../../verify/application/joins/join-scenario.ts';
+import { PROGRAM_SEARCHES } from '../../verify/application/program-searches.ts';
+import { shrinkApplication } from '../../verify/application/run-application.ts';
 import { FAULT_SETS, type FaultSet } from '../../verify/search/random-scenario.ts';
 import { SearchCoverage } from '../../verify/search/search-coverage.ts';
 import { firstViolation, searchSeed, type SeedResult } from '../../verify/search/search.ts';
@@ -25,7 +26,7 @@ import { searchFile } from '../search/search-file.ts';
 import { saveFinding, shrinkOptions } from '../search/search-findings.ts';
 import type { SavedFinding, SearchFlags, SearchResult } from '../search/search-findings.ts';
 
-const SETS: readonly unknown[] = [...FAULT_SETS, APPLICATION];
+const SETS: readonly unknown[] = [...FAULT_SETS, ...PROGRAM_SEARCHES.keys()];
 const SEEDS_MAX = 10_000_000;
 /** Larger clusters are slow and have shown no other bugs. */
 const NODES_MAX = 1_000;
@@ -42,6 +43,7 @@ Examples:
   hearsay sim search --faults half-broken --seeds 1000
   hearsay sim search --faults bursts --seeds 200
   hearsay sim search --faults application --seeds 2000
+  hearsay sim search --faults joins --seeds 200
   hearsay sim search --design heartbeat --nodes 5
   hearsay sim search --design ./agent.mjs`;
 
@@ -68,7 +70,8 @@ export function registerSearch(sim: Command): void {
         'half-broken: faults hit only a minority; cache: short cache-only runs; ' +
           'bursts: many simultaneous changes in a cluster of 36 to 120; ' +
           'aged: a cluster that remembers thousands of departed members; ' +
-          'application: deploys of a program that uses discovery. ' +
+          'application: deploys of a program that uses discovery; ' +
+          'joins: faults during a mass start. ' +
           `For your own protocol, pass none or any of: ${FAULT_NAMES.join(', ')}`,
       ).default('all'),
     )
@@ -96,10 +99,11 @@ async function searchEach(
   { out: _folder, ...files }: SearchFlags,
 ): Promise<void> {
   checkOutputFlags(command, files);
-  if (files.faults === APPLICATION && files.design !== 'hearsay') {
-    exitWithUsageError(command, '--design', 'must be hearsay with --faults application');
+  const set = String(files.faults);
+  if (PROGRAM_SEARCHES.has(set) && files.design !== 'hearsay') {
+    exitWithUsageError(command, '--design', `must be hearsay with --faults ${set}`);
   }
-  const faults = faultsOf(command, String(files.faults));
+  const faults = faultsOf(command, set);
   const hasSizes = (command.opts<{ nodes?: number[] }>().nodes?.length ?? 0) > 1;
   return answerEach(command, ['nodes'], (flags: SearchFlags) => {
     // A recording is named by its seed, and each size uses the same seeds.
@@ -123,8 +127,10 @@ async function answer(command: Command, flags: SearchFlags): Promise<Answer> {
     : await search(command, flags, progress);
   progress.clear();
   const { details, found, seeds, verdict } = result;
-  const [coverage, seconds] = [result.coverage.list(), (Date.now() - startMs) / 1000];
-  const rows = coverage.map((one) => ({ kind: one.kind, reached: one.name, seeds: one.seeds }));
+  const seconds = (Date.now() - startMs) / 1000;
+  // One run has dozens of joins, so the number of seeds would hide how many warn or fail.
+  const coverage = flags.faults === JOINS ? result.coverage.listCounts() : result.coverage.list();
+  const rows = coverage.map(({ kind, name, ...counts }) => ({ kind, reached: name, ...counts }));
   const bars = coverage
     .filter(({ kind }) => kind === 'fault')
     .map((one) => ({ row: one.name, value: one.seeds }));
@@ -158,9 +164,10 @@ async function search(
 
 async function runSeed(seed: number, { design, faults, nodes }: SearchFlags): Promise<SeedResult> {
   const options = { seed, build: BUILD, ...(nodes !== undefined && { nodes }) };
-  if (faults !== APPLICATION) return searchSeed({ ...options, design, faults: faults as FaultSet });
-  const scenario = applicationScenario(options);
-  const outcome = await runApplication(scenario);
+  const programs = PROGRAM_SEARCHES.get(String(faults));
+  if (!programs) return searchSeed({ ...options, design, faults: faults as FaultSet });
+  const scenario = programs.scenario(options);
+  const outcome = await programs.run(scenario);
   return { seed, scenario, outcome, violation: firstViolation(outcome) };
 }
 
@@ -172,8 +179,11 @@ async function saveViolation(
   progress: Progress,
 ): Promise<SavedFinding> {
   const { seed, scenario, violation } = result;
-  const reduce = scenario.design === APPLICATION ? shrinkApplication : shrink;
-  const shrunk = await reduce(scenario, violation!.checker, shrinkOptions(flags, seed, progress));
+  const [{ checker }, options] = [violation!, shrinkOptions(flags, seed, progress)];
+  const programs = PROGRAM_SEARCHES.get(scenario.design);
+  const shrunk = programs
+    ? await shrinkApplication(scenario, checker, options, programs.run)
+    : shrink(scenario, checker, options);
   const saved = saveFinding(command, flags, shrunk);
   progress.clear();
   printText(flags, violationText(seed, shrunk, saved.file, flags.lang));

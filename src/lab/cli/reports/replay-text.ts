@@ -1,6 +1,6 @@
 import type { Replay, ReplayResult } from '../../../sim/scenario/replay.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import { APPLICATION } from '../../verify/application/application-scenario.ts';
+import { PROGRAM_SEARCHES } from '../../verify/application/program-searches.ts';
 import { english, type SimTexts } from '../text/english.ts';
 import { faultText } from '../text/fault-text.ts';
 import type { Language } from '../../../cli/text/language.ts';
@@ -56,7 +56,7 @@ export function faultMarks(
 function faultLines(scenario: Scenario, lang: Language): string[] {
   const { design, nodes } = scenario;
   const starts = (typeof nodes === 'number' ? [] : nodes)
-    .filter(({ name, member = name }) => member !== name || design === APPLICATION)
+    .filter(({ name, member = name }) => member !== name || PROGRAM_SEARCHES.has(design))
     .map(({ atMs = 0, name, member }) => ({ atMs, text: TEXTS[lang].starts(name, member) }));
   return [...starts, ...faultMarks(scenario, SIM_TEXTS[lang])]
     .toSorted((a, b) => a.atMs - b.atMs)

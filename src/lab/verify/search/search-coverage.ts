@@ -12,15 +12,23 @@ export interface Reached {
 export class SearchCoverage {
   readonly #faults = new Map<string, number>();
   readonly #marks = new Map<string, number>();
+  readonly #totals = new Map<string, number>();
 
   add({ scenario, outcome }: Pick<SeedResult, 'scenario' | 'outcome'>): void {
     for (const name of faultsOf(scenario)) count(this.#faults, name);
     for (const name of Object.keys(outcome.marks)) count(this.#marks, name);
+    for (const fault of scenario.faults) count(this.#totals, nameOf(fault));
+    for (const [name, times] of Object.entries(outcome.marks)) count(this.#totals, name, times);
   }
 
   /** Faults first, then marks; the rarest first. */
   list(): Reached[] {
     return [...listOf('fault', this.#faults), ...listOf('mark', this.#marks)];
+  }
+
+  /** @internal Like `list`, with the number of occurrences in all seeds together. */
+  listCounts(): (Reached & { readonly total: number })[] {
+    return this.list().map((one) => ({ ...one, total: this.#totals.get(one.name) ?? one.seeds }));
   }
 }
 
@@ -47,8 +55,8 @@ function nameOf(fault: ScenarioFault): string {
   return fault.address === undefined ? `restart ${saved}` : `restart ${saved}, new address`;
 }
 
-function count(into: Map<string, number>, name: string): void {
-  into.set(name, (into.get(name) ?? 0) + 1);
+function count(into: Map<string, number>, name: string, times = 1): void {
+  into.set(name, (into.get(name) ?? 0) + times);
 }
 
 function listOf(kind: Reached['kind'], counts: ReadonlyMap<string, number>): Reached[] {

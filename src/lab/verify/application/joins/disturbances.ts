@@ -1,0 +1,40 @@
+import { episodesOf, inForce, type Episode } from '../../../../sim/scenario/episodes.ts';
+import type { Scenario } from '../../../../sim/scenario/scenario.ts';
+import type { Joiner } from './joiner.ts';
+
+/** Tells from a scenario's faults when a process was able to communicate. */
+export class Disturbances {
+  /** Time within which a reply arrives, if neither side is disturbed. */
+  readonly replyMs: number;
+  readonly #episodes: readonly Episode<'pause' | 'cut'>[];
+
+  constructor({ faults, network: { latency, loss = 0 } }: Scenario) {
+    const latencyMs = 'maxMs' in latency ? latency.maxMs : 'ms' in latency ? latency.ms : 0;
+    this.replyMs = loss > 0 ? RETRANSMISSION_MS : TRIPS * latencyMs;
+    this.#episodes = episodesOf(faults, 'pause', 'cut');
+  }
+
+  /** True if any process has been paused or cut off. */
+  haveBegun(atMs: number): boolean {
+    return inForce(this.#episodes, 0, atMs).length > 0;
+  }
+
+  /** True if the process was paused or cut off within this time. */
+  isolate({ name }: Joiner, fromMs: number, toMs: number): boolean {
+    return inForce(this.#episodes, fromMs, toMs).some(({ start }) =>
+      start.type === 'partition'
+        ? start.groups.flat().includes(name)
+        : 'node' in start && start.node === name,
+    );
+  }
+
+  /** True if the process kept running throughout this time, and was never paused or cut off. */
+  spare(joiner: Joiner, fromMs: number, toMs: number): boolean {
+    return joiner.stopMs > toMs && !this.isolate(joiner, fromMs, toMs);
+  }
+}
+
+/** One-way trips for a reply that needs a new connection. */
+const TRIPS = 3;
+/** Covers a lost SYN, or two losses of the same segment. */
+const RETRANSMISSION_MS = 1500;

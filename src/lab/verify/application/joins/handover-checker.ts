@@ -1,0 +1,170 @@
+/**
+ * Checks what `joinCluster` resolves with: the running members, their state and the map, or else a
+ * warning. Only a process that had no way to know about the data may silently lack it.
+ */
+import type { NodeId } from '../../../../core/index.ts';
+import type { WorldRun } from '../world-run.ts';
+import type { Disturbances } from './disturbances.ts';
+import type { Joiner } from './joiner.ts';
+
+/** The key in a writer's own state. */
+export const STATE_KEY = 'shard';
+
+interface Write {
+  readonly writer: Joiner;
+  readonly keys: readonly string[];
+}
+
+interface Listing {
+  readonly holder: Joiner;
+  readonly atMs: number;
+}
+
+export class HandoverChecker {
+  readonly #run: WorldRun;
+  readonly #joiners: readonly Joiner[];
+  readonly #disturbances: Disturbances;
+  readonly #writes: Write[] = [];
+  /** The writes that all members had when the mass start began. */
+  #data: readonly Write[] = [];
+  /** Members that have the whole map, and since when. */
+  readonly #holders = new Map<Joiner, number>();
+  /** For each instance, the holders that have listed it. */
+  readonly #listings = new Map<NodeId, Listing[]>();
+
+  constructor(run: WorldRun, joiners: readonly Joiner[], disturbances: Disturbances) {
+    this.#run = run;
+    this.#joiners = joiners;
+    this.#disturbances = disturbances;
+  }
+
+  noteWrite(writer: Joiner, keys: readonly string[]): void {
+    this.#writes.push({ writer, keys });
+  }
+
+  /** Call it before a process starts. */
+  noteStart(): void {
+    if (this.#data.length > 0) return;
+    const members = this.#joiners.filter(({ isMember }) => isMember);
+    this.#data = this.#writes.filter((write) =>
+      members.every((member) => hasKeys(member, write) && hasState(member, write)),
+    );
+    for (const member of members) this.#holdsMap(member);
+  }
+
+  noteListed(by: Joiner, nodeId: NodeId): void {
+    if (!this.#holdsMap(by)) return;
+    const listings = this.#listings.get(nodeId) ?? [];
+    this.#listings.set(nodeId, listings);
+    listings.push({ holder: by, atMs: this.#run.now() });
+  }
+
+  handleResolved(at: Joiner): void {
+    if (this.#data.length === 0) return;
+    const missing = this.#missing(at);
+    if (at.warning !== undefined) {
+      this.#run.mark(`join warned: data ${at.warning}`);
+      this.checkWarning(at);
+    } else if (missing === undefined) {
+      this.#run.mark('join complete');
+    } else {
+      const evidence = this.#evidence(at);
+      if (evidence === undefined) return this.#run.mark('join excused: met no holder of the data');
+      const call = at.isCancelled ? 'a cancelled joinCluster' : 'joinCluster';
+      const text = `${call} resolved without ${missing} and gave no warning, although ${evidence}`;
+      this.#run.mark('join silently incomplete');
+      this.#run.report('silent-join', at, text);
+    }
+  }
+
+  handleRejected(at: Joiner, code: string): void {
+    this.#run.mark(`join rejected: ${code}`);
+    if (code === 'ABORTED' && at.isCancelled) return;
+    const seed = this.#reachableSeed(at);
+    if (seed === undefined) return;
+    const text = `joinCluster rejected with ${code}, although its seed ${seed.name} was reachable`;
+    this.#run.report('failed-join', at, text);
+  }
+
+  /** Call it for a warning that comes after the join has resolved. */
+  checkWarning(at: Joiner): void {
+    if (at.warning !== 'missing' || this.#data.length === 0) return;
+    if (this.#missing(at) !== undefined) return;
+    this.#run.report('false-warning', at, 'warned that it lacks the state and map, but has both');
+  }
+
+  #missing(at: Joiner): string | undefined {
+    if (!this.#holdsMap(at)) return this.#hasSomeKey(at) ? 'part of the map' : 'the map';
+    const now = this.#run.now();
+    const listed = at.cluster!.members.all();
+    for (const write of this.#data) {
+      const { name, cluster } = write.writer;
+      if (!this.#disturbances.spare(write.writer, 0, now)) continue;
+      const member = listed.find(({ nodeId }) => nodeId === cluster!.self.nodeId);
+      // A process that was isolated declares healthy members dead, and may pass that on.
+      if (member?.status === 'dead' && this.#disturbances.haveBegun(now)) continue;
+      if (member === undefined || member.status === 'dead') return `the running member ${name}`;
+      if (!hasState(at, write)) return `the state of ${name}`;
+    }
+    return undefined;
+  }
+
+  /** Returns why the process could know that the data exists. */
+  #evidence(at: Joiner): string | undefined {
+    if (this.#hasSomeKey(at)) return 'it has keys of the map';
+    const disturbances = this.#disturbances;
+    const listing = this.#listings.get(at.cluster!.self.nodeId)?.find(({ holder, atMs }) => {
+      const toMs = atMs + disturbances.replyMs;
+      if (toMs > this.#run.now() || disturbances.isolate(at, atMs, toMs)) return false;
+      return disturbances.spare(holder, atMs, toMs);
+    });
+    if (listing !== undefined) {
+      return `${listing.holder.name} had the data and listed it at ${Math.round(listing.atMs)} ms`;
+    }
+    // Any ready seed may answer first, and one that has bootstrapped a new cluster looks the same.
+    const hasEmptySeed = this.#seedsOf(at).some(
+      (seed) => seed.cluster && this.#holderSinceMs(seed) > Math.max(seed.joinedMs, at.startMs),
+    );
+    const seed = hasEmptySeed ? undefined : this.#reachableSeed(at);
+    return seed && `its seed ${seed.name} had the data and was reachable`;
+  }
+
+  /** Returns a seed that had the data, and that the process could reach throughout its join. */
+  #reachableSeed(at: Joiner): Joiner | undefined {
+    const now = this.#run.now();
+    if (this.#disturbances.isolate(at, at.startMs, now)) return undefined;
+    return this.#seedsOf(at).find(
+      (seed) =>
+        this.#holderSinceMs(seed) <= at.startMs && this.#disturbances.spare(seed, at.startMs, now),
+    );
+  }
+
+  #seedsOf(at: Joiner): Joiner[] {
+    return this.#joiners.filter(
+      (one) => one !== at && one.stopMs > at.startMs && at.seeds.includes(one.name),
+    );
+  }
+
+  #holderSinceMs(member: Joiner): number {
+    return this.#holders.get(member) ?? Infinity;
+  }
+
+  #holdsMap(member: Joiner): boolean {
+    if (this.#holders.has(member)) return true;
+    const holds = this.#data.length > 0 && this.#data.every((write) => hasKeys(member, write));
+    if (holds) this.#holders.set(member, this.#run.now());
+    return holds;
+  }
+
+  #hasSomeKey({ cluster }: Joiner): boolean {
+    return this.#data.some(({ keys }) => keys.some((key) => cluster!.map.has(key)));
+  }
+}
+
+function hasKeys({ cluster }: Joiner, { keys }: Write): boolean {
+  return keys.every((key) => cluster!.map.has(key));
+}
+
+function hasState({ cluster }: Joiner, { writer }: Write): boolean {
+  return cluster!.stateOf(writer.name).get(STATE_KEY) === writer.name;
+}

@@ -1,0 +1,169 @@
+/**
+ * Random scenarios of a mass start: a few members write data, many processes join at once, and any
+ * of them may fail at any moment.
+ *
+ * A node's `config` has options of `joinCluster`, with process names as `seeds`. The commands are
+ * those of `join-program.ts`.
+ */
+import { Xoshiro128 } from '../../../../core/index.ts';
+import type { Scenario, ScenarioFault, ScenarioNode } from '../../../../sim/scenario/scenario.ts';
+import { Choices } from '../../../basics/scenario-choices.ts';
+import { lastEntryMs, type ApplicationOptions } from '../application-scenario.ts';
+
+/** The `design` of these scenarios, and their name in `sim search --faults`. */
+export const JOINS = 'joins';
+
+/** Time after the last entry. Allows for a join's timeout and the longest backoff with `retry`. */
+export const CALM_MS = 60_000;
+
+/** `nodes` is the number of newcomers. */
+export function joinScenario({ seed, build, nodes }: ApplicationOptions): Scenario {
+  const plan = new Plan(seed, nodes);
+  const processes = startProcesses(plan);
+  for (const node of plan.members) plan.faults.push(command(WRITE_MS, node, 'write', size(plan)));
+  let atMs = START_MS + plan.pick([0, 0, plan.below(plan.spreadMs + 1)]);
+  for (let left = plan.pick([0, 1, 1, 1, 1, 1, 2, 2, 2, 3]); left > 0; left--) {
+    atMs += plan.below(plan.pick(FAULT_DELAYS_MS));
+    strike(plan, atMs);
+  }
+  const faults = plan.faults.toSorted((a, b) => a.atMs - b.atMs);
+  const maxMs = plan.pick([1, 2, 2, 2, 10]);
+  const loss = plan.pick([0, 0, 0, 0, 0.01, 0.03]);
+  return {
+    version: 1,
+    build,
+    seed,
+    design: JOINS,
+    config: plan.chance(0.15) ? { retry: true } : {},
+    nodes: processes,
+    network: { latency: { type: 'uniform', minMs: maxMs / 10, maxMs }, ...(loss > 0 && { loss }) },
+    faults,
+    checks: [],
+    untilMs: lastEntryMs(processes, faults) + CALM_MS,
+  };
+}
+
+/** The scenario so far. */
+class Plan extends Choices {
+  /** Processes that run before the mass start. The first one bootstraps the cluster. */
+  readonly members: readonly string[];
+  readonly newcomers: readonly string[];
+  /** The running members in the seed list. */
+  readonly seeds: readonly string[];
+  /** Duration of the mass start. */
+  readonly spreadMs: number;
+  readonly faults: ScenarioFault[] = [];
+  /** End of each process's last fault. Overlapping faults of one process would end each other. */
+  readonly recoveryMs = new Map<string, number>();
+
+  constructor(seed: number, newcomers: number | undefined) {
+    super(new Xoshiro128(seed, JOINS));
+    this.members = names('old', this.pick([1, 1, 2, 3, 4, 5, 6]));
+    // Seeds only send waves to a crowd of more than 32.
+    const count = this.chance(0.8) ? this.between(35, 80) : this.between(2, 8);
+    this.newcomers = names('new', newcomers ?? count);
+    this.seeds = this.members.slice(0, this.pick([1, 1, 2, 3]));
+    this.spreadMs = this.pick([2, 10, 10, 50, 200, 1000]);
+  }
+}
+
+function startProcesses(plan: Plan): ScenarioNode[] {
+  const { members, newcomers } = plan;
+  const seeds = [...seedList(plan)];
+  const nodes: ScenarioNode[] = [];
+  if (plan.chance(0.2)) {
+    seeds.splice(plan.below(seeds.length + 1), 0, STALE);
+    nodes.push({ name: STALE, atMs: 1 });
+    plan.faults.push({ atMs: 0, type: plan.pick(['crash', 'power-off']), node: STALE });
+  }
+  // Without seeds, the first member bootstraps a new cluster after every restart.
+  const hasSeeds = seeds.length > 1 && members.length > 1 && plan.chance(0.5);
+  const first = hasSeeds ? { seeds, startAloneAfterMs: START_ALONE_MS } : { seeds: [] };
+  for (const [i, name] of members.entries()) {
+    nodes.push({ name, atMs: 1 + 20 * i, config: i === 0 ? first : { seeds } });
+  }
+  for (const name of newcomers) {
+    nodes.push({ name, atMs: START_MS + plan.below(plan.spreadMs + 1), config: { seeds } });
+  }
+  return nodes;
+}
+
+/** Draws the list that all processes share: running members, and sometimes starting ones. */
+function seedList(plan: Plan): readonly string[] {
+  const { members, newcomers, seeds } = plan;
+  if (plan.chance(0.65)) return seeds;
+  const all = plan.chance(0.6)
+    ? [...members, ...newcomers]
+    : [...seeds, ...plan.pickSome(newcomers, plan.between(1, 3))];
+  return plan.chance(0.5) ? all : plan.pickSome(all, all.length);
+}
+
+function size(plan: Plan): string {
+  return plan.pick(['small', 'small', 'small', 'small', 'many', 'large']);
+}
+
+/** Makes one or more processes fail in the same way, at nearly the same time. */
+function strike(plan: Plan, atMs: number): void {
+  const kind = plan.pick(KINDS);
+  const candidates = kind === 'cancel' ? someNewcomers(plan) : plan.pick(VICTIMS)(plan);
+  const victims = candidates.filter((node) => (plan.recoveryMs.get(node) ?? 0) < atMs);
+  const forMs = 1 + plan.below(plan.pick(OUTAGES_MS));
+  const restarts = kind !== 'cancel' && plan.chance(0.4);
+  const jitterMs = plan.pick([0, 0, 50]);
+  if (kind === 'cut' && victims.length > 0) {
+    const name = victims[0]!;
+    const mode = plan.pick(['drop', 'drop', 'reject'] as const);
+    plan.faults.push(
+      { atMs, type: 'partition', groups: [victims], name, mode },
+      { atMs: atMs + forMs, type: 'heal', name },
+    );
+  }
+  for (const node of victims) {
+    const fromMs = atMs + plan.below(jitterMs + 1);
+    const toMs = fromMs + forMs;
+    const isFinal = kind !== 'cut' && kind !== 'pause' && !restarts;
+    plan.recoveryMs.set(node, isFinal ? Infinity : toMs);
+    if (kind === 'cut') continue;
+    const isCommand = kind === 'leave' || kind === 'cancel';
+    plan.faults.push(isCommand ? command(fromMs, node, kind) : { atMs: fromMs, type: kind, node });
+    if (isFinal) continue;
+    plan.faults.push({ atMs: toMs, type: kind === 'pause' ? 'resume' : 'restart', node });
+  }
+}
+
+const KINDS = ['crash', 'crash', 'power-off', 'pause', 'cut', 'leave', 'cancel'] as const;
+
+const VICTIMS: readonly ((plan: Plan) => readonly string[])[] = [
+  (plan) => [plan.pick(plan.seeds)],
+  (plan) => [plan.pick(plan.seeds)],
+  (plan) => plan.seeds,
+  (plan) => [...plan.seeds, ...someNewcomers(plan)],
+  (plan) => plan.pickSome(plan.members, plan.between(1, plan.members.length)),
+  someNewcomers,
+];
+
+function someNewcomers(plan: Plan): string[] {
+  const { length } = plan.newcomers;
+  return plan.pickSome(plan.newcomers, plan.pick([1, 3, Math.ceil(length / 3), length - 1]));
+}
+
+function command(atMs: number, node: string, name: string, argument?: string): ScenarioFault {
+  return { atMs, type: 'command', node, command: name, ...(argument && { argument }) };
+}
+
+function names(prefix: string, count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `${prefix}-${i}`);
+}
+
+/** A seed whose process has ended. Its machine refuses connections, or is off. */
+const STALE = 'stale';
+/** The default with discovery. */
+const START_ALONE_MS = 1000;
+/** The first members have joined by then, even if they waited for absent seeds. */
+const WRITE_MS = 4000;
+/** Leaves the writes time to reach all members. */
+const START_MS = 7000;
+/** Upper bounds for the time to the next fault. A wave takes 200 ms, and a recovery seconds. */
+const FAULT_DELAYS_MS = [20, 150, 300, 300, 300, 1000, 5000];
+/** Upper bounds for the length of a fault. The last one exceeds the join timeout. */
+const OUTAGES_MS = [100, 1000, 3000, 5000, 15_000];

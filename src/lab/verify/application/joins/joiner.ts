@@ -1,0 +1,35 @@
+import type { Cluster } from '../../../../cluster/cluster.ts';
+
+/** What the checkers know about one run of a process. Times are the world's. */
+export class Joiner {
+  readonly name: string;
+  /** Names of the processes in its seed list. */
+  readonly seeds: readonly string[];
+  readonly retries: boolean;
+  readonly startMs: number;
+  /** Set when `joinCluster` resolves. */
+  cluster: Cluster | undefined;
+  joinedMs = Infinity;
+  /** When `joinCluster` rejected. */
+  rejectedMs = Infinity;
+  /** When it was told to stop, exited or was killed. */
+  stopMs = Infinity;
+  isCancelled = false;
+  /** Its last warning about the data: that it's still syncing, or that it has given up. */
+  warning: 'syncing' | 'missing' | undefined;
+
+  constructor(name: string, seeds: readonly string[], retries: boolean, startMs: number) {
+    this.name = name;
+    this.seeds = seeds;
+    this.retries = retries;
+    this.startMs = startMs;
+  }
+
+  get isRunning(): boolean {
+    return this.stopMs === Infinity;
+  }
+
+  get isMember(): boolean {
+    return this.isRunning && this.cluster !== undefined;
+  }
+}

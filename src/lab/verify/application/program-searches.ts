@@ -1,0 +1,18 @@
+/** The searches that run programs in a `World`, by the `design` of their scenarios. */
+import type { Outcome } from '../../../sim/scenario/scenario-design.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import { APPLICATION, applicationScenario } from './application-scenario.ts';
+import type { ApplicationOptions } from './application-scenario.ts';
+import { JOINS, joinScenario } from './joins/join-scenario.ts';
+import { runJoins } from './joins/run-joins.ts';
+import { runApplication } from './run-application.ts';
+
+interface ProgramSearch {
+  readonly scenario: (options: ApplicationOptions) => Scenario;
+  readonly run: (scenario: Scenario) => Promise<Outcome>;
+}
+
+export const PROGRAM_SEARCHES: ReadonlyMap<string, ProgramSearch> = new Map([
+  [APPLICATION, { scenario: applicationScenario, run: runApplication }],
+  [JOINS, { scenario: joinScenario, run: runJoins }],
+]);
