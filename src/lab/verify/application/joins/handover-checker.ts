@@ -67,13 +67,15 @@ export class HandoverChecker {
       this.checkWarning(at);
     } else if (missing === undefined) {
       this.#run.mark('join complete');
+    } else if (at.seeds.length === 0) {
+      this.#run.mark('join excused: has no seeds');
     } else {
       const evidence = this.#evidence(at);
       if (evidence === undefined) return this.#run.mark('join excused: met no holder of the data');
-      const call = at.isCancelled ? 'a cancelled joinCluster' : 'joinCluster';
-      const text = `${call} resolved without ${missing} and gave no warning, although ${evidence}`;
+      const text = `joinCluster resolved without ${missing} or a warning, although ${evidence}`;
+      const check = this.#holdsMap(at) ? 'missing-member' : 'missing-map';
       this.#run.mark('join silently incomplete');
-      this.#run.report('silent-join', at, text);
+      this.#run.report(at.isCancelled ? 'cancelled-join' : check, at, text);
     }
   }
 
@@ -111,22 +113,30 @@ export class HandoverChecker {
 
   /** Returns why the process could know that the data exists. */
   #evidence(at: Joiner): string | undefined {
-    if (this.#hasSomeKey(at)) return 'it has keys of the map';
+    const listing = this.#listing(at);
+    if (listing !== undefined) {
+      return `${listing.holder.name} had the data and listed it at ${Math.round(listing.atMs)} ms`;
+    }
+    // A seed that is ready without the data looks like any other. It may answer first, and may
+    // have picked up some keys by then.
+    const unfilled = this.#seedsOf(at).filter(
+      (seed) => seed.cluster && this.#holderSinceMs(seed) > Math.max(seed.joinedMs, at.startMs),
+    );
+    if (this.#hasSomeKey(at) && !unfilled.some((seed) => this.#hasSomeKey(seed))) {
+      return 'it has keys of the map';
+    }
+    const seed = unfilled.length > 0 ? undefined : this.#reachableSeed(at);
+    return seed && `its seed ${seed.name} had the data and was reachable`;
+  }
+
+  /** Finds a holder that listed the process, and then had the time to tell it so. */
+  #listing(at: Joiner): Listing | undefined {
     const disturbances = this.#disturbances;
-    const listing = this.#listings.get(at.cluster!.self.nodeId)?.find(({ holder, atMs }) => {
+    return this.#listings.get(at.cluster!.self.nodeId)?.find(({ holder, atMs }) => {
       const toMs = atMs + disturbances.replyMs;
       if (toMs > this.#run.now() || disturbances.isolate(at, atMs, toMs)) return false;
       return disturbances.spare(holder, atMs, toMs);
     });
-    if (listing !== undefined) {
-      return `${listing.holder.name} had the data and listed it at ${Math.round(listing.atMs)} ms`;
-    }
-    // Any ready seed may answer first, and one that has bootstrapped a new cluster looks the same.
-    const hasEmptySeed = this.#seedsOf(at).some(
-      (seed) => seed.cluster && this.#holderSinceMs(seed) > Math.max(seed.joinedMs, at.startMs),
-    );
-    const seed = hasEmptySeed ? undefined : this.#reachableSeed(at);
-    return seed && `its seed ${seed.name} had the data and was reachable`;
   }
 
   /** Returns a seed that had the data, and that the process could reach throughout its join. */

@@ -133,7 +133,7 @@ function write(cluster: Cluster, size: string | undefined): string[] {
   const { name } = cluster.self;
   const keys = Array.from({ length: size === 'many' ? MANY_KEYS : 1 }, (_, i) => `${name}/${i}`);
   const value = 'x'.repeat(size === 'large' ? LARGE_BYTES : SMALL_BYTES);
-  void cluster.state.set(STATE_KEY, name);
+  cluster.state.set(STATE_KEY, name);
   for (const key of keys) void cluster.map.set(key, value);
   return keys;
 }

@@ -21,11 +21,7 @@ export function joinScenario({ seed, build, nodes }: ApplicationOptions): Scenar
   const plan = new Plan(seed, nodes);
   const processes = startProcesses(plan);
   for (const node of plan.members) plan.faults.push(command(WRITE_MS, node, 'write', size(plan)));
-  let atMs = START_MS + plan.pick([0, 0, plan.below(plan.spreadMs + 1)]);
-  for (let left = plan.pick([0, 1, 1, 1, 1, 1, 2, 2, 2, 3]); left > 0; left--) {
-    atMs += plan.below(plan.pick(FAULT_DELAYS_MS));
-    strike(plan, atMs);
-  }
+  addFaults(plan);
   const faults = plan.faults.toSorted((a, b) => a.atMs - b.atMs);
   const maxMs = plan.pick([1, 2, 2, 2, 10]);
   const loss = plan.pick([0, 0, 0, 0, 0.01, 0.03]);
@@ -102,10 +98,25 @@ function size(plan: Plan): string {
   return plan.pick(['small', 'small', 'small', 'small', 'many', 'large']);
 }
 
-/** Makes one or more processes fail in the same way, at nearly the same time. */
-function strike(plan: Plan, atMs: number): void {
-  const kind = plan.pick(KINDS);
-  const candidates = kind === 'cancel' ? someNewcomers(plan) : plan.pick(VICTIMS)(plan);
+/** Each fault tends to hit the recovery from the one before. */
+function addFaults(plan: Plan): void {
+  let atMs = START_MS + plan.pick([0, 0, plan.below(plan.spreadMs + 1)]);
+  let count = plan.pick([0, 1, 1, 1, 1, 1, 2, 2, 2, 3]);
+  // The riskiest moment is between a seed's acceptance and its wave, so oversample it.
+  if (plan.chance(0.4)) {
+    atMs += plan.below(WAVE_MS);
+    strike(plan, atMs, plan.pick(['crash', 'crash', 'power-off', 'leave']), plan.seeds);
+    count--;
+  }
+  for (; count > 0; count--) {
+    atMs += plan.below(plan.pick(FAULT_DELAYS_MS));
+    const kind = plan.pick(KINDS);
+    strike(plan, atMs, kind, kind === 'cancel' ? someNewcomers(plan) : plan.pick(VICTIMS)(plan));
+  }
+}
+
+/** Makes processes fail in the same way, at nearly the same time. */
+function strike(plan: Plan, atMs: number, kind: Kind, candidates: readonly string[]): void {
   const victims = candidates.filter((node) => (plan.recoveryMs.get(node) ?? 0) < atMs);
   const forMs = 1 + plan.below(plan.pick(OUTAGES_MS));
   const restarts = kind !== 'cancel' && plan.chance(0.4);
@@ -132,6 +143,7 @@ function strike(plan: Plan, atMs: number): void {
 }
 
 const KINDS = ['crash', 'crash', 'power-off', 'pause', 'cut', 'leave', 'cancel'] as const;
+type Kind = (typeof KINDS)[number];
 
 const VICTIMS: readonly ((plan: Plan) => readonly string[])[] = [
   (plan) => [plan.pick(plan.seeds)],
@@ -163,7 +175,9 @@ const START_ALONE_MS = 1000;
 const WRITE_MS = 4000;
 /** Leaves the writes time to reach all members. */
 const START_MS = 7000;
-/** Upper bounds for the time to the next fault. A wave takes 200 ms, and a recovery seconds. */
+/** A seed collects newcomers for this long before it sends them its list. */
+const WAVE_MS = 200;
+/** Upper bounds for the time to the next fault. A recovery takes seconds. */
 const FAULT_DELAYS_MS = [20, 150, 300, 300, 300, 1000, 5000];
 /** Upper bounds for the length of a fault. The last one exceeds the join timeout. */
 const OUTAGES_MS = [100, 1000, 3000, 5000, 15_000];
