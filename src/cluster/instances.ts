@@ -250,11 +250,11 @@ export class Instances implements FeatureNode {
       (instance) => this.#handleInstanceOpened(instance, tags),
     );
     const joined = this.#runAttempt(attempt, leaving);
-    const onTimeout = (): void => {
+    const onIncomplete = (): void => {
       const cause = this.#missing?.explainWait();
       this.warn(cause === undefined ? AWAITS_DATA : `${AWAITS_DATA}; ${cause}. ${MAY_BE_LAST}`);
     };
-    const wait = { timeoutMs, retry, signal: request.signal, onTimeout };
+    const wait = { timeoutMs, retry, signal: request.signal, onIncomplete };
     const done = waitForData(this.platform, joined, wait);
     this.#attempt = { attempt, joined, done };
     return done;

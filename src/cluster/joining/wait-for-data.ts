@@ -6,21 +6,21 @@ import type { JoinAttemptOptions } from './join-attempt.ts';
 
 interface WaitOptions extends Pick<JoinAttemptOptions, 'timeoutMs' | 'retry' | 'signal'> {
   /** Called if the join resolves before the data has arrived. */
-  readonly onTimeout: () => void;
+  readonly onIncomplete: () => void;
 }
 
 /** Without `retry`, joining and loading the data share the timeout. */
 export async function waitForData(
   platform: Platform,
   joined: Promise<NodeInstance>,
-  { timeoutMs, retry, signal, onTimeout }: WaitOptions,
+  { timeoutMs, retry, signal, onIncomplete }: WaitOptions,
 ): Promise<void> {
   let deadline = retry ? undefined : new JoinDeadline(platform, timeoutMs);
   try {
     const instance = await joined;
     if (instance.phase !== 'running') return;
     deadline ??= new JoinDeadline(platform, timeoutMs);
-    await deadline.waitForData(instance, signal, onTimeout);
+    await deadline.waitForData(instance, signal, onIncomplete);
   } finally {
     deadline?.cancel();
   }
@@ -39,21 +39,21 @@ class JoinDeadline {
     this.cancel = cancel;
   }
 
-  /** Resolves when state and map of the cluster have arrived, or at this deadline. */
+  /** Resolves when state and map of the cluster have arrived, at this deadline, or on abort. */
   async waitForData(
     instance: NodeInstance,
     signal: AbortSignalLike | undefined,
-    onTimeout: () => void,
+    onIncomplete: () => void,
   ): Promise<void> {
-    if (signal?.aborted === true) return;
     let stopListening = (): void => {};
-    const aborted = new Promise<void>((resolve) => {
-      const abort = (): void => resolve();
+    const aborted = new Promise<'aborted'>((resolve) => {
+      const abort = (): void => resolve('aborted');
+      if (signal?.aborted === true) abort();
       signal?.addEventListener('abort', abort);
       stopListening = () => signal?.removeEventListener('abort', abort);
     });
     const result = await Promise.race([instance.synced, this.#passed, aborted]);
     stopListening();
-    if (result === 'passed') onTimeout();
+    if (result !== undefined) onIncomplete();
   }
 }
