@@ -68,11 +68,25 @@ export function sendEntriesByPacket(
 export function sendSample(env: MembershipEnv, list: MemberList, to: Peer): void {
   const { roster, selfSlot } = list;
   const slots = roster.pickSome(SAMPLE_SIZE, env.random, selfSlot, roster.slotOfPeer(to));
+  env.send(to, gossipAbout(list, slots, env.now));
+}
+
+/**
+ * Names the longest-running members to seeds that are still starting. If their own seeds have
+ * failed, they would otherwise conclude that the cluster is new.
+ */
+export function sendOldest(env: MembershipEnv, list: MemberList, to: readonly Peer[]): void {
+  if (to.length === 0) return;
+  const { roster } = list;
+  const generationOf = (slot: number): number => roster.info(slot)!.generation;
+  const slots = [...roster.liveSlots()].sort((a, b) => generationOf(a) - generationOf(b) || a - b);
+  const message = gossipAbout(list, slots.slice(0, OLDEST_COUNT), env.now);
+  for (const peer of to) env.send(peer, message);
+}
+
+function gossipAbout(list: MemberList, slots: readonly number[], now: number): BaseMessage {
   const room = list.config.packetBytesMax - MESSAGE_BYTES.gossip;
-  env.send(to, {
-    type: 'gossip',
-    updates: pagesOf(list, slots, room, false).next(env.now).updates,
-  });
+  return { type: 'gossip', updates: pagesOf(list, slots, room, false).next(now).updates };
 }
 
 /** A node that is still joining isn't in its own list yet, but may serve others. */
@@ -105,3 +119,5 @@ const LOCAL_MEMBER = -1;
 const PACKETS_MAX = 32;
 /** Enough to keep a node connected to the cluster if its seed fails. */
 const SAMPLE_SIZE = 4;
+/** The oldest member is often the seed, which may have failed. */
+const OLDEST_COUNT = 2;

@@ -2,9 +2,9 @@
  * A joining node, from a seed's acceptance until the end of its member list. In a crowd that takes
  * a few hundred milliseconds, during which the seed may fail.
  *
- * Each step of the join, an acceptance or a page, restarts a deadline. Halfway to it, the node
- * pings the seed. If the deadline passes, the admission lapses and the node asks again: its seeds
- * if this one has answered and so is only busy, and otherwise the contacts from its invitation.
+ * Each step of the join, an acceptance or a page, restarts a one-second timer, on which the node
+ * pings the seed. If that gets no answer in another second, the seed is lost, and the node asks the
+ * contacts from its invitation. A seed that answers is only busy, and is asked again after two pings.
  */
 import { BoundedMap, type Address, type NodeId, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
@@ -19,16 +19,17 @@ export class Admission {
   readonly #list: MemberList;
   /** All seeds that had the data when they accepted this node, even before a lapse. */
   readonly #readySeeds = new BoundedMap<NodeId, true>(READY_SEEDS_MAX);
-  /** The ping since the last step. */
-  #ping: 'unsent' | 'sent' | 'acked' = 'unsent';
+  /** Pings since the last step. */
+  #pings = 0;
+  #awaitsAck = false;
 
   constructor(list: MemberList) {
     this.#list = list;
   }
 
-  /** True if the seed has ignored the ping. */
+  /** True if the seed has ignored the last ping. */
   get isSeedLost(): boolean {
-    return this.seed !== undefined && this.#ping === 'sent';
+    return this.seed !== undefined && this.#awaitsAck;
   }
 
   noteReadySeed(seed: Peer): void {
@@ -41,19 +42,21 @@ export class Admission {
   }
 
   noteStep(): void {
-    this.#ping = 'unsent';
+    this.#pings = 0;
+    this.#awaitsAck = false;
   }
 
-  /** Returns false if there is no seed, or it has been pinged since the last step. */
+  /** Returns false if it's time to ask again instead. */
   pingSeed(env: MembershipEnv): boolean {
-    if (this.seed === undefined || this.#ping !== 'unsent') return false;
-    this.#ping = 'sent';
+    if (this.seed === undefined || this.#awaitsAck || this.#pings === PINGS_MAX) return false;
+    this.#pings++;
+    this.#awaitsAck = true;
     env.send(this.seed, { type: 'ping', seq: this.#list.nextSeq(), updates: [] });
     return true;
   }
 
   handleAck(from: Peer): void {
-    if (from === this.seed && this.#ping === 'sent') this.#ping = 'acked';
+    if (from === this.seed) this.#awaitsAck = false;
   }
 
   lapse(): void {
@@ -62,5 +65,7 @@ export class Admission {
   }
 }
 
+/** A busy seed then has twice as long as it takes to serve a node that its wave has missed. */
+const PINGS_MAX = 2;
 /** As many as one round of join requests can reach. */
 const READY_SEEDS_MAX = 64;

@@ -32,11 +32,12 @@ export class ReadyList {
     this.#waveDueMs = -Infinity;
   }
 
-  /** Asks a ready member for the entries that this node lacks, unless it's too early for that. */
+  /** Asks for the missing entries, once the member is known to be ready and none are on their way. */
   request(env: MembershipEnv, member: Peer): void {
+    const { book, config, phases, roster } = this.#list;
+    if (phases.of(member)?.hasData !== true) return;
     if (env.now < Math.max(this.#listDueMs, this.#waveDueMs)) return;
     coverageMark('list-requested');
-    const { book, config, roster } = this.#list;
     this.#listDueMs = env.now + config.probeTimeoutMs;
     this.#asked.setNewest(book.nodeIdOf(member), true);
     // Equal lists get no reply, so the member's own entry is left out.

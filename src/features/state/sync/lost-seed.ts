@@ -4,7 +4,8 @@
  * The seed may have restarted and founded a new cluster, and other new nodes may have given up on
  * its data. Both then announce that they are ready. So a copy needs proof that it predates the
  * failure: it comes from an elder, which is a member that started well before this node, or its map
- * has a write from before this node started.
+ * has a write from before this node started. A member that started after this node may have picked
+ * up only a few such writes, so it's the last resort.
  */
 import { coverageMark, hashText, type NodeId, type Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
@@ -20,6 +21,7 @@ export class LostSeed {
   readonly #isLost: (peer: Peer) => boolean;
   /** Sources whose copy came without proof. */
   readonly #tried = new Set<NodeId>();
+  #lostForMs = 0;
 
   constructor(
     view: FeatureView,
@@ -47,6 +49,10 @@ export class LostSeed {
     return [...elders.splice(first), ...elders].map(({ peer }) => peer);
   }
 
+  handleTick(tickMs: number): void {
+    this.#lostForMs = this.peer === undefined ? 0 : this.#lostForMs + tickMs;
+  }
+
   /** True if another sync with this source would prove nothing. */
   hasTried(source: Peer): boolean {
     return this.#tried.has(this.#view.book.nodeIdOf(source)) && this.#lacksProof(source);
@@ -64,6 +70,8 @@ export class LostSeed {
     const { roster, self } = this.#view;
     const info = roster.info(roster.slotOfPeer(source));
     if (info !== undefined && this.#isElder(info)) return false;
+    const hasStartedLater = (info?.generation ?? Infinity) > self.info.firstGeneration;
+    if (hasStartedLater && this.#lostForMs < LAST_RESORT_MS) return true;
     for (const { entry } of this.#table.map.rows.values()) {
       if (entry.stamp.wallMs < self.info.firstGeneration) return false;
     }
@@ -77,3 +85,5 @@ export class LostSeed {
 
 /** Members that started more recently may belong to the same crowd as this node. */
 const ELDER_MS = 5000;
+/** Shorter than the search for a copy. Members find a restarted seed within a few probe periods. */
+const LAST_RESORT_MS = 4000;

@@ -22,6 +22,8 @@ export class SyncAttempts {
   /** Requests sent to the current partner. */
   #count = 0;
   #retryInMs = 0;
+  /** True if the partner had the same entries while this node was waiting for its list. */
+  #hasAgreed = false;
 
   constructor(
     view: FeatureView,
@@ -51,6 +53,13 @@ export class SyncAttempts {
     return this.#planType === 'merging' ? undefined : this.#partner;
   }
 
+  /** Returns the partner if only its list was missing, which saves a second sync. */
+  takeAgreed({ partners }: { readonly partners: readonly Peer[] }): Peer | undefined {
+    const partner = this.#hasAgreed ? this.#partner : undefined;
+    this.#hasAgreed = false;
+    return partners.find((peer) => peer === partner);
+  }
+
   /** Contacts a new partner immediately, and the same one when the retry is due. */
   send(env: StateEnv, plan: SyncPlan): void {
     const partners = plan.type === 'waiting' ? [] : plan.partners;
@@ -58,7 +67,8 @@ export class SyncAttempts {
       this.#partner === undefined ? partners.length === 0 : partners.includes(this.#partner);
     const hasChanged = !isSame || (this.#planType === 'listing') !== (plan.type === 'listing');
     this.#planType = plan.type;
-    if (hasChanged) [this.#partner, this.#count, this.#silentMs] = [partners[0], 0, 0];
+    if (hasChanged)
+      [this.#partner, this.#count, this.#silentMs, this.#hasAgreed] = [partners[0], 0, 0, false];
     if (plan.type === 'listing') this.#join.readyList.request(env, this.#partner!);
     if (this.#count > 0 && this.#retryInMs > 0) return;
     const [view, partner] = [this.#view, this.#partner];
@@ -67,7 +77,8 @@ export class SyncAttempts {
     this.#retryInMs = RETRY_MS << (partner === undefined ? 0 : Math.min(this.#count, 3));
     this.#count++;
     if (partner === undefined) return;
-    if (plan.type === 'merging') view.sendPhase(env, partner, 'ask');
+    const needsPhase = plan.type === 'listing' && view.phases.of(partner) === undefined;
+    if (plan.type === 'merging' || needsPhase) view.sendPhase(env, partner, 'ask');
     // Members that have left may stop at any moment, so there is no time to try them in turn.
     const targets = hasLeft(view, partner) ? partners : [partner];
     for (const target of targets) this.#antiEntropy.syncWith(env, target, true);
@@ -76,6 +87,7 @@ export class SyncAttempts {
   handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
     if (from !== this.#partner) return;
     if (this.#planType !== 'listing') this.#silentMs = 0;
+    else if (message.type === 'data-agree') this.#hasAgreed = true;
     if (message.type === 'data-symbols' || message.type === 'data-ask') {
       // The sync is making progress, and a retry would restart it.
       this.#retryInMs = Math.max(this.#retryInMs, this.#view.config.probeTimeoutMs / 2);
