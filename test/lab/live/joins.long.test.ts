@@ -2,15 +2,9 @@ import { expect, test } from 'vitest';
 import { joinScenario } from '../../../src/lab/verify/application/joins/join-scenario.ts';
 import { runJoins } from '../../../src/lab/verify/application/joins/run-joins.ts';
 import type { World } from '../../../src/sim/testing/world.ts';
-import { Release } from '../../released/build.ts';
+import { RELEASE_0_7 } from '../../released/build.ts';
 import { skipWithout } from '../../support/required-tool.ts';
 import { hearsay, scratch } from '../../support/sim-command.ts';
-
-const RELEASE_0_7 = new Release('0ebb1c2b', [
-  'bundle-charts.mjs',
-  'bundle.mjs',
-  'package-files.mjs',
-]);
 
 test('every join keeps its guarantees in 60 random mass starts', async () => {
   const words = 'sim search --faults joins --seeds 60 --shrink-runs 0 --json --out';

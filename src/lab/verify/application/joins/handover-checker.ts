@@ -27,7 +27,7 @@ export class HandoverChecker {
   readonly #writes: Write[] = [];
   /** The writes that all members had when the mass start began. */
   #data: readonly Write[] = [];
-  /** Members that have the whole map, and since when. */
+  /** Members that have the whole map, the running members and their state, and since when. */
   readonly #holders = new Map<Joiner, number>();
   /** For each instance, the holders that have listed it. */
   readonly #listings = new Map<NodeId, Listing[]>();
@@ -49,11 +49,11 @@ export class HandoverChecker {
     this.#data = this.#writes.filter((write) =>
       members.every((member) => hasKeys(member, write) && hasState(member, write)),
     );
-    for (const member of members) this.#holdsMap(member);
+    for (const member of members) this.#isHolder(member);
   }
 
   noteListed(by: Joiner, nodeId: NodeId): void {
-    if (!this.#holdsMap(by)) return;
+    if (!this.#isHolder(by)) return;
     const listings = this.#listings.get(nodeId) ?? [];
     this.#listings.set(nodeId, listings);
     listings.push({ holder: by, atMs: this.#run.now() });
@@ -61,7 +61,7 @@ export class HandoverChecker {
 
   handleResolved(at: Joiner): void {
     if (this.#data.length === 0) return;
-    const missing = this.#missing(at);
+    const missing = this.#isHolder(at) ? undefined : this.#missing(at);
     if (at.warning !== undefined) {
       this.#run.mark(`join warned: data ${at.warning}`);
       this.checkWarning(at);
@@ -113,28 +113,31 @@ export class HandoverChecker {
 
   /** Returns why the process could know that the data exists. */
   #evidence(at: Joiner): string | undefined {
-    const listing = this.#listing(at);
-    if (listing !== undefined) {
-      return `${listing.holder.name} had the data and listed it at ${Math.round(listing.atMs)} ms`;
-    }
     // A seed that is ready without the data looks like any other. It may answer first, and may
     // have picked up some keys by then.
     const unfilled = this.#seedsOf(at).filter(
       (seed) => seed.cluster && this.#holderSinceMs(seed) > Math.max(seed.joinedMs, at.startMs),
     );
-    if (this.#hasSomeKey(at) && !unfilled.some((seed) => this.#hasSomeKey(seed))) {
+    const listing = this.#listing(at, Math.min(...unfilled.map(({ joinedMs }) => joinedMs)));
+    if (listing !== undefined) {
+      return `${listing.holder.name} had the data and listed it at ${Math.round(listing.atMs)} ms`;
+    }
+    // Seeds that all start without the data merge what they have, as after a cold start from disk.
+    const hadHolder = this.#seedsOf(at).some((seed) => this.#holders.has(seed));
+    if (hadHolder && this.#hasSomeKey(at) && !unfilled.some((seed) => this.#hasSomeKey(seed))) {
       return 'it has keys of the map';
     }
     const seed = unfilled.length > 0 ? undefined : this.#reachableSeed(at);
     return seed && `its seed ${seed.name} had the data and was reachable`;
   }
 
-  /** Finds a holder that listed the process, and then had the time to tell it so. */
-  #listing(at: Joiner): Listing | undefined {
+  /** Finds a holder that listed the process, and could tell it so before this time. */
+  #listing(at: Joiner, beforeMs: number): Listing | undefined {
     const disturbances = this.#disturbances;
     return this.#listings.get(at.cluster!.self.nodeId)?.find(({ holder, atMs }) => {
       const toMs = atMs + disturbances.replyMs;
-      if (toMs > this.#run.now() || disturbances.isolate(at, atMs, toMs)) return false;
+      if (toMs > Math.min(beforeMs, this.#run.now()) || disturbances.isolate(at, atMs, toMs))
+        return false;
       return disturbances.spare(holder, atMs, toMs);
     });
   }
@@ -159,11 +162,15 @@ export class HandoverChecker {
     return this.#holders.get(member) ?? Infinity;
   }
 
-  #holdsMap(member: Joiner): boolean {
+  #isHolder(member: Joiner): boolean {
     if (this.#holders.has(member)) return true;
-    const holds = this.#data.length > 0 && this.#data.every((write) => hasKeys(member, write));
+    const holds = this.#data.length > 0 && this.#missing(member) === undefined;
     if (holds) this.#holders.set(member, this.#run.now());
     return holds;
+  }
+
+  #holdsMap(member: Joiner): boolean {
+    return this.#data.every((write) => hasKeys(member, write));
   }
 
   #hasSomeKey({ cluster }: Joiner): boolean {
