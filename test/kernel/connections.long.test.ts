@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { test } from 'vitest';
-import { eventually, KernelLab } from './kernel-lab.ts';
+import { eventually, ipOf, KernelLab, PORT } from './kernel-lab.ts';
 import type { MemberProcess } from './member-process.ts';
 
 /** Far shorter than the kernel's next retransmission, and longer than a replacement needs. */
@@ -80,4 +80,28 @@ test.concurrent('a process that stands still keeps its connection', async (conte
   context.expect(await reply).toBe(true);
   await pause(1000);
   context.expect([...a!.warnings, ...b!.warnings].filter((text) => /TCP/.test(text))).toEqual([]);
+});
+
+/** Drops the next SYN that matches. */
+const dropOnce = (match: string): string => `${match} tcp flags == syn numgen inc mod 1000 0 drop`;
+
+test.concurrent('a join whose first SYN is lost uses a second dial', async (context) => {
+  const lab = await KernelLab.open(context, 2);
+  await lab.start(1);
+  await lab.router.filter([dropOnce('iifname to2')]);
+  const member = await lab.start(2);
+  const { dialsFailed, failures } = await member.run(({ cluster }) => cluster.counters().host!);
+  context.expect([dialsFailed.lost, failures.lost, member.warnings]).toEqual([1, 0, []]);
+});
+
+test.concurrent('the refusal of a second dial fails the first one', async (context) => {
+  const lab = await KernelLab.open(context, 2);
+  await lab.start(1);
+  const closed = `${ipOf(1)}:1`;
+  await lab.router.filter([dropOnce('tcp dport 1')]);
+  const member = await lab.start(2, { seeds: [closed, `${ipOf(1)}:${PORT}`] });
+  await eventually(async () => {
+    const { dialsFailed, failures } = await member.run(({ cluster }) => cluster.counters().host!);
+    context.expect(dialsFailed).toMatchObject({ refused: failures.refused + 1, lost: 0 });
+  });
 });

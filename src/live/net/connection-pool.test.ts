@@ -10,6 +10,7 @@ import { drawSecret, keyringOf, parseSecret } from './secret.ts';
 import { StreamTransport } from './stream-transport.ts';
 
 const LIMIT = 4;
+const HEDGE_MS = 200;
 const LIMITS = { all: LIMIT, unidentified: 3, unidentifiedPerIp: 2 };
 
 const until = (holds: () => boolean) => vi.waitUntil(holds, { interval: 2, timeout: 10_000 });
@@ -23,7 +24,9 @@ async function listen(...args: Parameters<typeof RawServer.listen>): Promise<Raw
 function createTransport(limits = LIMITS, keyring = keyringOf('none')) {
   let now = 0;
   const checks: (() => void)[] = [];
-  const timers = { after() {}, within: (_ms: number, run: () => void) => checks.push(run) };
+  const hedges: (() => void)[] = [];
+  const after = (ms: number, run: () => void) => void (ms <= HEDGE_MS && hedges.push(run));
+  const timers = { after, within: (_ms: number, run: () => void) => checks.push(run) };
   const context = { ...instanceContext(() => now), keyring, timers };
   const pool = new ConnectionPool(limits);
   const makeRoom = pool.makeRoom.bind(pool);
@@ -34,7 +37,14 @@ function createTransport(limits = LIMITS, keyring = keyringOf('none')) {
   const note = (_: unknown, why: string) => void failures.push(why);
   const transport = new StreamTransport(
     context,
-    { onOpened() {}, onMessage() {}, onTrouble() {}, onFailed: note, onDisconnected: note },
+    {
+      hedgeAfterMs: HEDGE_MS,
+      onOpened() {},
+      onMessage() {},
+      onTrouble() {},
+      onFailed: note,
+      onDisconnected: note,
+    },
     pool,
   );
   onTestFinished(() => transport.close());
@@ -46,6 +56,9 @@ function createTransport(limits = LIMITS, keyring = keyringOf('none')) {
     advance: (ms: number) => {
       now += ms;
       for (const check of checks.splice(0)) check();
+    },
+    hedge: () => {
+      while (hedges.length > 0) hedges.shift()!();
     },
     send: (peer: Peer, lane: StreamLane = 'control') =>
       transport.send({ peer, token: 1, lane, body: Uint8Array.of(1), isRetry: false }),
@@ -88,6 +101,25 @@ test('a full pool tries one standby per silent connection and check, and recover
   expect(failures).toEqual(Array(LIMIT).fill('lost'));
   send(await newPeer());
   await until(() => counters.dialsOpened === 1);
+});
+
+test('only a dial that is still connecting is hedged, and the loser is closed', async () => {
+  const node = createTransport({ ...LIMITS, all: 100 });
+  const [fast, slow] = [await node.newPeer(), await node.newPeer()];
+  node.send(fast);
+  await until(() => node.counters.dialsOpened === 1);
+  node.send(slow);
+  node.hedge();
+  expect(node.counters.dials).toBe(3);
+  await until(() => node.counters.dialsOpened === 3 && node.transport.count === 2);
+  expect([node.counters.framesOut, node.failures]).toEqual([2, []]);
+});
+
+test('hedges stop when the pool is half full', async () => {
+  const node = createTransport({ ...LIMITS, all: 8 });
+  for (const peer of await Promise.all([1, 2, 3].map(async () => node.newPeer()))) node.send(peer);
+  node.hedge();
+  expect([node.transport.count, node.counters.streamTroubles.limit]).toEqual([4, 0]);
 });
 
 test('standbys take only the room that is left', async () => {

@@ -5,6 +5,7 @@ import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import type { HearsayConfig } from '../contract/config.ts';
 import { WAVES_LEVEL } from '../wire/announcement.ts';
 import { routeOf } from '../wire/member-codec.ts';
+import { PENDING_JOINS_MAX } from './join-server.ts';
 
 const CALM = { probeIntervalMs: 1e6, reconnectIntervalMs: 8e7, exchangeIntervalMs: 8e7 };
 const namesOf = (prefix: string, length: number) => Array.from({ length }, (_, i) => prefix + i);
@@ -233,4 +234,23 @@ describe('a new node', () => {
     const isGossiped = (name: string) => world.updatesSent(name).length > 0;
     expect(['in-wave', 'afterwards'].filter(isGossiped)).toEqual(['afterwards']);
   });
+});
+
+test('departed members do not raise the size of a crowd', () => {
+  const world = seedAmong(0);
+  world.gossip('m0', ...namesOf('gone', 600).map((name) => world.update(name, 'left')));
+  expect(receivers(join(world), 'wave-invite')).toEqual(CROWD.slice(31));
+});
+
+test('a seed queues the requests above its limit, and checks them as others end', () => {
+  const world = seedAmong(0);
+  const names = namesOf('many', PENDING_JOINS_MAX + 100);
+  for (const name of [...names, names.at(-1)!]) {
+    world.responsive.add(name);
+    world.receive(name, { type: 'join', info: world.info(name) });
+  }
+  expect(world.sentOf('probe')).toHaveLength(PENDING_JOINS_MAX);
+  world.run(10);
+  expect(world.sentOf('admit')).toHaveLength(names.length);
+  expect(world.node.load).toMatchObject({ admissions: 0, turnedAway: { admissions: 0 } });
 });

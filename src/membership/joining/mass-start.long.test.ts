@@ -190,3 +190,9 @@ test('nodes agree with 10 % loss', () => {
     expect(sizes(), `seed ${seed}`).toEqual(new Set([120]));
   }
 });
+
+test('nearly all members are watched a period after a mass start', () => {
+  const { simulation } = burst({ joining: 300 });
+  simulation.run(1300);
+  expect(simulation.hosts.filter(({ watchers }) => watchers.length === 0).length).toBeLessThan(9);
+});

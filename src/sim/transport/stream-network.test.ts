@@ -229,6 +229,38 @@ test('across a dropping partition, a message fails after 5 s, unless it heals be
   expect(heard(b, now)).toEqual(['y 8030']); // The third SYN leaves 3 s after the dial.
 });
 
+test.for([
+  { hedgeAfterMs: undefined, atB: ['x 1030'], dials: 1 },
+  { hedgeAfterMs: 200, atB: ['x 230'], dials: 2 },
+])(
+  'after a lost SYN, a hedge after $hedgeAfterMs ms gives $atB',
+  ({ atB, dials, hedgeAfterMs }) => {
+    const { simulation, a, b } = pair();
+    Object.assign(a.protocol, { hedgeAfterMs });
+    const { now } = simulation;
+    simulation.apply({ type: 'partition', groups: [['b']] });
+    sendReliably(a, b.self, 'x', 1);
+    simulation.apply({ type: 'heal' });
+    simulation.run(10_000);
+    expect([heard(b, now), heard(a, now), simulation.counters.dials]).toEqual([atB, [], dials]);
+  },
+);
+
+test.for([
+  { after: 'crash', heardAtA: ['refused1 220'] },
+  { after: 'power-off', heardAtA: ['lost1 5000'] },
+] as const)('a dial is hedged once, and fails once after a $after', ({ after, heardAtA }) => {
+  const { simulation, a, b } = pair();
+  Object.assign(a.protocol, { hedgeAfterMs: 200 });
+  const { now } = simulation;
+  simulation.apply({ type: 'partition', groups: [['b']] });
+  sendReliably(a, b.self, 'x', 1);
+  simulation.apply({ type: 'heal' });
+  simulation.apply({ type: after, node: 'b' });
+  simulation.run(10_000);
+  expect([heard(a, now), simulation.counters.dials]).toEqual([heardAtA, 2]);
+});
+
 test('across a rejecting partition, a message is refused after a round trip', () => {
   const { simulation, a, b } = pair();
   simulation.apply({ type: 'partition', groups: [['b']], mode: 'reject' });

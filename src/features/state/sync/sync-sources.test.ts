@@ -178,6 +178,91 @@ describe('copying', () => {
   });
 });
 
+describe('listing', () => {
+  /** Has joined through a seed that was starting, and has become ready since. */
+  function listing() {
+    const node = setUp();
+    node.accept('s1', SYNCING);
+    node.announce('s1', READY);
+    node.world.run(20);
+    return node;
+  }
+
+  test("a copy ends only with its source's member list, and needs no second sync", () => {
+    const { agree, isSynced, world } = listing();
+    agree('s1');
+    world.run(100);
+    expect([isSynced(), world.sentOf('digest', 's1').length]).toEqual([false, 1]);
+    lastPage(world, 's1', 'running');
+    world.run(20);
+    expect(isSynced()).toBe(true);
+  });
+
+  test('a member is asked for its list only once it is known to be ready', () => {
+    const { accept, announce, world } = setUp();
+    const earlier = [{ address: world.address('m'), isEarlier: true }];
+    world.command((node, env) => node.feature(missingFeature).list(env, 'entries', earlier));
+    accept('s1', SYNCING, 'm');
+    expect(world.sentOf('digest')).toEqual([]);
+    announce('m', READY);
+    world.run(20);
+    expect(world.sentOf('digest', 'm')).toHaveLength(1);
+  });
+
+  test('a seed that is still starting hears of the oldest members', () => {
+    const { accept, world } = setUp();
+    accept('s1', SYNCING);
+    world.receive('s2', welcome(world, READY));
+    const updates = [world.update('s2'), world.update('oldest', 'alive', { generation: 1 })];
+    world.clearEffects();
+    world.receive('s2', { type: 'page', updates, last: true, wantsReply: false });
+    expect(world.sentOf('gossip', 's1')[0]!.message.updates[0]!.info.name).toBe('oldest');
+  });
+});
+
+describe('a seed that had the data', () => {
+  test('is passed over after a second of silence', () => {
+    const { accept, isAsked, world } = setUp();
+    accept('s1', READY, 'elder');
+    world.run(900);
+    expect(isAsked('elder')).toBe(false);
+    world.run(200);
+    expect(isAsked('elder')).toBe(true);
+  });
+
+  /** s1 has accepted this node and failed, and s2 has started an empty cluster since. */
+  function withLostSeed() {
+    const node = setUp();
+    const { world } = node;
+    admit(world, 's1');
+    world.run(2500);
+    world.receive('s2', welcome(world, READY));
+    const updates = [world.update('s2', 'alive', { generation: Math.floor(world.env.wallMs) })];
+    world.receive('s2', { type: 'page', updates, last: true, wantsReply: false });
+    world.run(20);
+    node.agree('s2');
+    return node;
+  }
+
+  test('is named if five seconds of searching find no copy', () => {
+    const { agree, isSynced, world } = withLostSeed();
+    world.run(4900);
+    expect(isSynced()).toBe(false);
+    world.run(200);
+    agree('s2');
+    expect(world.eventsOf('synced-without-source')).toMatchObject([{ lost: `at ${SEEDS[0]}` }]);
+  });
+
+  test('is replaced by an elder that turns up during the search', () => {
+    const { agree, isSynced, world } = withLostSeed();
+    world.run(1000);
+    world.gossip('s2', world.update('elder'));
+    world.run(20);
+    agree('elder');
+    expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
+  });
+});
+
 describe('waiting', () => {
   test('a silent seed delays the merge by two seconds', () => {
     const { accept, isAsked, world } = setUp();
