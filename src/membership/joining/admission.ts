@@ -9,10 +9,11 @@
 import { BoundedMap, type Address, type NodeId, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { MemberList } from '../list/member-list.ts';
+import { routeOf, type Route } from '../wire/member-codec.ts';
 
 export class Admission {
   /** The first seed to accept this node. Undefined once the admission has lapsed. */
-  seed: Peer | undefined;
+  #seed: Route | undefined;
   /** Members that a seed has named in its invitation to a wave. */
   contacts: readonly Address[] = [];
   lapses = 0;
@@ -27,9 +28,21 @@ export class Admission {
     this.#list = list;
   }
 
+  get hasSeed(): boolean {
+    return this.#seed !== undefined;
+  }
+
   /** True if the seed has ignored the last ping. */
   get isSeedLost(): boolean {
-    return this.seed !== undefined && this.#awaitsAck;
+    return this.hasSeed && this.#awaitsAck;
+  }
+
+  isSeed(peer: Peer): boolean {
+    return this.#list.book.nodeIdOf(peer) === this.#seed?.nodeId;
+  }
+
+  setSeed(seed: Peer): void {
+    this.#seed = routeOf(this.#list.book, seed);
   }
 
   noteReadySeed(seed: Peer): void {
@@ -38,7 +51,7 @@ export class Admission {
 
   /** True if this node's join ends with the list of that one. */
   awaitsListOf(peer: Peer): boolean {
-    return peer === this.seed || this.#readySeeds.has(this.#list.book.nodeIdOf(peer));
+    return this.isSeed(peer) || this.#readySeeds.has(this.#list.book.nodeIdOf(peer));
   }
 
   noteStep(): void {
@@ -48,20 +61,21 @@ export class Admission {
 
   /** Returns false if it's time to ask again instead. */
   pingSeed(env: MembershipEnv): boolean {
-    if (this.seed === undefined || this.#awaitsAck || this.#pings === PINGS_MAX) return false;
+    const seed = this.#seed;
+    if (seed === undefined || this.#awaitsAck || this.#pings === PINGS_MAX) return false;
     this.#pings++;
     this.#awaitsAck = true;
-    env.send(this.seed, { type: 'ping', seq: this.#list.nextSeq(), updates: [] });
+    env.send(this.#list.book.peer(seed.address, seed.nodeId), { type: 'ping', seq: this.#list.nextSeq(), updates: [] });
     return true;
   }
 
   handleAck(from: Peer): void {
-    if (from === this.seed) this.#awaitsAck = false;
+    if (this.isSeed(from)) this.#awaitsAck = false;
   }
 
   lapse(): void {
-    if (this.seed !== undefined) this.lapses++;
-    this.seed = undefined;
+    if (this.hasSeed) this.lapses++;
+    this.#seed = undefined;
   }
 }
 

@@ -1,6 +1,6 @@
 import { PACKET_QUEUE_BYTES_MAX, STREAM_QUEUE_BYTES_MAX } from '../../core/index.ts';
 import type { Lane, Peer } from '../../core/index.ts';
-import { RECEIPT_MS, type ConnectionEnd } from '../../core/transport/connection-rules.ts';
+import { HedgeBudget, RECEIPT_MS, type ConnectionEnd } from '../../core/transport/connection-rules.ts';
 import type { EncodedMessage } from './message-encoder.ts';
 import type { CongestionWindow } from './congestion-window.ts';
 
@@ -134,6 +134,7 @@ export class SimConnection<N extends ConnectionOwner> implements ConnectionEnd {
 /** All connections of a node, with an index by route and lane. */
 export class ConnectionTable<N extends ConnectionOwner> {
   readonly connections = new Set<SimConnection<N>>();
+  readonly hedges = new HedgeBudget();
   readonly #byRoute = new Map<number, SimConnection<N>>();
 
   findConnection(peer: Peer, lane: number): SimConnection<N> | undefined {
