@@ -65,7 +65,11 @@ export class Admission {
     if (seed === undefined || this.#awaitsAck || this.#pings === PINGS_MAX) return false;
     this.#pings++;
     this.#awaitsAck = true;
-    env.send(this.#list.book.peer(seed.address, seed.nodeId), { type: 'ping', seq: this.#list.nextSeq(), updates: [] });
+    env.send(this.#list.book.peer(seed.address, seed.nodeId), {
+      type: 'ping',
+      seq: this.#list.nextSeq(),
+      updates: [],
+    });
     return true;
   }
 

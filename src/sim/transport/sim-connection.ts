@@ -1,6 +1,10 @@
 import { PACKET_QUEUE_BYTES_MAX, STREAM_QUEUE_BYTES_MAX } from '../../core/index.ts';
 import type { Lane, Peer } from '../../core/index.ts';
-import { HedgeBudget, RECEIPT_MS, type ConnectionEnd } from '../../core/transport/connection-rules.ts';
+import {
+  HedgeBudget,
+  RECEIPT_MS,
+  type ConnectionEnd,
+} from '../../core/transport/connection-rules.ts';
 import type { EncodedMessage } from './message-encoder.ts';
 import type { CongestionWindow } from './congestion-window.ts';
 
