@@ -121,7 +121,10 @@ export interface JoinClusterOptions {
   readonly startAloneAfterMs?: number | undefined;
   /** Keeps retrying until a seed accepts this node. Default: false. */
   readonly retry?: boolean | undefined;
-  /** Cancels the join, which then rejects with ABORTED. No effect after the node has joined. */
+  /**
+   * Cancels the join, which then rejects with ABORTED. If the node is already a member and is only
+   * waiting for the cluster's data, the call resolves early with a warning.
+   */
   readonly signal?: AbortSignalLike | undefined;
   /** Receives log lines: `console`, a pino logger or similar. Default: no logging. */
   readonly logger?: Logger | undefined;

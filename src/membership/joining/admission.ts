@@ -4,7 +4,7 @@
  *
  * Each step of the join, an acceptance or a page, restarts a one-second timer, on which the node
  * pings the seed. If that gets no answer in another second, the seed is lost, and the node asks the
- * contacts from its invitation. A seed that answers is only busy, and is asked again after two pings.
+ * contacts from its invitation. A seed that answers is only busy, and is asked again later.
  */
 import { BoundedMap, type Address, type NodeId, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';

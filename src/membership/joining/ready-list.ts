@@ -32,7 +32,7 @@ export class ReadyList {
     this.#waveDueMs = -Infinity;
   }
 
-  /** Asks for the missing entries, once the member is known to be ready and none are on their way. */
+  /** Asks for the missing entries, if the member is known to be ready and none are on their way. */
   request(env: MembershipEnv, member: Peer): void {
     const { book, config, phases, roster } = this.#list;
     if (phases.of(member)?.hasData !== true) return;

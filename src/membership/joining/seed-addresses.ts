@@ -24,7 +24,7 @@ export class SeedAddresses {
     return this.seeds.size > 0 || this.#awaitsSeeds;
   }
 
-  /** The resolved seeds. Undefined if a known member is one of them, or this node is the only one. */
+  /** The resolved seeds. Undefined if one is a known member, or this node is the only one. */
   get unreachable(): Address[] | undefined {
     const { book, roster, self } = this.#list;
     const others = [...this.seeds].filter((seed) => this.#aliases?.get(seed) !== self.info.nodeId);

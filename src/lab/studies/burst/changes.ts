@@ -15,7 +15,7 @@ export interface Change {
   /** Runs before the warm-up. */
   readonly prepare?: (cluster: BurstCluster) => void;
   readonly steps: readonly Step[];
-  /** Picks the member to crash, if there is one yet. Default: the latest participant with a watch. */
+  /** Picks the member to crash, if there is one yet. Default: the latest watched participant. */
   readonly pickVictim?: (cluster: BurstCluster) => number | undefined;
 }
 
