@@ -125,7 +125,11 @@ export class Crowd {
       if (now < this.#treeUntilMs || acceptedAtMs >= fromMs || this.#waiting.has(nodeId)) break;
       this.#relays.delete(nodeId);
     }
-    const others = roster.live - this.#relays.size;
+    // Tombstones lengthen every digest, which only matters if the joins take many waves.
+    const isSudden =
+      joins.length >= CROWD_MIN &&
+      now - joins.at(joins.length - CROWD_MIN)! < SUDDEN_SHARE * (now - fromMs);
+    const others = (isSudden ? roster.live : roster.size) - this.#relays.size;
     const needed = Math.min(CROWD_ALWAYS, Math.max(CROWD_MIN, others / OTHERS_PER_JOIN));
     if (joins.length < needed || !config.adaptivePace) return false;
     if (now >= this.#treeUntilMs) this.#treeUntilMs = now + TREE_MS;
@@ -160,6 +164,8 @@ export function recentMs({ condition, config }: MemberList): number {
 const RECENT_INTERVALS = 15;
 /** Gossip copes with fewer joins in that time. */
 const CROWD_MIN = 32;
+/** Share of that time within which as many joins are a burst, rather than a steady stream. */
+const SUDDEN_SHARE = 1 / 3;
 /** With more other members, the digests of a wave would cost more than its entries. */
 const OTHERS_PER_JOIN = 4;
 /** Referrals can't cope with this many, because each would miss those who join at the same time. */
