@@ -24,7 +24,7 @@ import { detection } from './membership/detect.ts';
 import { falseAlarms } from './membership/false-alarms.ts';
 import { growth } from './membership/growth.ts';
 import { identities } from './membership/identities.ts';
-import { joins } from './membership/joins.ts';
+import { joinCosts, joins } from './membership/joins.ts';
 import { restarts } from './membership/mass-restart.ts';
 import { scale } from './membership/scale.ts';
 import { starvation } from './membership/starvation.ts';
@@ -58,6 +58,7 @@ export const PUBLISHED: Groups = {
   quiet: falseAlarms,
   starve: starvation,
   bursts,
+  joins,
   growth,
   queries,
 };
@@ -65,7 +66,7 @@ export const PUBLISHED: Groups = {
 /** These check a guarantee or look for a regression. Their results are only printed. */
 export const CHECKS: Groups = {
   scale,
-  joins,
+  'join-costs': joinCosts,
   aged,
   ports: closedPorts,
   'mass-restart': restarts,

@@ -1,4 +1,4 @@
-/** Simulated joins under faults and loss, and ordinary ones, beside those of the last release. */
+/** Simulated joins under faults and loss, and ordinary ones beside those of the last release. */
 import * as lab from '../../src/entries/lab.ts';
 import * as testing from '../../src/entries/testing.ts';
 import { missInBlip } from '../../test/membership/blip.ts';
@@ -6,7 +6,13 @@ import { JoinStory, KEYS, warnsOfData } from '../../test/membership/join-story.t
 import { failSeedInCrowd, SEED_FAILURES } from '../../test/membership/seed-failures.ts';
 import { LAST_RELEASE } from '../../test/released/build.ts';
 import { SYSTEMS } from '../load/systems/systems.ts';
-import { count, lossText, type BenchOptions, type Measurement } from '../support/measurement.ts';
+import {
+  count,
+  lossText,
+  seconds,
+  type BenchOptions,
+  type Measurement,
+} from '../support/measurement.ts';
 
 type Build = Pick<typeof lab, 'converge' | 'experiment' | 'openTrial'> &
   Pick<typeof testing, 'World'>;
@@ -14,6 +20,7 @@ type Build = Pick<typeof lab, 'converge' | 'experiment' | 'openTrial'> &
 /** Lower is better. `max` limits the median; without it, the last release plus a tenth does. */
 interface Figure {
   readonly what: string;
+  /** With `s`, the values are in milliseconds. */
   readonly unit: string;
   readonly max?: number;
 }
@@ -25,32 +32,46 @@ interface Case {
   readonly run: (build: Build, seed: number) => number[] | Promise<number[]>;
 }
 
-const SEEDS = [1, 2, 3, 4, 5];
+const SEEDS = 5;
 const RATIO_MAX = 1.1;
 const WAN = { latency: { type: 'uniform', minMs: 40, maxMs: 160 } } as const;
 
-export async function* joins({ quick }: BenchOptions): AsyncGenerator<Measurement> {
-  const scale = quick ? 0.1 : 1;
-  const old = LAST_RELEASE.isIn(process.cwd()) ? releasedBuild() : undefined;
-  for (const { figures, on, run } of [...hardCases(scale), ...ordinaryCases(scale)]) {
-    const runAll = async (build: Build): Promise<Float64Array[]> => {
-      const runs: number[][] = [];
-      for (const seed of quick ? SEEDS.slice(0, 1) : SEEDS) runs.push(await run(build, seed));
-      return figures.map((_, i) => lab.sorted(runs.map((values) => values[i]!)));
+export async function* joins(options: BenchOptions): AsyncGenerator<Measurement> {
+  const old = options.systems?.includes('released') ? releasedBuild() : undefined;
+  for (const each of hardCases(options.quick ? 0.1 : 1)) yield* measure(each, old, options);
+}
+
+/** What must not get slower or larger than in the last release. */
+export async function* joinCosts(options: BenchOptions): AsyncGenerator<Measurement> {
+  const old = releasedBuild();
+  for (const each of ordinaryCases(options.quick ? 0.1 : 1)) yield* measure(each, old, options);
+}
+
+async function* measure(
+  { figures, on, run }: Case,
+  old: Build | undefined,
+  { quick, rounds = quick ? 1 : SEEDS }: BenchOptions,
+): AsyncGenerator<Measurement> {
+  const runAll = async (build: Build): Promise<Float64Array[]> => {
+    const runs: number[][] = [];
+    for (let seed = 1; seed <= rounds; seed++) runs.push(await run(build, seed));
+    return figures.map((_, i) => lab.sorted(runs.map((values) => values[i]!)));
+  };
+  const [now, before] = [await runAll({ ...lab, ...testing }), old && (await runAll(old))];
+  for (const [i, { what, unit, ...figure }] of figures.entries()) {
+    const text = (value: number): string =>
+      unit === 's' ? seconds(value) : `${count(value)} ${unit}`.trim();
+    const columns = (values: Float64Array, of = ''): string =>
+      `${of}median: ${text(lab.median(values))}; ${of}worst: ${text(values.at(-1)!)}`;
+    const released = before ? `; ${columns(before[i]!, `${SYSTEMS.released.title} `)}` : '';
+    const max = figure.max ?? RATIO_MAX * lab.median(before![i]!);
+    yield {
+      what: `${on}: ${what}`,
+      on: `${rounds} seeds`,
+      measured: columns(now[i]!) + released,
+      target: max < Infinity ? `≤ ${text(max)}` : '–',
+      met: max < Infinity ? lab.median(now[i]!) <= max : undefined,
     };
-    const [now, before] = [await runAll({ ...lab, ...testing }), old && (await runAll(old))];
-    for (const [i, { what, unit, ...figure }] of figures.entries()) {
-      const text = (values: Float64Array): string =>
-        `${count(lab.median(values))} ${unit} (worst ${count(values.at(-1)!)})`;
-      const max = figure.max ?? (before ? RATIO_MAX * lab.median(before[i]!) : Infinity);
-      yield {
-        what,
-        on,
-        measured: text(now[i]!) + (before ? `; ${SYSTEMS.released.title} ${text(before[i]!)}` : ''),
-        target: max < Infinity ? `≤ ${count(max)} ${unit}` : '–',
-        met: max < Infinity ? lab.median(now[i]!) <= max : undefined,
-      };
-    }
   }
 }
 
@@ -66,19 +87,19 @@ function hardCases(scale: number): Case[] {
     massStart(1000 * scale, 0.1, 5000),
     massStart(2000 * scale, 0, 700),
     crowdWithMap(1000 * scale),
+    crashInStart(300 * scale),
     blips(3000, 5000),
     blips(1500, 5000),
     blips(800, Infinity),
-    blips(400, Infinity),
   ];
 }
 
 const seedFailures: Case = {
-  on: `the seed fails in ${SEED_FAILURES.length} ways during a start of 50 to 70`,
+  on: 'the seed fails during a start',
   figures: [
-    { what: 'admitted joins with an empty map and no warning', unit: 'joins', max: 0 },
-    { what: 'admitted joins that fail', unit: 'joins', max: Infinity },
-    { what: '95 % of the admitted have joined', unit: 'ms', max: 3000 },
+    { what: 'admitted joins with an empty map and no warning', unit: '', max: 0 },
+    { what: 'admitted joins that fail', unit: '', max: Infinity },
+    { what: '95 % of the admitted have joined', unit: 's', max: 3000 },
   ],
   async run({ World }, seed) {
     const all = [];
@@ -97,7 +118,7 @@ const seedFailures: Case = {
 function massStart(nodes: number, loss: number, max: number): Case {
   return {
     on: `${count(nodes)} start through one seed, ${lossText(loss)}`,
-    figures: [{ what: 'all lists are complete', unit: 'ms', max }],
+    figures: [{ what: 'all lists are complete', unit: 's', max }],
     run: ({ converge }, seed) => [
       converge({ design: 'hearsay', nodes, loss, seed }).timeMs ?? Infinity,
     ],
@@ -107,7 +128,7 @@ function massStart(nodes: number, loss: number, max: number): Case {
 function crowdWithMap(nodes: number): Case {
   return {
     on: `${count(nodes)} start through one seed that has ${KEYS} keys`,
-    figures: [{ what: 'the last joinCluster resolves with the map', unit: 'ms' }],
+    figures: [{ what: 'the last joinCluster resolves with the map', unit: 's', max: Infinity }],
     async run({ World }, seed) {
       const story = await new JoinStory(new World({ seed }), { joinTimeoutMs: 120_000 }).found(1);
       const outcomes = await story.outcomesOf(story.startCrowd(nodes));
@@ -116,21 +137,26 @@ function crowdWithMap(nodes: number): Case {
   };
 }
 
+function crashInStart(nodes: number): Case {
+  return {
+    on: `a random member crashes a second after ${nodes} start, 1 % loss`,
+    figures: [{ what: 'all know', unit: 's', max: 1000 }],
+    async run({ experiment }, seed) {
+      const runs = await experiment('burst', { change: 'start', nodes, loss: 0.01, seed, runs: 1 });
+      return [runs[0]!.crashKnownMs ?? Infinity];
+    },
+  };
+}
+
 function blips(blipMs: number, max: number): Case {
   return {
-    on: `one of 20 members is cut off for ${blipMs / 1000} s; the slowest of 12 blips`,
-    figures: [
-      { what: 'a missed tag arrives', unit: 'ms', max },
-      { what: 'a missed write arrives', unit: 'ms', max },
-    ],
+    on: `a blip of ${blipMs / 1000} s`,
+    figures: [{ what: 'the last missed update arrives', unit: 's', max }],
     async run({ World }, seed) {
       const runs = [];
       for (let i = 0; i < 12; i++)
         runs.push(await missInBlip(new World({ seed: 12 * seed + i }), blipMs));
-      return [
-        Math.max(...runs.map(({ tagMs }) => tagMs)),
-        Math.max(...runs.map(({ stateMs }) => stateMs)),
-      ];
+      return [Math.max(...runs.flatMap(({ stateMs, tagMs }) => [stateMs, tagMs]))];
     },
   };
 }
@@ -161,7 +187,7 @@ function idle(loss: number): Case {
 }
 
 const JOIN_FIGURES: readonly Figure[] = [
-  { what: 'the last joinCluster resolves', unit: 'ms' },
+  { what: 'the last joinCluster resolves', unit: 's' },
   { what: 'traffic of all members in 10 s', unit: 'kB' },
 ];
 
@@ -203,7 +229,7 @@ function rollingRestart(nodes: number): Case {
   return {
     on: `a rolling restart of ${nodes} members, 1 % loss`,
     figures: [
-      { what: 'the lists agree after the start of the restart', unit: 'ms' },
+      { what: 'the lists agree after the start of the restart', unit: 's' },
       { what: 'traffic of a member', unit: 'kB' },
     ],
     async run({ experiment }, seed) {

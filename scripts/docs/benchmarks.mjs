@@ -20,6 +20,7 @@ export const BENCH_TABLES = {
   detection,
   'false-failures': falseFailures,
   bursts: () => columnTable('change', linesOf('bursts')),
+  joins: () => columnTable('case', linesOf('joins')),
   growth: () => columnTable('members', linesOf('growth')),
   application,
   footprint,
