@@ -85,6 +85,28 @@ export const CROWD_BUGS: readonly Complaint[] = [
       'true',
       'serves the nodes that no wave reaches, a few at a time',
     ],
+    [
+      'tombstones-prevent-waves',
+      'isSudden ? roster.live',
+      'false ? roster.live',
+      'departed members do not raise the size of a crowd',
+    ],
+  ),
+  ...bugsIn(
+    'joining/admission.ts',
+    'joining/admission.test.ts',
+    [
+      'lost-seed-asked-again',
+      'this.hasSeed && this.#awaitsAck',
+      'false',
+      'asks only its contacts after two seconds without a sign of its seed',
+    ],
+    [
+      'busy-seed-abandoned',
+      'if (this.isSeed(from))',
+      'if (false)',
+      'waits longer for a seed that answers pings, and then asks only that seed',
+    ],
   ),
   ...bugsIn(
     'joining/wave-tree.ts',

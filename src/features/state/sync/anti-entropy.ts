@@ -15,7 +15,7 @@ import type {
 } from '../messages.ts';
 import { type StateEnv, Timer } from '../env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import { PACKETS_MAX, SyncResponder } from './sync-responder.ts';
+import { PACKETS_MAX, SyncResponder, RESPONDER_SESSIONS_MAX } from './sync-responder.ts';
 import { removeOldSessions } from './sync-responder.ts';
 import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';
 import type { ApplyResult, StateReplica } from '../state-replica.ts';
@@ -64,7 +64,7 @@ export class AntiEntropy {
     const answered = this.#responder.sessions.size;
     return [
       { what: 'comparisons asked for', count: asked, countMax: INITIATOR_SESSIONS_MAX },
-      { what: 'comparisons answered', count: answered, countMax: this.#responder.sessionsMax },
+      { what: 'comparisons answered', count: answered, countMax: RESPONDER_SESSIONS_MAX },
       { what: 'keys being compared', count: this.#receivedCount, countMax: RECEIVED_ROWS_MAX },
     ];
   }

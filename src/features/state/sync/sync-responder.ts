@@ -31,12 +31,6 @@ export class SyncResponder {
     this.#preparation = preparation;
   }
 
-  /** More if there are few entries, because a crowd would otherwise evict its own sessions. */
-  get sessionsMax(): number {
-    const affordable = Math.floor(SESSION_ENTRIES_MAX / (this.#replica.table.digests.size + 1));
-    return Math.min(Math.max(SESSIONS_MIN, affordable), SESSIONS_MAX);
-  }
-
   /** Number of times that `mayReply` has returned false. */
   get rejectedCount(): number {
     return this.#replyLimit.rejected;
@@ -48,8 +42,8 @@ export class SyncResponder {
    */
   mayReply(now: number, to: Peer): boolean {
     const isNew = this.#view.isOtherMember(to) && this.#view.phases.of(to)?.hasData === false;
-    const cost = isNew ? Math.ceil((this.#replica.table.bytes + 1) / COST_BYTES) : FULL_COST;
-    return this.#replyLimit.allow(now, Math.min(cost, FULL_COST));
+    const cost = isNew ? this.#cost : FULL_COST;
+    return this.#replyLimit.allow(now, cost);
   }
 
   handleChecksum(env: StateEnv, from: Peer, { checksum }: StateChecksum): void {
@@ -61,7 +55,7 @@ export class SyncResponder {
     }
     if (!this.mayReply(env.now, from)) return;
     coverageMark('data-differ');
-    removeOldSessions(this.sessions, env.now, this.sessionsMax);
+    removeOldSessions(this.sessions, env.now, this.#sessionsMax);
     const encoder = new SymbolEncoder(table.digests, randomSaltKey(env.random));
     const count = firstSymbolCount(this.sessions.get(from), env.now);
     this.sessions.delete(from);
@@ -114,6 +108,17 @@ export class SyncResponder {
     else while (!pages.isDone) env.send(to, pages.next(env.now));
   }
 
+  /** Cost of a reply or a session, from 1 to `FULL_COST`. */
+  get #cost(): number {
+    const { bytes, tombstoneBytes } = this.#replica.table;
+    return Math.min(1 + Math.floor((bytes + tombstoneBytes) / COST_BYTES), FULL_COST);
+  }
+
+  /** More if there are few entries, because a crowd would otherwise evict its own sessions. */
+  get #sessionsMax(): number {
+    return Math.min(Math.floor((SESSIONS_MIN * FULL_COST) / this.#cost), RESPONDER_SESSIONS_MAX);
+  }
+
   #sendSymbols(env: StateEnv, to: Peer, encoder: SymbolEncoder, end: number): void {
     const message: StateSymbols = {
       type: 'data-symbols',
@@ -161,13 +166,11 @@ const SESSION_MS = 60_000;
 /** Each takes 40 bytes for each entry: 2.6 MB with 65,536 entries. */
 const SESSIONS_MIN = 16;
 /** As many as a seed admits at a time. */
-const SESSIONS_MAX = 1024;
-/** Entries in all sessions beyond which there are only `SESSIONS_MIN`. */
-const SESSION_ENTRIES_MAX = 65_536;
+export const RESPONDER_SESSIONS_MAX = 1024;
 /** Usually a node gets one request in each sync interval, but more after a partition. */
 const REPLIES_PER_SECOND_MAX = 32;
-/** A reply costs one unit per this many bytes of data, up to `FULL_COST`: 8 MB/s at most. */
-const COST_BYTES = 2048;
+/** One unit of cost for this much memory of the entries, up to `FULL_COST` at 1 MiB. */
+const COST_BYTES = 8192;
 const FULL_COST = 128;
 /** With at most 29 bytes for each symbol. */
 const SYMBOLS_PER_MESSAGE_MAX = Math.floor(
