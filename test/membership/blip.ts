@@ -11,7 +11,7 @@ export async function missInBlip(world: World, blipMs: number) {
   const [viewer, writer] = [clusters.get('old3')!, clusters.get('old7')!];
   world.loss(1, 'old3');
   writer.setTags({ weight: '0' });
-  void writer.state.set('drained', true);
+  writer.state.set('drained', true);
   await world.run(blipMs);
   world.loss(0, 'old3');
   const fromMs = world.elapsedMs;

@@ -1,4 +1,4 @@
-/** A node that a seed has accepted. `test/membership/join-faults.long.test.ts` has whole clusters. */
+/** A node that a seed has accepted. `join-faults.long.test.ts` has whole clusters. */
 import { expect, test } from 'vitest';
 import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joining-node.ts';
 import { SYNCING, welcome } from '../../../test/membership/joining-node.ts';
