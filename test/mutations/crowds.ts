@@ -11,6 +11,7 @@ function bugsIn(file: string, testFile: string, ...rows: Row[]): Complaint[] {
 }
 
 const VERDICT_TESTS = 'broadcasts/short-verdicts.test.ts';
+const BURST_TESTS = 'dissemination/bursts.test.ts';
 const CROWD_TESTS = 'joining/crowd.test.ts';
 
 export const CROWD_BUGS: readonly Complaint[] = [
@@ -35,6 +36,18 @@ export const CROWD_BUGS: readonly Complaint[] = [
     'this.bursts?.noteBurst(env);',
     '{}',
     'a short verdict about an unknown version starts a push-pull instead of being applied',
+  ]),
+  ...bugsIn('swim/refutation.ts', BURST_TESTS, [
+    'suspect-does-not-catch-up',
+    'list.bursts?.noteRefutation(env, status);',
+    '',
+    'a refutation is followed by one push-pull',
+  ]),
+  ...bugsIn('swim/prober.ts', BURST_TESTS, [
+    'blip-not-repaired',
+    "probe.stage !== 'direct'",
+    'false',
+    'a probe without a direct ack is followed by one push-pull',
   ]),
   ...bugsIn('broadcasts/broadcast-queue.ts', VERDICT_TESTS, [
     'crash-waits-behind-outage',

@@ -196,3 +196,21 @@ test.for([
   world.run(60_000);
   expect(world.sentOf('sync')).toHaveLength(syncs);
 });
+
+test('a refutation is followed by one push-pull', () => {
+  const world = among(50, { probeIntervalMs: 1000 });
+  world.gossip('m0', world.updateAboutSelf('suspect'));
+  world.run(20_000);
+  expect(world.sentOf('sync')).toHaveLength(1);
+});
+
+test('a probe without a direct ack is followed by one push-pull', () => {
+  const world = among(10, { probeIntervalMs: 1000 });
+  world.responsive.delete('m0');
+  const { seq } = world.untilPinged('m0').message;
+  world.run(600);
+  world.receive('m1', { type: 'ack', seq, updates: [] });
+  world.responsive.add('m0');
+  world.run(20_000);
+  expect([world.sentOf('sync').length, world.status('m0')]).toEqual([1, 'alive']);
+});

@@ -6,9 +6,9 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     id: 'suspect-misses-outage',
     what: 'a member that was paused and suspected during an outage does not catch up',
     checker: 'convergence',
-    file: 'membership/swim/refutation.ts',
-    text: 'list.bursts?.noteRefutation(env, status);',
-    instead: '',
+    file: 'membership/dissemination/push-pull-scheduler.ts',
+    text: 'if (this.#plan !== undefined) return;',
+    instead: 'return;',
   },
   {
     id: 'restarted-seed-stays-empty',
