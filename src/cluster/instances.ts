@@ -282,8 +282,7 @@ export class Instances implements FeatureNode {
       if (cause !== undefined) this.warn(`${WITHOUT_DATA}; ${cause}`);
     });
     this.events.on('departed', ({ unsynced }) => {
-      const hasJoined = this.#attempt === undefined;
-      if (!hasJoined || this.isGuest || this.platform.hasSavedData === true) return;
+      if (this.isGuest || this.platform.hasSavedData === true) return;
       const text = lastCopyWarning(this.name, this.#last!.protocol, unsynced);
       if (text !== undefined) this.warn(text);
     });

@@ -111,9 +111,15 @@ export class NodeInstance {
     return this.closed;
   }
 
-  /** Closes the sockets without a message to the other members. */
+  /** Ends a join early: tells the members that may list this node, and closes the sockets. */
   async close(): Promise<void> {
-    this.#handleEnd({ reason: 'left' });
+    const wasRunning = this.phase === 'running';
+    this.#handleEnd({ reason: 'left' }); // First, because it reads the list of a running host.
+    try {
+      if (wasRunning) this.host.call((protocol, env) => protocol.withdraw(env));
+    } catch {
+      // The host has stopped already.
+    }
     await this.closed;
   }
 

@@ -21,10 +21,11 @@ test.for(SEED_FAILURES)('after a seed failure (%s), the admitted get the map', a
 });
 
 /** The founder crashes between its list and its data. */
-async function loseSeed(members: number, keys: number, restartAfterMs?: number) {
+async function loseSeed(members: number, keys: number, restartAfterMs?: number, skewMs = 0) {
   const world = new World({ seed: 1 });
   const story = await new JoinStory(world).found(members, keys);
   story.start('new');
+  world.apply({ type: 'wall-jump', node: 'new', byMs: skewMs });
   await world.until(() => story.clusters.get('old0')!.members.get('new') !== undefined);
   world.crash('old0');
   if (restartAfterMs) world.at(world.elapsedMs + restartAfterMs, () => world.restart('old0'));
@@ -41,7 +42,40 @@ test.for([undefined, 100, 3000])(
 );
 
 test.for([0, KEYS])('an older member replaces a lost seed that had %i keys', async (keys) => {
-  expect(await loseSeed(3, keys, 100)).toMatchObject({ code: undefined, keys, warnings: [] });
+  for (const skewMs of [0, 30_000, -30_000]) {
+    const outcome = await loseSeed(3, keys, 100, skewMs);
+    expect([outcome.code, outcome.keys, warnsOfData(outcome)]).toEqual([undefined, keys, false]);
+  }
+});
+
+test('a partial copy does not vouch for the restarted, empty seed', async () => {
+  const world = new World({ seed: 1 });
+  const story = await new JoinStory(world).found(1, 0);
+  const { map } = story.clusters.get('old0')!;
+  for (let i = 0; i < 1500; i++) void map.set(`key${i}`, 'x'.repeat(400));
+  world.apply({ type: 'bandwidth', node: 'old0', bitsPerSecond: 4e6 });
+  story.start('new');
+  await world.run(600);
+  world.crash('old0');
+  world.at(world.elapsedMs + 500, () => world.restart('old0'));
+  const [outcome] = await story.outcomesOf(['new']);
+  expect([outcome!.keys > 0, outcome!.keys < 1500, warnsOfData(outcome!)]).toEqual([
+    true,
+    true,
+    true,
+  ]);
+});
+
+test('a seed that resumes is asked again, although other sources are untried', async () => {
+  const world = new World({ seed: 1 });
+  const story = await new JoinStory(world).found(8);
+  story.start('new');
+  await world.until(() => story.clusters.get('old0')!.members.get('new') !== undefined);
+  world.pause('old0');
+  for (let i = 1; i < 8; i++) world.powerOff(`old${i}`);
+  world.at(world.elapsedMs + 1500, () => world.resume('old0'));
+  const outcomes = await story.outcomesOf(['new']);
+  expect([outcomes[0]!.keys, slowest(outcomes) < 2000]).toEqual([KEYS, true]);
 });
 
 test('if starting processes are seeds too, each join has the running members', async () => {

@@ -48,7 +48,7 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
     id: 'invited-node-leaves-silently',
     what: 'a node that is listed already leaves during its join without telling the seed',
     file: 'membership/joining/lifecycle.ts',
-    text: 'this.#withdraw(env);',
+    text: 'this.withdraw(env);',
     instead: '{}',
   },
 ].map((mutation) => ({ ...mutation, faults: 'bursts' }));

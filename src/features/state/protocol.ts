@@ -247,6 +247,7 @@ export class StateFeature implements Feature {
         this.#handleClockSkew(env, from, message);
         break;
       default: {
+        this.#initialSync?.noteMessage(from, message);
         if (message.type === 'data-compare' && this.#initialSync?.holds(env, from, message)) break;
         this.#handleOutcome(env, this.#antiEntropy.handleMessage(env, from, message));
         this.#initialSync?.handleMessage(env, from, message);

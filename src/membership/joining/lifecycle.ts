@@ -180,7 +180,7 @@ export class Lifecycle {
     this.#handOver = undefined;
     const { joinClient, view } = this.#parts;
     view.self.leave();
-    if (!joinClient.hasJoined) this.#withdraw(env);
+    if (!joinClient.hasJoined) this.withdraw(env);
     if (handOver.isAlone) {
       this.stop(env);
       return;
@@ -189,6 +189,23 @@ export class Lifecycle {
     // By stream, because no time is left to find out if UDP is blocked.
     if (handOver.successor !== undefined) sendOwnEntry(env, view, handOver.successor.peer);
     env.after(LEAVE_MS_MAX, Timer.LeaveTimeout);
+  }
+
+  /**
+   * Tells the nodes that may list this one that it leaves before its join has ended: the seeds that
+   * invited it, the nodes that it accepted itself, and a few others in case those have failed.
+   * Returns false if nobody can list it.
+   */
+  withdraw(env: MembershipEnv): boolean {
+    const { joinClient, joinServer, view } = this.#parts;
+    const inviters = joinClient.lists?.inviters ?? [];
+    if (inviters.length === 0 && joinServer.lists === undefined) return false;
+    view.self.leave();
+    for (const seed of inviters) sendOwnEntry(env, view, seed);
+    const message = { type: 'gossip', updates: [view.self.currentUpdate] } as const;
+    for (const peer of joinServer.lists?.newcomers(env.now) ?? []) env.send(peer, message);
+    view.gossipTo(env, view.pickNear(view.config.gossipFanout, env.random), message);
+    return true;
   }
 
   /** Stops a leaving node after the last gossip round. In a burst, the news needs longer. */
@@ -215,20 +232,6 @@ export class Lifecycle {
       ...(unsynced.length > 0 && { unsynced }),
     });
     env.stop('left');
-  }
-
-  /**
-   * Tells the nodes that may list this one that it leaves before its join has ended: the seeds that
-   * invited it, the nodes that it accepted itself, and a few others in case those have failed.
-   */
-  #withdraw(env: MembershipEnv): void {
-    const { joinClient, joinServer, view } = this.#parts;
-    const inviters = joinClient.lists?.inviters ?? [];
-    if (inviters.length === 0 && joinServer.lists === undefined) return;
-    for (const seed of inviters) sendOwnEntry(env, view, seed);
-    const message = { type: 'gossip', updates: [view.self.currentUpdate] } as const;
-    for (const peer of joinServer.lists?.newcomers(env.now) ?? []) env.send(peer, message);
-    view.gossipTo(env, view.pickNear(view.config.gossipFanout, env.random), message);
   }
 
   #startTimers(env: MembershipEnv): void {

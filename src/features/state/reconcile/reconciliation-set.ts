@@ -95,3 +95,7 @@ export class ReconciliationSet<T = unknown> {
 }
 
 const INITIAL_SLOTS = 16;
+
+export function isEmptySet({ high, low }: SetChecksum): boolean {
+  return high === 0 && low === 0;
+}

@@ -20,6 +20,7 @@ import { removeOldSessions } from './sync-responder.ts';
 import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';
 import type { ApplyResult, StateReplica } from '../state-replica.ts';
 import type { EntryRow } from '../entry-table.ts';
+import { isEmptySet } from '../reconcile/reconciliation-set.ts';
 import { SymbolPreparation } from './symbol-preparation.ts';
 
 type StateSyncMessage = StateChecksum | StateEqual | StateSymbols | StateRequest | StateEntries;
@@ -190,7 +191,7 @@ export class AntiEntropy {
   }
 
   #handleChecksum(env: StateEnv, from: Peer, message: StateChecksum): void {
-    this.#expectsEntries ||= message.checksum.high !== 0 || message.checksum.low !== 0;
+    this.#expectsEntries ||= !isEmptySet(message.checksum);
     if (this.#isBusyWith(env, from)) return;
     this.#replica.expireTombstones(env);
     // The node with a stale map must be the initiator, because only the initiator drops entries.

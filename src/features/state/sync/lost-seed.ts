@@ -1,89 +1,151 @@
 /**
  * Keeps a node whose seed has failed during its join from accepting an empty copy of the data.
  *
- * The seed may have restarted and founded a new cluster, and other new nodes may have given up on
- * its data. Both then announce that they are ready. So a copy needs proof that it predates the
- * failure: it comes from an elder, which is a member that started well before this node, or its map
- * has a write from before this node started. A member that started after this node may have picked
- * up only a few such writes, so it's the last resort.
+ * Two kinds of member may then announce that they are ready without having it: the seed's
+ * *successor*, which has restarted and founded a new cluster, and new nodes that have given up.
+ *
+ * | source                   | its copy counts if                                                |
+ * | ------------------------ | ----------------------------------------------------------------- |
+ * | the successor            | its first sync brings old map writes, as from a data directory    |
+ * | any other, soon          | nothing suggests a restart, or it was a contact from the seed     |
+ * | any other, at any time   | it has sent old map writes, or is much older than this node       |
+ *
+ * "Old" means before the seed accepted this node, by the seed's clock: this node's may be skewed.
  */
 import { coverageMark, hashText, type NodeId, type Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
 import type { MemberInfo } from '../../../membership/members/member-info.ts';
-import type { EntryTable } from '../entry-table.ts';
+import type { Entry } from '../entry.ts';
+import { hasLeft } from '../serves-data.ts';
 
 export class LostSeed {
   readonly #view: FeatureView;
   readonly #join: JoinProgress;
-  readonly #table: EntryTable;
-  readonly #isLost: (peer: Peer) => boolean;
-  /** Sources whose copy came without proof. */
+  /** Seeds that have shown that they have no entries, and those that have sent some. */
+  readonly #contents = new Map<NodeId, 'empty' | 'sending'>();
+  /** Sources whose copy didn't count. */
   readonly #tried = new Set<NodeId>();
-  #lostForMs = 0;
+  /** Members that have sent map writes from before the failure. */
+  readonly #heirs = new Set<NodeId>();
+  /** Time since the join, or since the last entries from a seed. */
+  #searchedMs = 0;
 
-  constructor(
-    view: FeatureView,
-    join: JoinProgress,
-    table: EntryTable,
-    isLost: (peer: Peer) => boolean,
-  ) {
+  constructor(view: FeatureView, join: JoinProgress) {
     this.#view = view;
     this.#join = join;
-    this.#table = table;
-    this.#isLost = isLost;
   }
 
-  /** Undefined unless the seeds that had the data are all gone. */
+  /** Undefined unless the seeds that had data are all gone. */
   get peer(): Peer | undefined {
-    const seeds = this.#join.firstReadySeeds;
-    return seeds.every(this.#isLost) ? seeds[0] : undefined;
+    const seeds = this.#seeds;
+    return seeds.every((seed) => this.#isLost(seed)) ? seeds[0] : undefined;
+  }
+
+  /** True while members that this node doesn't know yet may turn up with a copy. */
+  get isSearching(): boolean {
+    return this.#searchedMs < SEARCH_MS && this.peer !== undefined;
   }
 
   /** None if the cluster may be new. Each node starts with another one, to spread the load. */
-  get elders(): Peer[] {
+  get oldestMembers(): Peer[] {
     if (this.#join.firstReadySeeds.length === 0) return [];
-    const elders = [...this.#view.liveMembers()].filter((info) => this.#isElder(info));
-    const first = hashText(this.#view.self.name) % elders.length;
-    return [...elders.splice(first), ...elders].map(({ peer }) => peer);
+    const oldest = [...this.#view.liveMembers()]
+      .filter((info) => !isGuest(info) && this.#view.phases.of(info.peer)?.hasData !== false)
+      .sort((a, b) => a.generation - b.generation)
+      .slice(0, OLDEST_MAX);
+    const first = hashText(this.#view.self.name) % oldest.length;
+    return [...oldest.splice(first), ...oldest].map(({ peer }) => peer);
   }
 
   handleTick(tickMs: number): void {
-    this.#lostForMs = this.peer === undefined ? 0 : this.#lostForMs + tickMs;
+    this.#searchedMs += tickMs;
   }
 
-  /** True if another sync with this source would prove nothing. */
-  hasTried(source: Peer): boolean {
-    return this.#tried.has(this.#view.book.nodeIdOf(source)) && this.#lacksProof(source);
+  noteEmpty(member: Peer): void {
+    if (this.#join.firstReadySeeds.includes(member))
+      this.#contents.set(this.#idOf(member), 'empty');
   }
 
-  acceptsCopy(source: Peer): boolean {
-    if (!this.#lacksProof(source)) return true;
+  noteEntries(from: Peer, entries: readonly Entry[]): void {
+    if (this.#join.firstReadySeeds.includes(from)) {
+      this.#contents.set(this.#idOf(from), 'sending');
+      this.#searchedMs = 0;
+      return;
+    }
+    const { wallMs } = this.#join.firstReady;
+    const isOld = (entry: Entry): boolean => entry.type === 'map' && entry.stamp.wallMs < wallMs;
+    if (this.#view.isOtherMember(from) && entries.some(isOld)) this.#heirs.add(this.#idOf(from));
+  }
+
+  /** True if another sync with this source wouldn't count either. */
+  hasTried(now: number, source: Peer): boolean {
+    return this.#tried.has(this.#idOf(source)) && !this.#isCredible(now, source);
+  }
+
+  acceptsCopy(now: number, source: Peer): boolean {
+    if (this.#isCredible(now, source)) return true;
     coverageMark('copy-doubted');
-    this.#tried.add(this.#view.book.nodeIdOf(source));
+    this.#tried.add(this.#idOf(source));
     return false;
   }
 
-  #lacksProof(source: Peer): boolean {
-    if (this.peer === undefined) return false;
-    const { roster, self } = this.#view;
-    const info = roster.info(roster.slotOfPeer(source));
-    if (info !== undefined && this.#isElder(info)) return false;
-    const hasStartedLater = (info?.generation ?? Infinity) > self.info.firstGeneration;
-    if (hasStartedLater && this.#lostForMs < LAST_RESORT_MS) return true;
-    for (const { entry } of this.#table.map.rows.values()) {
-      if (entry.stamp.wallMs < self.info.firstGeneration) return false;
-    }
-    return true;
+  #isCredible(now: number, source: Peer): boolean {
+    const nodeId = this.#idOf(source);
+    if (this.#isSuccessor(source)) return this.#heirs.has(nodeId) && !this.#tried.has(nodeId);
+    if (this.peer === undefined || this.#heirs.has(nodeId)) return true;
+    const generation = this.#infoOf(source)?.generation ?? Infinity;
+    const { firstReady } = this.#join;
+    if (generation < firstReady.wallMs - MUCH_OLDER_MS) return true;
+    const isContact = this.#join.acceptedBy.includes(source) && !this.#join.isSeed(source);
+    return now < firstReady.now + SOON_MS && (isContact || !this.#suspectsRestart);
   }
 
-  #isElder(info: MemberInfo): boolean {
-    return !isGuest(info) && info.generation < this.#view.self.info.firstGeneration - ELDER_MS;
+  /** True if a new instance has replaced a seed in the list, or another seed has appeared. */
+  get #suspectsRestart(): boolean {
+    const first = this.#join.firstReadySeeds;
+    return this.#join.acceptedBy.some((seed) =>
+      first.includes(seed)
+        ? this.#infoOf(seed) === undefined
+        : this.#join.isSeed(seed) && this.#view.phases.of(seed)?.hasData === true,
+    );
+  }
+
+  get #seeds(): Peer[] {
+    const mayHaveData = (seed: Peer): boolean => this.#contents.get(this.#idOf(seed)) !== 'empty';
+    return this.#join.firstReadySeeds.filter(mayHaveData);
+  }
+
+  /** A seed that leaves hands its data over, so it only counts if it stops in the middle. */
+  #isLost(seed: Peer): boolean {
+    const view = this.#view;
+    if (view.isOtherMember(seed)) return false;
+    const isOrderly = hasLeft(view, seed) || view.phases.isLeavingPeer(seed);
+    return !isOrderly || this.#contents.has(this.#idOf(seed));
+  }
+
+  #isSuccessor(peer: Peer): boolean {
+    const { book } = this.#view;
+    const seed = this.#seeds.find((each) => book.addressOf(each) === book.addressOf(peer));
+    return seed !== undefined && seed !== peer;
+  }
+
+  #infoOf(peer: Peer): MemberInfo | undefined {
+    const { roster } = this.#view;
+    return roster.info(roster.slotOfPeer(peer));
+  }
+
+  #idOf(peer: Peer): NodeId {
+    return this.#view.book.nodeIdOf(peer);
   }
 }
 
+/** Members find a restarted seed, and each other, within a few probe periods. */
+const SEARCH_MS = 5000;
+/** Until then, no node that the same seed has accepted can have given up. */
+const SOON_MS = 4000;
 /** Members that started more recently may belong to the same crowd as this node. */
-const ELDER_MS = 5000;
-/** Shorter than the search for a copy. Members find a restarted seed within a few probe periods. */
-const LAST_RESORT_MS = 4000;
+const MUCH_OLDER_MS = 5000;
+/** Members to try when the seeds don't answer. */
+const OLDEST_MAX = 4;
