@@ -6,7 +6,7 @@
  *
  * | source                   | its copy counts if                                                |
  * | ------------------------ | ----------------------------------------------------------------- |
- * | the successor            | its first sync brings old map writes, as from a data directory    |
+ * | the successor            | it is the last resort, and its first sync brings old map writes   |
  * | any other, soon          | nothing suggests a restart, or it was a contact from the seed     |
  * | any other, at any time   | it has sent old map writes, or is much older than this node       |
  *
@@ -93,13 +93,19 @@ export class LostSeed {
 
   #isCredible(now: number, source: Peer): boolean {
     const nodeId = this.#idOf(source);
-    if (this.#isSuccessor(source)) return this.#heirs.has(nodeId) && !this.#tried.has(nodeId);
-    if (this.peer === undefined || this.#heirs.has(nodeId)) return true;
-    const generation = this.#infoOf(source)?.generation ?? Infinity;
-    const { firstReady } = this.#join;
-    if (generation < firstReady.wallMs - MUCH_OLDER_MS) return true;
+    const isSoon = now < this.#join.firstReady.now + SOON_MS;
+    if (this.#isSuccessor(source)) {
+      if (isSoon && this.oldestMembers.some((peer) => this.#isElder(peer))) return false;
+      return this.#heirs.has(nodeId) && !this.#tried.has(nodeId);
+    }
+    if (this.peer === undefined || this.#heirs.has(nodeId) || this.#isElder(source)) return true;
     const isContact = this.#join.acceptedBy.includes(source) && !this.#join.isSeed(source);
-    return now < firstReady.now + SOON_MS && (isContact || !this.#suspectsRestart);
+    return isSoon && (isContact || !this.#suspectsRestart);
+  }
+
+  #isElder(peer: Peer): boolean {
+    const generation = this.#infoOf(peer)?.generation ?? Infinity;
+    return generation < this.#join.firstReady.wallMs - MUCH_OLDER_MS;
   }
 
   /** True if a new instance has replaced a seed in the list, or another seed has appeared. */
