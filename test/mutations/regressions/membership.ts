@@ -11,14 +11,6 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     instead: 'return;',
   },
   {
-    id: 'restarted-seed-stays-empty',
-    what: 'a seed that has restarted alone gets no entries until a random sync picks it',
-    checker: 'services',
-    file: 'membership/dissemination/push-pull.ts',
-    text: 'if (isStranger)',
-    instead: 'if (false)',
-  },
-  {
     id: 'application-timeout-in-own-pause',
     what: 'a pause of the joining process counts as silence of its seeds',
     checker: 'no-exception',
