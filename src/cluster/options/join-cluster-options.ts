@@ -116,7 +116,8 @@ export interface JoinClusterOptions {
   readonly leaveTimeoutMs?: number | undefined;
   /**
    * Starts a new cluster if no seed responds within this time, in ms. The node keeps trying the
-   * seeds, and the two clusters merge once it reaches one. Default: never.
+   * seeds, and the two clusters merge once it reaches one. Default: never with `name`, and 2 s with
+   * discovery through seeds or DNS.
    */
   readonly startAloneAfterMs?: number | undefined;
   /** Keeps retrying until a seed accepts this node. Default: false. */

@@ -78,6 +78,12 @@ export class ListClient {
     return updates.every(({ status }) => status === 'alive');
   }
 
+  /** True if a seed leaves before its wave. It sends its own entry, which isn't its list. */
+  isLeaveNotice(from: Peer, { updates: [first, second] }: PushPullState): boolean {
+    if (!this.#invitations.has(this.#list.book.nodeIdOf(from))) return false;
+    return second === undefined && first?.status === 'left' && first.info.peer === from;
+  }
+
   /** Returns true if this node should pass the wave on. */
   handleWave(env: MembershipEnv, from: Peer, { seed }: Wave): boolean {
     const { book } = this.#list;

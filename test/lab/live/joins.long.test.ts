@@ -17,6 +17,14 @@ test('every join keeps its guarantees in 60 random mass starts', async () => {
   expect(joins(/^join (warned|rejected|excused)/)).toBeLessThan(joins(/^join complete/) / 5);
 }, 300_000);
 
+test.for([
+  ['a seed leaves before its wave', 174],
+  ['a restarted seed picks up some keys by gossip', 846],
+] as const)('a join is complete if %s', async ([, seed]) => {
+  const { violations } = await runJoins(joinScenario({ seed, build: 'test' }));
+  expect(violations).toEqual([]);
+});
+
 test('the search finds the join bugs of release 0.7', async (context) => {
   skipWithout(context, `the commit ${RELEASE_0_7.commit}`, () => RELEASE_0_7.isIn());
   const released = RELEASE_0_7.load('hearsay/testing') as { World: typeof World };
