@@ -33,7 +33,7 @@ import { wholeOf } from '../large-values/content.ts';
 import type { MailMessage, ParcelItem, StateParcel } from './messages.ts';
 import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
 import type { OutboxItem, Request } from './outbox.ts';
-import { RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
+import { DETECTION_MS, RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
 
 /** `new`: the channel is expected to open. `none`: gossip is needed, until that happens. */
 type Trust = 'open' | 'new' | 'none';
@@ -72,8 +72,8 @@ export class EntryMail {
   #hasMembersChanged = true;
   /** The least trust in a receiver at the last flush. */
   #trust: Trust = 'none';
-  /** True if receivers have mail that they have not gossiped. */
-  #hasSentForAll = false;
+  /** When receivers last got mail that they have not gossiped. */
+  #sentForAllMs = -Infinity;
   #unsentBytes = 0;
   /** Number of writes since the last timer `MailTurn`. */
   #turnWrites = 0;
@@ -304,7 +304,7 @@ export class EntryMail {
           if (items.every(({ request }) => request === undefined)) shared.set(position, page);
         }
         positions[index] = page.end;
-        this.#hasSentForAll ||= page.mail?.isForAll === true;
+        if (page.mail?.isForAll === true) this.#sentForAllMs = env.now;
         if (page.mail !== undefined) this.#channels.send(env, peer, page.mail);
       }
     }
@@ -347,8 +347,9 @@ export class EntryMail {
   /** Asks for gossip, because a member may lack mail of this node. */
   #requestGossip(env: StateEnv): void {
     this.#gossipRecent(env, this.#replica.ownNodeId);
-    if (!this.#hasSentForAll) return;
-    this.#hasSentForAll = false;
+    // Receivers have dropped older mail, so asking would only reopen idle connections.
+    if (env.now > this.#sentForAllMs + DETECTION_MS) return;
+    this.#sentForAllMs = -Infinity;
     for (const { peer } of this.#receivers.values()) {
       if (this.#channels.statusOf(peer).isOpen)
         this.#channels.post(env, peer, { type: 'data-missed' }, 'frequent');

@@ -36,6 +36,6 @@ export const RECENT_ROWS_MAX = 256;
 /** Twice the members of a cluster with mail. */
 const WRITERS_MAX = 64;
 /** The last mail of a writer counts this long. Each preset suspects a crashed writer sooner. */
-const DETECTION_MS = 30_000;
+export const DETECTION_MS = 30_000;
 /** Writes this long before the last mail count too. A channel notices a silent receiver sooner. */
 const LAG_MS = 2.5 * STALL_MS;
