@@ -209,6 +209,11 @@ export abstract class MemberList {
     return slot !== this.selfSlot && this.roster.isLive(slot);
   }
 
+  /** Undefined unless this is the listed instance of a member, whatever its status. */
+  infoOf(peer: Peer): MemberInfo | undefined {
+    return this.roster.info(this.roster.slotOfPeer(peer));
+  }
+
   /** Returns a random other member. Undefined if alone. */
   pickPeer(random: Random): Peer | undefined {
     return this.roster.info(this.#pickPartner(random))?.peer;

@@ -16,7 +16,6 @@ import { coverageMark, hashText, type NodeId, type Peer } from '../../../core/in
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
-import type { MemberInfo } from '../../../membership/members/member-info.ts';
 import type { Entry } from '../entry.ts';
 import { hasLeft } from '../serves-data.ts';
 
@@ -104,7 +103,7 @@ export class LostSeed {
   }
 
   #isElder(peer: Peer): boolean {
-    const generation = this.#infoOf(peer)?.generation ?? Infinity;
+    const generation = this.#view.infoOf(peer)?.generation ?? Infinity;
     return generation < this.#join.firstReady.wallMs - MUCH_OLDER_MS;
   }
 
@@ -113,7 +112,7 @@ export class LostSeed {
     const first = this.#join.firstReadySeeds;
     return this.#join.acceptedBy.some((seed) =>
       first.includes(seed)
-        ? this.#infoOf(seed) === undefined
+        ? this.#view.infoOf(seed) === undefined
         : this.#join.isSeed(seed) && this.#view.phases.of(seed)?.hasData === true,
     );
   }
@@ -135,11 +134,6 @@ export class LostSeed {
     const { book } = this.#view;
     const seed = this.#seeds.find((each) => book.addressOf(each) === book.addressOf(peer));
     return seed !== undefined && seed !== peer;
-  }
-
-  #infoOf(peer: Peer): MemberInfo | undefined {
-    const { roster } = this.#view;
-    return roster.info(roster.slotOfPeer(peer));
   }
 
   #idOf(peer: Peer): NodeId {

@@ -169,7 +169,7 @@ function names(prefix: string, count: number): string[] {
 
 /** A seed whose process has ended. Its machine refuses connections, or is off. */
 const STALE = 'stale';
-/** The default with discovery. */
+/** Short, so that the first members have joined before they write. */
 const START_ALONE_MS = 1000;
 /** The first members have joined by then, even if they waited for absent seeds. */
 const WRITE_MS = 4000;
