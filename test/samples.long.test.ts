@@ -56,7 +56,7 @@ declare global {
   const transfer: (from: string, to: string) => Promise<void>, from: string, to: string;
   const measure: (payload: unknown) => number;
   const banned: Set<string>, uploads: Set<string>, visits: Map<string, number>;
-  const index: { isLoaded: boolean }, openRequests: number, position: number;
+  const index: { isLoaded: boolean }, openRequests: number;
   const tenants: string[], url: string;
 }
 `;

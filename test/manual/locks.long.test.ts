@@ -66,23 +66,58 @@ describePage('docs/guide/locks.md', {
 
   'UPDATE imports': async (sample, context) => {
     const { db, url } = await openDatabase(context);
-    await db.query(`CREATE TABLE imports (id text, position text, token bigint NOT NULL DEFAULT 0);
-      INSERT INTO imports VALUES ('orders')`);
-    const before = `import pg from 'pg';
-      const pool = new pg.Pool({ connectionString: '${url}' });
-      const position = process.argv[2];
-      const db = { query(...args) {
-        console.log('holds');
-        if (position === 'late') process.kill(process.pid, 'SIGSTOP');
-        return pool.query(...args);
-      } };`;
+    await db.query(`CREATE TABLE imports (id text, position int, token bigint NOT NULL DEFAULT 0);
+      INSERT INTO imports VALUES ('orders', 0)`);
+    const before = pausingDatabase(url);
     const code = sample.code.replace("lock('orders',", '$& { leaseMs: 2000 },');
+    // The first process becomes the lock leader, and is never frozen.
     await nameOf(sample.start({ code: `await cluster.lock('first', () => {}); ${EVALUATOR}` }));
-    const frozen = sample.start({ before, code, args: ['late'] });
-    await frozen.line(/^holds$/);
-    await nameOf(sample.start({ before, args: ['next'], after: EVALUATOR }));
-    await frozen.kill('SIGCONT');
-    expect(frozen.lines).toContain('Error: another process has taken over');
-    expect((await db.query('SELECT position FROM imports')).rows).toEqual([{ position: 'next' }]);
+
+    for (const [freezesBefore, wakesBefore] of [
+      ['write', 'write'],
+      ['write', 'exit'],
+      ['read', 'write'],
+      ['read', 'exit'],
+    ] as const) {
+      await db.query('UPDATE imports SET position = 0');
+      const after = `await reach('exit'); await cluster.leave(); process.exit();`;
+      const old = sample.start({ before, code, after, args: [freezesBefore] });
+      await old.line(/^paused$/);
+      old.child.kill('SIGSTOP');
+      const next = sample.start({ before, after, args: [wakesBefore] });
+      await next.line(/^paused$/);
+      old.child.kill('SIGCONT');
+      for (const app of [old, next]) {
+        app.child.stdin.write('\n');
+        await app.ended();
+      }
+
+      const writes = [old, next].map(({ lines }) => lines.filter((l) => l === 'wrote').length);
+      const { rows } = await db.query('SELECT position FROM imports');
+      expect(
+        { writes, rows },
+        `frozen before its ${freezesBefore}, woken before the next holder's ${wakesBefore}`,
+      ).toEqual({ writes: [0, 1], rows: [{ position: 1 }] });
+      expect(old.lines).toContain('Error: another process has taken over');
+    }
   },
 });
+
+/** Returns code for a `db` that waits for input before the step named by the first argument. */
+function pausingDatabase(url: string): string {
+  return `import { once } from 'node:events';
+    import pg from 'pg';
+    const pool = new pg.Pool({ connectionString: '${url}' });
+    async function reach(step) {
+      if (step !== process.argv[2]) return;
+      console.log('paused');
+      await once(process.stdin, 'data');
+    }
+    const db = { async query(text, values) {
+      const isWrite = text.includes('SET position');
+      await reach(isWrite ? 'write' : 'read');
+      const result = await pool.query(text, values);
+      if (isWrite && result.rowCount > 0) console.log('wrote');
+      return result;
+    } };`;
+}
