@@ -54,6 +54,8 @@ declare global {
   const addToIndex: (article: Article) => Promise<void>;
   const save: (batch: string[]) => Promise<void>, batches: string[][];
   const transfer: (from: string, to: string) => Promise<void>, from: string, to: string;
+  const loadCount: (tenant: string) => Promise<number>;
+  const saveCount: (tenant: string, count: number) => Promise<void>;
   const measure: (payload: unknown) => number;
   const banned: Set<string>, uploads: Set<string>, visits: Map<string, number>;
   const index: { isLoaded: boolean }, openRequests: number;

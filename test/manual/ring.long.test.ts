@@ -28,6 +28,8 @@ describePage(PAGE, {
     }
   },
 
+  countVisit: 'test/manual/ring-lock.long.test.ts',
+
   "'moved'": async (sample) => {
     const code = sampleWith(PAGE, 'const visits') + sample.code;
     const first = sample.start({ ...options, code });
