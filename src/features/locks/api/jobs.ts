@@ -64,7 +64,7 @@ export class LeaderJobs implements JobDecider {
     const node = this.#node;
     const { handle } = node;
     const { platform } = handle.node;
-    if (node.isLeaving && handle.isRunning) return Promise.resolve(LEFT);
+    if (node.isLeaving && handle.isRunning) return this.#decline(dueMs);
     const settleMs = node.check('runOnce');
     const id = node.nextId();
     const waitMs = handle.command('runOnce', (locks, env) => locks.prepareJob(env, key, dueMs));
@@ -99,6 +99,22 @@ export class LeaderJobs implements JobDecider {
       else apply();
     });
   }
+
+  /** Takes some time, because a loop that calls `runOnce` while `phase` is `running` would spin. */
+  #decline(dueMs: number): Promise<Decision> {
+    const { handle } = this.#node;
+    const id = this.#node.nextId();
+    const waitMs = handle.command('runOnce', (_, env) => dueMs - env.wallMs);
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancel();
+        this.#undecided.delete(id);
+        resolve(LEFT);
+      };
+      const cancel = handle.node.platform.after(Math.min(Math.max(1, waitMs), DECLINE_MS_MAX), end);
+      this.#undecided.set(id, end);
+    });
+  }
 }
 
 const MAY_HAVE_RUN =
@@ -113,4 +129,6 @@ const TOO_LATE = 'the lock leader or the referee did not answer in time';
 const LEFT: Decision = { result: 'left' };
 /** More than a first leader allows for clocks that differ. */
 const AHEAD_MS_MIN = 5000;
+/** The caller may be a function that the leave is waiting for. */
+const DECLINE_MS_MAX = 1000;
 const EARLY_MS_MAX = 86_400_000;
