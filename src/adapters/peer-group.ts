@@ -69,7 +69,7 @@ export class PeerGroup implements Iterable<string> {
     for (const type of GROUP_EVENTS) this.#cluster.off(type, this.#handleEvent);
     for (const peer of this) this.#remove(peer);
     try {
-      if (this.#cluster.phase === 'running') this.#cluster.state.delete(this.#key);
+      if (this.#isUsable) this.#cluster.state.delete(this.#key);
     } catch (error) {
       // A node with an expired certificate cannot write, but must be able to shut down.
       if (!(error instanceof HearsayError && error.code === 'BAD_IDENTITY')) throw error;
@@ -109,8 +109,12 @@ export class PeerGroup implements Iterable<string> {
     }
   };
 
+  get #isUsable(): boolean {
+    return this.#cluster.phase === 'running' || this.#cluster['isUsable'];
+  }
+
   #announce(): void {
-    if (this.#cluster.phase !== 'running') return;
+    if (!this.#isUsable) return;
     // The value names the instance, because a data directory keeps the key across restarts.
     this.#cluster.state.set(this.#key, this.#cluster.self.nodeId);
     for (const { name } of this.#cluster.members) this.#update(name);
@@ -121,7 +125,7 @@ export class PeerGroup implements Iterable<string> {
     if (name === this.#cluster.name || this.#peers.get(name) === nodeId) return;
     const member = this.#cluster.members.get(name);
     this.#remove(name, member?.status === 'dead' && member.nodeId === this.#peers.get(name));
-    if (nodeId === undefined || this.#cluster.phase !== 'running') return;
+    if (nodeId === undefined || !this.#isUsable) return;
     if (!hasSent && !this.#hasKey(name)) return;
     this.#peers.set(name, nodeId);
     this.#listener.added(name);

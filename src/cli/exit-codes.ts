@@ -113,6 +113,7 @@ const EXIT_CODE_BY_ERROR: Readonly<Record<ErrorCode, number>> = {
   MEMBER_LEAVING: ExitCode.Failed,
   NO_HANDLER: ExitCode.Failed,
   HANDLER_FAILED: ExitCode.Failed,
+  RESULT_DROPPED: ExitCode.Failed,
   SEND_TIMEOUT: ExitCode.Failed,
   LOAD_TIMEOUT: ExitCode.Failed,
   MESSAGES_MISSED: ExitCode.Failed,

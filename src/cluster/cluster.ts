@@ -9,7 +9,8 @@ import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { Answers } from '../features/queries/api/answers.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
-import type { MessageHandler, Receiver, SendOptions } from '../features/send/api.ts';
+import type { MessageHandler } from '../features/send/api/receive.ts';
+import type { Receiver, SendOptions } from '../features/send/api/send.ts';
 import type { Everywhere } from '../features/state/api/everywhere.ts';
 import type { EventStream } from '../features/kit/event-stream.ts';
 import { streamEvents } from './events/stream-events.ts';
@@ -21,7 +22,7 @@ import type { Member } from '../membership/api/member.ts';
 import type { Members } from '../membership/api/members.ts';
 import type { Platform } from './platform.ts';
 import type { QueryHandler, QueryOptions } from '../features/queries/api/queries.ts';
-import { Ring, type RingOptions } from '../features/ring/api.ts';
+import { Ring, type RingOptions } from '../features/ring/api/ring.ts';
 import type { JobArgument } from '../features/run-once/api.ts';
 import type { SharedMap } from '../features/state/api/shared-map.ts';
 import { MemberState, type OwnState } from '../features/state/api/state.ts';
@@ -138,17 +139,25 @@ export class Cluster implements AsyncDisposable {
     return new MemberState(this.#apis.state, typeof member === 'string' ? member : member.name);
   }
 
-  /** Lifecycle phase. Most methods require `running`; `setTags` also works while `joining`. */
+  /**
+   * Lifecycle phase. Most methods require `running`, but keep working while `leaving` until the
+   * last message handler has finished. `setTags` also works while `joining`.
+   */
   get phase(): 'joining' | 'running' | 'leaving' | 'stopped' {
     return this.#node.phase;
   }
 
-  // Adapters call the two `private` members with brackets. A `#` name or a WeakMap would not do,
+  // Adapters call the `private` members with brackets. A `#` name or a WeakMap would not do,
   // because an adapter can come from another bundle than its cluster.
 
   /** @internal Unlike `phase`, true already while `leave()` waits for locks and jobs. */
   private get isLeaving(): boolean {
     return this.#apis.lockNode.isLeaving;
+  }
+
+  /** @internal Unlike `phase`, still true while `leave()` waits for message handlers. */
+  private get isUsable(): boolean {
+    return this.#node.isUsable;
   }
 
   /** @internal An adapter has taken a message that an exit of the process would lose. */
@@ -295,9 +304,13 @@ export class Cluster implements AsyncDisposable {
    * Leaves the cluster gracefully, or cancels a join in progress. It doesn't exit the process.
    *
    * First it aborts the signals of held locks, and waits for their functions and for jobs without
-   * `voters`. Next it hands off its cache entries, and any events and writes that only this node
-   * has. Each step takes at most `leaveTimeoutMs`. Finally it spends up to 2 s notifying the other
-   * members, and closes its sockets.
+   * `voters`. Next it refuses new calls, lets running `receive` handlers finish, and hands off its
+   * cache entries and any events and writes that only this node has. Each of these two steps takes
+   * at most `leaveTimeoutMs`. Finally it spends up to 2 s notifying the other members, and closes
+   * its sockets.
+   *
+   * Running handlers can still send, publish, write and lock. It doesn't wait for this node's own
+   * calls, so await those first.
    *
    * Never rejects. The result's `undelivered` field lists anything no other member received.
    *
@@ -379,8 +392,8 @@ export class Cluster implements AsyncDisposable {
    * Each message is handled at most once. Handlers start in the order this node sent the messages.
    *
    * Rejects with NO_SUCH_MEMBER, MEMBER_UNREACHABLE, MEMBER_LEAVING, SEND_TIMEOUT, NO_HANDLER,
-   * HANDLER_FAILED, MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE, BAD_OPTION, NOT_PERMITTED or
-   * NOT_RUNNING.
+   * HANDLER_FAILED, RESULT_DROPPED, ABORTED, MESSAGE_TOO_LARGE, QUEUE_FULL, VALUE_UNUSABLE,
+   * BAD_OPTION, NOT_PERMITTED or NOT_RUNNING.
    *
    * @example
    * const length = await cluster.send<number>('worker-1', 'length', 'hello');
@@ -418,7 +431,7 @@ export class Cluster implements AsyncDisposable {
     members: Receiver | Iterable<Receiver>,
     name: string,
     payload?: unknown,
-    options: SendOptions = {},
+    options: Omit<SendOptions, 'signal'> = {},
   ): string[] {
     return this.#apis.send.notify(members, name, payload, options);
   }
@@ -439,7 +452,7 @@ export class Cluster implements AsyncDisposable {
   ): () => void {
     const role = this.identity?.role;
     if (role !== undefined && typeof name === 'string') checkRole(role, 'adapters', name);
-    return this.#apis.send.addHandler(name, handler as MessageHandler<unknown>, options);
+    return this.#apis.receive.addHandler(name, handler as MessageHandler<unknown>, options);
   }
 
   /**
@@ -605,8 +618,8 @@ export class Cluster implements AsyncDisposable {
   ring(name: string, options: RingOptions = {}): Ring {
     const mayOwn = (member: Member): boolean =>
       this.#node.last?.protocol.permits(member.name, 'rings', name) === true;
-    const { live, send: calls } = this.#apis;
-    return new Ring(name, options, { node: this.#node, live, mayOwn, calls });
+    const { live, ownerHistory: history, send: calls } = this.#apis;
+    return new Ring(name, options, { node: this.#node, live, history, mayOwn, calls });
   }
 
   /**

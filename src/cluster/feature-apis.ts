@@ -1,5 +1,7 @@
 import type { ClusterOptions } from './options/join-cluster-options.ts';
-import { SendApi } from '../features/send/api.ts';
+import { OwnerHistory } from '../features/ring/api/owner-route.ts';
+import { ReceiveApi } from '../features/send/api/receive.ts';
+import { SendApi } from '../features/send/api/send.ts';
 import { Everywhere } from '../features/state/api/everywhere.ts';
 import { memberStates } from '../features/state/api/member-states.ts';
 import { Departure } from './departure.ts';
@@ -43,6 +45,8 @@ export class FeatureApis {
   readonly services: Services;
   readonly live: LiveMembers;
   readonly send: SendApi;
+  readonly receive: ReceiveApi;
+  readonly ownerHistory: OwnerHistory;
   readonly caches: Caches;
   readonly runOnce: RunOnceApi;
   readonly lockNode: LockNode;
@@ -62,7 +66,10 @@ export class FeatureApis {
     this.topics = new FeatureHandle(node, topicsFeature);
     this.topicListeners = new TopicListeners(this.topics);
     this.publishQueue = new PublishQueue(this.topics);
-    this.send = new SendApi(new FeatureHandle(node, sendFeature), platform.builtInHandlers);
+    const direct = new FeatureHandle(node, sendFeature);
+    this.receive = new ReceiveApi(direct, platform.builtInHandlers);
+    this.send = new SendApi(direct, this.receive);
+    this.ownerHistory = new OwnerHistory(node);
     this.caches = new Caches(cluster, new FeatureHandle(node, cacheFeature));
     this.lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node);
     this.locks = new LocksApi(this.lockNode);
@@ -86,8 +93,9 @@ export class FeatureApis {
     const offers = new Offers(node, this.ownState, () => platform.now());
     this.arrival = new Arrival(node, this.lockNode, offers, options);
     this.services = new Services(node, offers, memberStates(this.state));
-    const { locks, lockNode, state } = this;
+    const { locks, lockNode, receive, runOnce, state } = this;
     const timeoutMs = options.leaveTimeoutMs;
-    this.departure = new Departure(cluster, { node, locks, lockNode, offers, state, timeoutMs });
+    const parts = { node, locks, lockNode, offers, receive, runOnce, state, timeoutMs };
+    this.departure = new Departure(cluster, parts);
   }
 }

@@ -127,7 +127,11 @@ export class Instances implements FeatureNode {
 
   get phase(): 'joining' | 'running' | 'leaving' | 'stopped' {
     if (this.#attempt !== undefined) return 'joining';
-    return this.#last?.phase ?? 'stopped';
+    return this.#last?.isDraining ? 'leaving' : (this.#last?.phase ?? 'stopped');
+  }
+
+  get isUsable(): boolean {
+    return this.phase === 'running' || this.#last?.isDraining === true;
   }
 
   /** The processes that locks must know. */
@@ -223,8 +227,8 @@ export class Instances implements FeatureNode {
       return keepSeeds === false && signal ? Promise.race([done, rejectOnAbort(signal)]) : done;
     }
     const timeoutMs = request.timeoutMs ?? this.#options.joinTimeoutMs;
-    if (this.#last?.phase === 'running')
-      return joinMoreSeeds(this.platform, this.#last, { ...request, timeoutMs }, this.logger);
+    if (this.phase === 'running')
+      return joinMoreSeeds(this.platform, this.#last!, { ...request, timeoutMs }, this.logger);
     const retry = request.retry ?? this.#options.retry;
     const { seedsFunction, startAloneAfterMs } = this.#options;
     const hasEntries = seedsFunction?.expiryMs !== undefined;
@@ -260,7 +264,8 @@ export class Instances implements FeatureNode {
     return done;
   }
 
-  async leave(): Promise<Closed> {
+  /** @param drain returns undefined if nothing has to finish before the hand-over */
+  async leave(drain?: () => Promise<void> | undefined): Promise<Closed> {
     if (this.#attempt !== undefined) {
       const { attempt, joined } = this.#attempt;
       attempt.cancel('leave() was called');
@@ -270,7 +275,7 @@ export class Instances implements FeatureNode {
       );
       if (!hasJoined) return { reason: 'left' };
     }
-    return this.#last?.leave(this.#options.leaveTimeoutMs) ?? { reason: 'left' };
+    return this.#last?.leave(this.#options.leaveTimeoutMs, drain) ?? { reason: 'left' };
   }
 
   #warnOfData(): void {

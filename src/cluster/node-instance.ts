@@ -27,6 +27,7 @@ export class NodeInstance {
   readonly protocol: HearsayProtocol;
   /** Runs after the sockets are closed, and `closed` waits for it. Never rejects. */
   beforeClosed: (() => Promise<void>) | undefined;
+  isDraining = false;
   readonly #platform: Platform;
   readonly #openedMs: number;
   /** Set when the instance has ended. */
@@ -98,15 +99,27 @@ export class NodeInstance {
     }
   }
 
-  /** Hands data over for up to `timeoutMs`, informs the other members, and closes the sockets. */
-  async leave(timeoutMs?: number): Promise<Closed> {
-    if (this.phase === 'running') {
-      this.#isLeaving = true;
-      try {
-        this.host.call((protocol, env) => protocol.leave(env, timeoutMs));
-      } catch {
-        this.#handleEnd({ reason: 'left' }); // The host has stopped already.
-      }
+  /**
+   * Drains and hands data over, both within `timeoutMs`. Then informs the other members, and closes
+   * the sockets.
+   */
+  async leave(timeoutMs?: number, drain?: () => Promise<void> | undefined): Promise<Closed> {
+    if (this.phase !== 'running' || this.isDraining) return this.closed;
+    const drained = drain?.();
+    let spentMs = 0;
+    if (drained !== undefined) {
+      const startMs = this.#platform.now();
+      this.isDraining = true;
+      await Promise.race([drained, this.closed]);
+      this.isDraining = false;
+      spentMs = this.#platform.now() - startMs;
+    }
+    if (this.phase !== 'running') return this.closed;
+    this.#isLeaving = true;
+    try {
+      this.host.call((protocol, env) => protocol.leave(env, timeoutMs, spentMs));
+    } catch {
+      this.#handleEnd({ reason: 'left' }); // The host has stopped already.
     }
     return this.closed;
   }
@@ -186,6 +199,7 @@ export class NodeInstance {
 
   #handleEnd(closed: Closed): void {
     if (this.#finalSnapshot !== undefined) return;
+    this.isDraining = false;
     this.#resolveSynced();
     const members = new Map([...this.#currentMembers()].map((member) => [member.name, member]));
     const { self, live, checksum, health, load, zones } = this;

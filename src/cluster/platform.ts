@@ -4,7 +4,7 @@ import type { HearsayProtocol } from './protocol/protocol.ts';
 import type { CallCounts, Tracing } from '../membership/api/diagnostics.ts';
 import type { Tags } from '../membership/members/member-info.ts';
 import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
-import type { BuiltInHandlers } from '../features/send/api.ts';
+import type { BuiltInHandlers } from '../features/send/api/receive.ts';
 import type { LockPlatform } from '../features/locks/api/lock-node.ts';
 import type { WatchPort } from '../features/missing/api.ts';
 import type { Detach, WrapPromise } from '../membership/api/node-handle.ts';

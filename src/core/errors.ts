@@ -68,6 +68,7 @@ export const ERROR_CODES = {
   MEMBER_LEAVING: 'The receiver of a message is leaving. Its handler did not run.',
   NO_HANDLER: 'The receiver has no handler for messages with this name.',
   HANDLER_FAILED: 'A message handler threw an error.',
+  RESULT_DROPPED: 'A message handler ran, but its result could not be kept for the caller.',
   SEND_TIMEOUT: 'No reply to a message arrived in time. Its handler may have run.',
   MESSAGES_MISSED:
     'This socket.io server was too slow or unreachable for too long, and missed messages.',

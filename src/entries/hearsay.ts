@@ -77,9 +77,11 @@ export {
   type RingMove,
   type RingOptions,
   type RingSendOptions,
-} from '../features/ring/api.ts';
+} from '../features/ring/api/ring.ts';
 export type { MembersChange } from '../membership/api/live-members.ts';
-export type { MessageHandler, ReceivedMessage, SendOptions } from '../features/send/api.ts';
+export type { MessageHandler } from '../features/send/api/receive.ts';
+export type { ReceivedMessage } from '../features/send/api/received-call.ts';
+export type { SendOptions } from '../features/send/api/send.ts';
 export type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';
 export type { Lease } from '../features/locks/api/lock-queue.ts';
 export { LockLostError, type Singleton } from '../features/locks/api/locks.ts';

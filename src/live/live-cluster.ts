@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { BuiltInHandlers } from '../features/send/api.ts';
+import type { BuiltInHandlers } from '../features/send/api/receive.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { PORT_DEFAULT } from '../cluster/options/join-cluster-options.ts';
 import type { NamedOptions, CheckedOptions } from '../cluster/options/join-cluster-options.ts';

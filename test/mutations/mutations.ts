@@ -360,7 +360,7 @@ export const MUTATIONS: readonly Mutation[] = [
     id: 'send-without-deadline',
     what: 'a message does not end at its deadline',
     file: 'features/send/protocol.ts',
-    text: "for (const id of this.#sent.expired(env.now)) this.#endRequest(env, id, 'timeout');",
+    text: "for (const id of this.#sent.expired(env.now)) this.cancel(env, id, 'timeout');",
     instead: '',
   },
   {

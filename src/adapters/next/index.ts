@@ -73,7 +73,7 @@ function start({ cacheBytesMax = CACHE_BYTES_MAX, ...options }: Options): CacheH
     {
       async getCluster() {
         await ready;
-        return node?.cluster.phase === 'running' ? node.cluster : undefined;
+        return node?.cluster['isUsable'] ? node.cluster : undefined;
       },
     },
   );

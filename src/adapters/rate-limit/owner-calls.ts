@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { HearsayError } from '../../core/index.ts';
 import { ADAPTER_PREFIX } from '../../features/kit/payload.ts';
-import type { Ring } from '../../features/ring/api.ts';
+import type { Ring } from '../../features/ring/api/ring.ts';
 import { isClosed } from '../peer-group.ts';
 import { counterOf, hasEnded, totalHits, type ClientHits, type HitCounter } from './hit-table.ts';
 import { HASH_LENGTH, WINDOW_MS_MAX, type SharedHits } from './shared-hits.ts';

@@ -8,8 +8,9 @@ import type { Cache } from '../../features/cache/api/cache.ts';
 import type { CacheOptions } from '../../features/cache/api/options.ts';
 import type { Answers } from '../../features/queries/api/answers.ts';
 import type { QueryOptions } from '../../features/queries/api/queries.ts';
-import type { Ring, RingOptions } from '../../features/ring/api.ts';
-import type { ReceivedMessage, Receiver, SendOptions } from '../../features/send/api.ts';
+import type { Ring, RingOptions } from '../../features/ring/api/ring.ts';
+import type { ReceivedMessage } from '../../features/send/api/received-call.ts';
+import type { Receiver, SendOptions } from '../../features/send/api/send.ts';
 import type { TopicListener } from '../../features/topics/api/topic-notice.ts';
 import type { ListenOptions, Topic } from '../../features/topics/api/topic.ts';
 import type { SubscribeOptions, Unsubscribe } from '../../membership/api/subscription.ts';
@@ -56,7 +57,7 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
   notify<N extends NameIn<Messages<C>>>(
     members: Receiver | Iterable<Receiver>,
     name: N,
-    ...rest: Rest<Messages<C>[N], SendOptions>
+    ...rest: Rest<Messages<C>[N], Omit<SendOptions, 'signal'>>
   ): string[];
 
   /** @internal */

@@ -110,8 +110,9 @@ export interface JoinClusterOptions {
    */
   readonly joinTimeoutMs?: number | undefined;
   /**
-   * How long `leave()` waits for other members to receive this node's events and writes, in ms.
-   * Lock and job functions get the same amount of time to finish. Default: 5,000.
+   * How long `leave()` waits for running message handlers, and for other members to receive this
+   * node's events and writes, in ms. Before that, lock and job functions get the same amount of
+   * time to finish. Default: 5,000.
    */
   readonly leaveTimeoutMs?: number | undefined;
   /**

@@ -49,6 +49,9 @@ export class FeatureSet implements FeatureHooks, FeatureFacts {
       onChange: (env, peer) => {
         for (const feature of this.#created.values()) feature.handleChannelChange?.(env, peer);
       },
+      onDrop: (member, dropped) => {
+        for (const feature of this.#created.values()) feature.handleChannelDrop?.(member, dropped);
+      },
     });
     this.use(CHANNELS);
   }

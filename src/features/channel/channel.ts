@@ -35,7 +35,7 @@ export interface ChannelTotals {
   waitingBytes: number;
 }
 
-interface Queued {
+export interface Queued {
   /** Undefined for a clock probe. */
   readonly message: CarriedMessage | undefined;
   readonly bytes: number;
@@ -279,8 +279,11 @@ export class Channel {
     this.#dropWhile(({ deadlineMs }) => deadlineMs <= now);
   }
 
-  clear(): void {
-    this.#dropWhile(() => true);
+  /** Drops all messages, and returns them. */
+  clear(): Queued[] {
+    const dropped: Queued[] = [];
+    this.#dropWhile((queued) => dropped.push(queued) > 0);
+    return dropped;
   }
 
   #applyAck({ ack, hasGap, sentMs }: Batch, now: number): void {

@@ -1,9 +1,10 @@
 /** Timers and events of channels, and their calls to the node. */
-import type { Codec, Peer } from '../../core/index.ts';
+import type { Codec, NodeId, Peer } from '../../core/index.ts';
 import type { MemberOutdated, MembershipEnv } from '../../membership/contract/env.ts';
 import type { Gate } from '../../membership/identity/gate.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Message } from '../../membership/wire/messages.ts';
+import type { Queued } from './channel.ts';
 import type { ChannelCodec } from './codec.ts';
 import type { ChannelMessage } from './messages.ts';
 
@@ -23,6 +24,12 @@ export type ChannelEvent =
   /** This node does not reach a member, so a third one passes their messages on. */
   { readonly type: 'relay-used'; readonly name: string; readonly relay: string } | MemberOutdated;
 
+/** One run of a member. */
+export interface Instance {
+  readonly name: string;
+  readonly nodeId: NodeId;
+}
+
 /** What channels need of their node. */
 export interface ChannelNode {
   readonly view: FeatureView;
@@ -35,4 +42,6 @@ export interface ChannelNode {
   readonly deliver: (env: MembershipEnv, from: Peer, message: Message, waitedMs: number) => void;
   /** Called when a channel has opened, has closed, has found a relay, or has more room. */
   readonly onChange: (env: MembershipEnv, peer: Peer) => void;
+  /** Called with the messages that a channel has dropped, because its member seems to be gone. */
+  readonly onDrop: (member: Instance, dropped: readonly Queued[]) => void;
 }

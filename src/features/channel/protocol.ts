@@ -150,8 +150,9 @@ export class Channels {
    */
   clear(peer: Peer): void {
     const remote = this.#remotes.find(peer);
-    remote?.dropQueue();
-    if (remote?.way.acceptsRelay === false) remote.way.endSearch();
+    if (remote === undefined) return;
+    this.#node.onDrop(remote, remote.dropQueue());
+    if (!remote.way.acceptsRelay) remote.way.endSearch();
   }
 
   /** Returns a test: have the messages so far arrived, where a member still answers? */
@@ -188,7 +189,7 @@ export class Channels {
   ): void {
     if (before === undefined || (after?.nodeId === before.nodeId && isLive(after.status))) return;
     const remote = this.#remotes.byNodeId.get(before.nodeId);
-    if (remote !== undefined) remote.reset();
+    if (remote !== undefined) this.#node.onDrop(remote, remote.reset());
   }
 
   forgetAll(): void {

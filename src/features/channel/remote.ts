@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/index.ts';
-import { WINDOW_BYTES, type Channel } from './channel.ts';
+import { WINDOW_BYTES, type Channel, type Queued } from './channel.ts';
 import type { Batch } from './messages.ts';
 import type { Turn } from './turn.ts';
 import type { WaitingMessages } from './waiting.ts';
@@ -128,17 +128,17 @@ export class Remote implements ChannelStatus {
     return Math.max(this.channel.silentMs(now), this.way.searchedMs(now) ?? 0);
   }
 
-  /** Drops what is queued, and closes the way. */
-  dropQueue(): void {
-    this.channel.clear();
+  /** Closes the way. Drops what is queued, and returns it. */
+  dropQueue(): Queued[] {
     this.way.close();
+    return this.channel.clear();
   }
 
   /** Like `dropQueue`, and also gives up the search and the waiting messages. */
-  reset(): void {
-    this.dropQueue();
+  reset(): Queued[] {
     this.waiting.clear();
     this.way.endSearch();
+    return this.dropQueue();
   }
 }
 

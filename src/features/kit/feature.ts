@@ -10,6 +10,8 @@ import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Message } from '../../membership/wire/messages.ts';
 import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
+import type { Queued } from '../channel/channel.ts';
+import type { Instance } from '../channel/env.ts';
 import type { Channels } from '../channel/protocol.ts';
 
 /** The numbers that a feature owns, and how to create it. Numbers never change their meaning. */
@@ -30,6 +32,8 @@ export interface Feature extends Partial<Omit<FeatureHooks, 'startHandOver' | 'h
   handleMessage(env: MembershipEnv, from: Peer, message: Message, waitedMs?: number): void;
   /** Called when the channel to a member opens, closes or gains capacity. */
   handleChannelChange?(env: MembershipEnv, peer: Peer): void;
+  /** Called with the queue of a channel whose member seems to be gone. Some may have arrived. */
+  handleChannelDrop?(member: Instance, dropped: readonly Queued[]): void;
   startHandOver?(env: MembershipEnv): FeatureHandOver;
   /** Hands off nonessential data. `isDue` returns true once every feature's data is safe. */
   startLastHandOver?(isDue: () => boolean): FeatureHandOver | undefined;

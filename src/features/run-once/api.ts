@@ -1,7 +1,8 @@
 /** Runs a job on one member. Named voters choose it, or else the leader of the locks does. */
 import { NAME_BYTES_MAX } from '../../membership/members/member-info.ts';
 import { withCaller } from '../../membership/api/node-handle.ts';
-import { ReportLimit, UsageError, textBytes, type HearsayError } from '../../core/index.ts';
+import { notRunningError, ReportLimit, UsageError, textBytes } from '../../core/index.ts';
+import type { HearsayError } from '../../core/index.ts';
 import { JOB_KEY_BYTES_MAX, VOTERS_BYTES_MAX, VOTERS_MAX } from './messages.ts';
 import type { JobOutcome, RunOnceResult } from './env.ts';
 import {
@@ -75,6 +76,11 @@ export class RunOnceApi {
     return tracer.trace({ node: node.name, key }, () => this.#runOnce(key, options, run));
   }
 
+  /** Leaves the jobs that this node hasn't asked the voters for yet to other members. */
+  withdraw(): void {
+    if (this.#calls.size > 0) this.#handle.later()((voting, env) => void voting.startHandOver(env));
+  }
+
   async #runOnce(key: string, options: JobOptions, run: () => unknown): Promise<RunOnceResult> {
     checkName('runOnce: key', key, JOB_KEY_BYTES_MAX);
     checkOptionNames('runOnce', options, ['due', 'voters', 'timeoutMs']);
@@ -84,6 +90,7 @@ export class RunOnceApi {
     const job = { key, dueMs: dueMsOf(options.due), timeoutMs };
     const names = voters === undefined ? undefined : sortedVoters(voters);
     if (this.#handle.node.isGuest) return 'elsewhere';
+    if (this.#handle.node.last?.isDraining === true) throw notRunningError('runOnce');
     const decider: JobDecider = names
       ? { decide: () => this.#askVoters(job, names) }
       : this.#leader;

@@ -1,6 +1,6 @@
 /** Timers and events of messages to one member. */
 import type { MembershipEnv } from '../../membership/contract/env.ts';
-import type { Fragment, ReplyKind } from './messages.ts';
+import type { CancelCause, Fragment, ReplyKind } from './messages.ts';
 
 export type SendEnv = MembershipEnv<Fragment, DirectEvent>;
 
@@ -19,7 +19,15 @@ export type DirectEvent =
       readonly payload: Uint8Array;
       readonly from: string;
       readonly leftMs: number;
+      /** How much longer than usual it took to arrive. */
+      readonly waitedMs: number;
+      /** Above 0 if the sender's leave may be waiting for the reply. */
+      readonly drainDepth: number;
     }
+  /** Nobody seems to wait for the reply to the `direct-received` with this number any longer. */
+  | { readonly type: 'direct-aborted'; readonly number: number; readonly why: AbortCause }
+  /** The deadline of the `direct-received` with this number has passed without a reply. */
+  | { readonly type: 'direct-expired'; readonly number: number }
   /** A request of this node has its reply, or will get none. */
   | {
       readonly type: 'direct-ended';
@@ -28,4 +36,7 @@ export type DirectEvent =
       readonly value: Uint8Array;
     };
 
-export type DirectOutcome = ReplyKind | 'timeout' | 'unreachable';
+/** `dropped`: the handler has run, but there was no room for its result. */
+export type DirectOutcome = ReplyKind | CancelCause | 'dropped';
+
+export type AbortCause = CancelCause | 'caller-left' | 'caller-crashed';

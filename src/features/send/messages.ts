@@ -5,7 +5,7 @@ export interface DirectHeader {
   /** Chosen by the sender of the request. `NO_REPLY_ID` if it wants no reply. */
   readonly id: number;
   readonly kind: 'request' | ReplyKind;
-  /** Name of the handler; empty in a reply. */
+  /** Name of the handler; empty in a reply. See also `Note`. */
   readonly name: string;
 }
 
@@ -40,8 +40,25 @@ export const FINAL_REFUSAL: Uint8Array = Uint8Array.of(1);
 /** Value of the reply `no-handler` if the role of the sender forbids the message. */
 export const FORBIDDEN: Uint8Array = Uint8Array.of(1);
 
+/**
+ * A note is a reply with `NO_REPLY_ID`. Its name has the type, and its value is a varint. Releases
+ * up to 0.7 ignore it silently, so it needs no announcement.
+ *
+ * - A `CancelCause`: the caller no longer waits for the request with this id.
+ * - `drain`: the next request may be needed by a handler that the caller's leave waits for. The
+ *   number is its depth, as `api/drain.ts` describes.
+ */
+export type Note = CancelCause | 'drain';
+export type CancelCause = (typeof CANCEL_CAUSES)[number];
+export const CANCEL_CAUSES = ['cancelled', 'timeout', 'unreachable'] as const;
+
 /** 1 MiB, plus one byte for the payload type. */
 export const DIRECT_BYTES_MAX = 2 ** 20 + 1;
+export const PAYLOAD_LIMIT = {
+  bytesMax: DIRECT_BYTES_MAX - 1,
+  code: 'MESSAGE_TOO_LARGE',
+  of: 'message',
+} as const;
 export const DIRECT_NAME_BYTES_MAX = 128;
 /** Receivers reject longer timeouts, so `send` must too. */
 export const DIRECT_MS_MAX = TIMEOUT_MS_MAX;

@@ -10,10 +10,17 @@ export interface OpenRequest {
   readonly bytes: number;
 }
 
+interface Share {
+  count: number;
+  bytes: number;
+  /** Keys by request id. Created on first use, because only a cancel needs it. */
+  keys: Map<number, number> | undefined;
+}
+
 export class OpenRequests {
   bytes = 0;
   readonly #requests = new SerialMap<OpenRequest>();
-  readonly #shares = new Map<NodeId, { count: number; bytes: number }>();
+  readonly #shares = new Map<NodeId, Share>();
   readonly #countMax: number;
   readonly #bytesMax: number;
   /** No request expires before this time. */
@@ -34,19 +41,27 @@ export class OpenRequests {
 
   /** The keys of all requests, or of those of one member. */
   keys(nodeId?: NodeId): number[] {
-    const all = this.#requests.keys();
-    return nodeId === undefined
-      ? all
-      : all.filter((key) => this.get(key)!.member.nodeId === nodeId);
+    if (nodeId === undefined) return this.#requests.keys();
+    if (!this.#shares.has(nodeId)) return [];
+    return this.keys().filter((key) => this.get(key)!.member.nodeId === nodeId);
+  }
+
+  /** The key of a member's request with this id. */
+  keyOf(nodeId: NodeId, id: number): number | undefined {
+    const share = this.#shares.get(nodeId);
+    if (share === undefined) return undefined;
+    share.keys ??= new Map(this.keys(nodeId).map((key) => [this.get(key)!.id, key]));
+    return share.keys.get(id);
   }
 
   /** Returns false if the member has used up its share. */
   add(key: number, request: OpenRequest): boolean {
     const { bytes, deadlineMs, member } = request;
-    const share = this.#shares.get(member.nodeId) ?? { count: 0, bytes: 0 };
+    const share = this.#shares.get(member.nodeId) ?? { count: 0, bytes: 0, keys: undefined };
     if (!hasShare(share.count + 1, this.size, this.#countMax)) return false;
     if (!hasShare(share.bytes + bytes, this.bytes, this.#bytesMax)) return false;
     if (share.count++ === 0) this.#shares.set(member.nodeId, share);
+    share.keys?.set(request.id, key);
     share.bytes += bytes;
     this.bytes += bytes;
     this.#requests.add(key, request);
@@ -59,6 +74,7 @@ export class OpenRequests {
     if (request === undefined) return undefined;
     const share = this.#shares.get(request.member.nodeId)!;
     if (--share.count === 0) this.#shares.delete(request.member.nodeId);
+    share.keys?.delete(request.id);
     share.bytes -= request.bytes;
     this.bytes -= request.bytes;
     return request;

@@ -1,27 +1,36 @@
 /**
  * Direct messages: a request to one member, and its reply until a deadline.
  *
- * The channel to the member carries the fragments of both, and `Reassembly` joins them.
+ * `Outbox` cuts both into fragments for the member's channel, and `Reassembly` joins them.
+ *
+ * A caller that gives up a request sends a cancel. A receiver never gives one up just because the
+ * caller was declared dead: that is a guess, and the caller may come back for its result.
  */
-import { isLive, Alarm, coverageMark, HearsayError } from '../../core/index.ts';
+import { isLive, Alarm, ByteReader, ByteWriter, coverageMark } from '../../core/index.ts';
+import { equalBytes, HearsayError } from '../../core/index.ts';
 import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { Member } from '../../membership/contract/events.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
-import { FRAGMENT_TYPE } from '../channel/messages.ts';
+import type { Queued } from '../channel/channel.ts';
+import type { Instance } from '../channel/env.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { Feature } from '../kit/feature.ts';
 import { NO_VALUE } from '../kit/payload.ts';
-import { Timer, type DirectOutcome, type SendEnv } from './env.ts';
+import { Timer, type AbortCause, type DirectOutcome, type SendEnv } from './env.ts';
 import {
+  CANCEL_CAUSES,
   FORBIDDEN,
   NO_REPLY_ID,
+  type CancelCause,
   type DirectPayload,
   type Fragment,
+  type Note,
   type ReplyKind,
 } from './messages.ts';
-import { hasShare, OpenRequests, type OpenRequest } from './open-requests.ts';
+import { OpenRequests, type OpenRequest } from './open-requests.ts';
+import { Outbox, QUEUED_BYTES_MAX, RESULT_DROPPED, RETRY_MS } from './outbox.ts';
 import { INCOMPLETE_BYTES_MAX, Reassembly } from './reassembly.ts';
 import { acceptsSender } from '../../membership/node-identity.ts';
 
@@ -33,11 +42,14 @@ export interface DirectRequest {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly timeoutMs: number;
+  /** Above 0 if this node's leave may be waiting for the reply. */
+  readonly drainDepth?: number;
 }
 
 export class SendFeature implements Feature {
   readonly #view: FeatureView;
   readonly #channels: Channels;
+  readonly #outbox: Outbox;
   readonly #reassembly = new Reassembly();
   /** By id. */
   readonly #sent = new OpenRequests(REQUESTS_MAX, Infinity);
@@ -45,6 +57,12 @@ export class SendFeature implements Feature {
   readonly #received = new OpenRequests(REQUESTS_MAX, BYTES_MAX);
   /** Members that have left, with the time until which their last replies may arrive. */
   readonly #departed = new Map<NodeId, number>();
+  /** Depths from the note `drain`, until the request that follows it. */
+  readonly #drainDepths = new Map<NodeId, number>();
+  /** Received requests whose caller has cancelled them, so that they need no reply. */
+  readonly #cancelled = new WeakSet<OpenRequest>();
+  /** Received requests that a leave no longer waits for. */
+  readonly #cutOff = new WeakSet<OpenRequest>();
   #receivedCount = 0;
   #rejected = 0;
   readonly #checks = new Alarm(Timer.DirectCheck);
@@ -52,6 +70,7 @@ export class SendFeature implements Feature {
   constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
+    this.#outbox = new Outbox(view, channels);
   }
 
   /**
@@ -60,7 +79,7 @@ export class SendFeature implements Feature {
    *
    * @throws HearsayError NOT_PERMITTED, NO_SUCH_MEMBER, MEMBER_UNREACHABLE or QUEUE_FULL
    */
-  send(env: SendEnv, { id, to, name, payload, timeoutMs }: DirectRequest): void {
+  send(env: SendEnv, { id, to, name, payload, timeoutMs, drainDepth = 0 }: DirectRequest): void {
     const { roster, self } = this.#view;
     self.signer?.checkRole('send', name);
     const slot = roster.slot(to);
@@ -74,20 +93,37 @@ export class SendFeature implements Feature {
     }
     const deadlineMs = env.now + timeoutMs;
     const isAccepted =
-      this.#hasRoom(member, payload, CHANNEL_BYTES_MAX) &&
+      this.#outbox.hasRoom(member, payload.length, CHANNEL_BYTES_MAX) &&
       (id === NO_REPLY_ID || this.#sent.add(id, { member, id, deadlineMs, bytes: 0 }));
     if (!isAccepted) {
       const text = `send: too many messages are queued for "${to}": wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
     }
+    if (drainDepth > 0) this.#sendPayload(env, member, noteOf('drain', drainDepth, deadlineMs));
     this.#sendPayload(env, member, { id, kind: 'request', name, bytes: payload, deadlineMs });
     this.#startTimer(env);
+  }
+
+  /** Ends a request of this node without its reply, and tells the receiver. */
+  cancel(env: SendEnv, id: number, why: CancelCause): void {
+    const request = this.#sent.get(id);
+    if (request === undefined) return;
+    this.#endRequest(env, id, why);
+    const deadlineMs = Math.max(request.deadlineMs, env.now + CANCEL_MS);
+    this.#sendAnswer(env, request.member, noteOf(why, id, deadlineMs));
   }
 
   /** Replies to the event `direct-received` with this number. Does nothing after its deadline. */
   reply(env: SendEnv, number: number, kind: ReplyKind, value: Uint8Array): void {
     const request = this.#received.take(number);
-    if (request !== undefined) this.#sendReply(env, request, kind, value);
+    if (request === undefined || this.#cancelled.has(request)) return;
+    this.#sendReply(env, request, kind, value);
+  }
+
+  /** Stops a leave from waiting for this reply. It may still be sent. */
+  cutOff(number: number): void {
+    const request = this.#received.get(number);
+    if (request !== undefined) this.#cutOff.add(request);
   }
 
   handleMessage(env: SendEnv, from: Peer, fragment: Fragment, waitedMs = 0): void {
@@ -97,8 +133,10 @@ export class SendFeature implements Feature {
     const payload = this.#reassembly.add(member.nodeId, fragment, env.now);
     const { id, kind, remainingMs } = fragment;
     if (typeof payload === 'object') this.#handlePayload(env, member, payload, waitedMs);
-    else if (payload === 'full' && kind !== 'request') this.#rejected++;
-    else if (payload === 'full')
+    else if (payload === 'full' && kind !== 'request') {
+      this.#rejected++;
+      this.#handleReply(env, member, id, 'dropped', NO_VALUE);
+    } else if (payload === 'full')
       this.#sendBusy(env, { member, id, deadlineMs: env.now + remainingMs, bytes: 0 });
     this.#startTimer(env);
   }
@@ -106,8 +144,12 @@ export class SendFeature implements Feature {
   handleTimer(env: SendEnv): void {
     this.#checks.handleTimer(env.now);
     this.#reassembly.removeExpired(env.now);
-    for (const id of this.#sent.expired(env.now)) this.#endRequest(env, id, 'timeout');
-    for (const number of this.#received.expired(env.now)) this.#received.take(number);
+    for (const id of this.#sent.expired(env.now)) this.cancel(env, id, 'timeout');
+    for (const number of this.#received.expired(env.now)) {
+      this.#received.take(number);
+      env.emit({ type: 'direct-expired', number });
+    }
+    this.#outbox.retry(env);
     for (const [nodeId, untilMs] of this.#departed) {
       if (untilMs <= env.now) this.#endRequestsTo(env, nodeId);
     }
@@ -124,16 +166,37 @@ export class SendFeature implements Feature {
       why === 'refused' && info.streams === 'yes' && !this.#channels.statusOf(peer).isRelayed;
     if (why !== 'gone' && !isRefused) return;
     coverageMark('receiver-ended');
+    const { nodeId } = info;
+    // A firewall refuses too, so the cancels are kept in case the member is still running.
+    for (const id of this.#sent.keys(nodeId)) this.cancel(env, id, 'unreachable');
     this.#channels.clear(peer);
-    this.#endRequestsTo(env, info.nodeId);
+    if (why === 'gone') this.#handleCallerEnd(env, nodeId, 'caller-crashed');
+    else if (!roster.isLivePeer(peer)) this.#outbox.dropResults(nodeId);
+    this.#startTimer(env);
   }
 
-  handleMemberChange(env: SendEnv, before: Member | undefined, after: Member | undefined): void {
-    if (before === undefined || (after?.nodeId === before.nodeId && isLive(after.status))) return;
-    // The news that a member has left can overtake its replies.
-    const hasLeft = after?.nodeId === before.nodeId && after.status === 'left';
-    if (!hasLeft) return this.#endRequestsTo(env, before.nodeId);
-    this.#departed.set(before.nodeId, env.now + this.#view.config.probeTimeoutMs);
+  handleChannelDrop(member: Instance, dropped: readonly Queued[]): void {
+    this.#outbox.keepDropped(member, dropped);
+  }
+
+  handleMemberChange(
+    env: SendEnv,
+    before: Member | undefined,
+    after: Member | undefined,
+    hasCrashed = false,
+  ): void {
+    if (before === undefined) return;
+    const { nodeId } = before;
+    const status = after?.nodeId === nodeId ? after.status : 'replaced';
+    if (status === 'dead') this.#handleDeath(env, nodeId, hasCrashed);
+    else if (status === 'left') {
+      // The news that a member has left can overtake its replies.
+      this.#departed.set(nodeId, env.now + this.#view.config.probeTimeoutMs);
+      this.#handleCallerEnd(env, nodeId, 'caller-left');
+    } else if (status === 'replaced' || !isLive(status)) {
+      this.#endRequestsTo(env, nodeId);
+      this.#handleCallerEnd(env, nodeId, status === 'replaced' ? 'caller-crashed' : 'caller-left');
+    } else if (!isLive(before.status)) this.#outbox.resend(env, nodeId);
     this.#startTimer(env);
   }
 
@@ -143,10 +206,11 @@ export class SendFeature implements Feature {
 
   /** Waits for running handlers, then until their replies have arrived. */
   startHandOver(): FeatureHandOver {
-    const running = this.#received.keys();
+    const received = this.#received;
+    const running = received.keys().filter((number) => !this.#cutOff.has(received.get(number)!));
     let hasArrived: (() => boolean) | undefined;
     const isDone = (): boolean => {
-      if (running.some((number) => this.#received.get(number))) return false;
+      if (running.some((number) => received.get(number))) return false;
       return (hasArrived ??= this.#channels.mark())();
     };
     return { isDone, sendTo: () => {}, undelivered: () => ({}) };
@@ -157,23 +221,25 @@ export class SendFeature implements Feature {
       ['own messages', this.#sent.size, REQUESTS_MAX],
       ['unanswered messages', this.#received.size, REQUESTS_MAX],
       ['bytes of unanswered messages', this.#received.bytes, BYTES_MAX],
-      ['bytes of queued messages', this.#channels.queuedBytes(), BYTES_MAX],
+      ['bytes of queued messages', this.#outbox.bytes, QUEUED_BYTES_MAX],
       ['bytes of incomplete messages', this.#reassembly.bytes, INCOMPLETE_BYTES_MAX],
     ] as const;
     return rows.map(([what, count, countMax]) => ({ what, count, countMax }));
   }
 
   rejectionCounts(): Readonly<Record<string, number>> {
-    return { directMessages: this.#rejected };
+    return { directMessages: this.#rejected + this.#outbox.rejected };
   }
 
   #handlePayload(env: SendEnv, member: MemberInfo, payload: DirectPayload, waitedMs = 0): void {
     const { id, kind, name, bytes, deadlineMs } = payload;
     if (kind !== 'request') {
-      const isAwaited = this.#sent.get(id)?.member.nodeId === member.nodeId;
-      if (isAwaited) this.#endRequest(env, id, kind, bytes);
-      return;
+      if (id === NO_REPLY_ID) return this.#handleNote(env, member.nodeId, name, bytes);
+      const isDropped = kind === 'failed' && equalBytes(bytes, RESULT_DROPPED);
+      return this.#handleReply(env, member, id, isDropped ? 'dropped' : kind, bytes);
     }
+    const drainDepth = this.#drainDepths.get(member.nodeId) ?? 0;
+    if (drainDepth > 0) this.#drainDepths.delete(member.nodeId);
     const number = id === NO_REPLY_ID ? NO_REPLY_ID : ++this.#receivedCount;
     const request = { member, id, deadlineMs, bytes: bytes.length };
     if (!acceptsSender(env, this.#view, member, 'send', name)) {
@@ -183,7 +249,62 @@ export class SendFeature implements Feature {
     if (id !== NO_REPLY_ID && !this.#received.add(number, request))
       return this.#sendBusy(env, request);
     const leftMs = Math.max(0, Math.round(deadlineMs - env.now - waitedMs));
-    env.emit({ type: 'direct-received', number, name, payload: bytes, from: member.name, leftMs });
+    env.emit({
+      type: 'direct-received',
+      number,
+      name,
+      payload: bytes,
+      from: member.name,
+      leftMs,
+      waitedMs,
+      drainDepth,
+    });
+    if (this.#departed.has(member.nodeId))
+      env.emit({ type: 'direct-aborted', number, why: 'caller-left' });
+  }
+
+  #handleReply(
+    env: SendEnv,
+    { nodeId }: MemberInfo,
+    id: number,
+    outcome: DirectOutcome,
+    value: Uint8Array,
+  ): void {
+    if (this.#sent.get(id)?.member.nodeId === nodeId) this.#endRequest(env, id, outcome, value);
+  }
+
+  #handleNote(env: SendEnv, from: NodeId, name: string, bytes: Uint8Array): void {
+    const value = new ByteReader(bytes).varint();
+    if (name === 'drain') this.#drainDepths.set(from, value);
+    const why = CANCEL_CAUSES.find((cause) => cause === name);
+    const number = why && this.#received.keyOf(from, value);
+    if (why === undefined || number === undefined) return;
+    // It stays open until its handler has stopped, because that still uses memory and a ring key.
+    this.#cancelled.add(this.#received.get(number)!);
+    env.emit({ type: 'direct-aborted', number, why });
+  }
+
+  #handleDeath(env: SendEnv, nodeId: NodeId, hasCrashed: boolean): void {
+    if (hasCrashed) {
+      this.#outbox.dropResults(nodeId);
+      this.#abortRequestsOf(env, nodeId, 'caller-crashed');
+      return this.#endRequestsTo(env, nodeId);
+    }
+    // If it is only paused, it must find the cancels right behind the requests.
+    this.#outbox.resend(env, nodeId, ({ id }) => id === NO_REPLY_ID);
+    for (const id of this.#sent.keys(nodeId)) this.cancel(env, id, 'unreachable');
+  }
+
+  /** The instance has certainly ended. */
+  #handleCallerEnd(env: SendEnv, nodeId: NodeId, why: AbortCause): void {
+    this.#outbox.forget(nodeId);
+    this.#drainDepths.delete(nodeId);
+    this.#abortRequestsOf(env, nodeId, why);
+  }
+
+  #abortRequestsOf(env: SendEnv, nodeId: NodeId, why: AbortCause): void {
+    for (const number of this.#received.keys(nodeId))
+      env.emit({ type: 'direct-aborted', number, why });
   }
 
   #sendBusy(env: SendEnv, request: OpenRequest): void {
@@ -192,31 +313,29 @@ export class SendFeature implements Feature {
   }
 
   #sendReply(env: SendEnv, request: OpenRequest, kind: ReplyKind, bytes: Uint8Array): void {
-    const { roster } = this.#view;
-    const { id, deadlineMs } = request;
-    const member = roster.info(roster.slot(request.member.name)); // It may have a new address.
-    if (member?.nodeId !== request.member.nodeId) return;
-    // Replies may use more room, because their handlers have run already.
-    if (!this.#hasRoom(member, bytes, BYTES_MAX)) this.#rejected++;
-    else this.#sendPayload(env, member, { id, kind, name: '', bytes, deadlineMs });
+    const { id, deadlineMs, member } = request;
+    this.#sendAnswer(env, member, { id, kind, name: '', bytes, deadlineMs });
+  }
+
+  /** Sends a reply or a cancel. Unlike a request, it has no caller that could take an error. */
+  #sendAnswer(env: SendEnv, member: MemberInfo, payload: DirectPayload): void {
+    if (this.#isSelf(member)) this.#handlePayload(env, member, payload);
+    else if (!this.#outbox.sendOrKeep(env, member, payload)) this.#startTimer(env);
   }
 
   #sendPayload(env: SendEnv, member: MemberInfo, payload: DirectPayload): void {
-    const isSelf = member.nodeId === this.#view.self.info.nodeId;
-    if (isSelf) return this.#handlePayload(env, member, payload);
-    const { id, kind, name, bytes: all, deadlineMs } = payload;
-    const { length } = all;
-    const remainingMs = Math.max(0, Math.floor(deadlineMs - env.now));
-    for (let offset = 0; offset === 0 || offset < length; offset += FRAGMENT_BYTES) {
-      const bytes = length <= FRAGMENT_BYTES ? all : all.subarray(offset, offset + FRAGMENT_BYTES);
-      const fragment = { type: FRAGMENT_TYPE, id, kind, name, remainingMs, length, offset, bytes };
-      this.#channels.send(env, member.peer, fragment, deadlineMs);
-    }
+    if (this.#isSelf(member)) this.#handlePayload(env, member, payload);
+    else this.#outbox.send(env, member, payload);
+  }
+
+  #isSelf({ nodeId }: MemberInfo): boolean {
+    return nodeId === this.#view.self.info.nodeId;
   }
 
   #startTimer(env: SendEnv): void {
     const open = this.#sent.size + this.#received.size + this.#departed.size;
     if (open + this.#reassembly.bytes > 0) this.#checks.set(env, CHECK_MS);
+    else if (this.#outbox.hasKept) this.#checks.set(env, RETRY_MS);
   }
 
   #endRequestsTo(env: SendEnv, nodeId: NodeId): void {
@@ -228,20 +347,21 @@ export class SendFeature implements Feature {
     this.#sent.take(id);
     env.emit({ type: 'direct-ended', id, outcome, value });
   }
-
-  #hasRoom({ peer }: MemberInfo, { length }: Uint8Array, channelMax: number): boolean {
-    const bytes = this.#channels.queuedBytes(peer) + length;
-    return bytes <= channelMax && hasShare(bytes, this.#channels.queuedBytes(), BYTES_MAX);
-  }
 }
 
+function noteOf(name: Note, value: number, deadlineMs: number): DirectPayload {
+  const writer = new ByteWriter();
+  writer.varint(value);
+  return { id: NO_REPLY_ID, kind: 'busy', name, bytes: writer.copy(), deadlineMs };
+}
+
+/** A cancel waits at least this long for a member that is paused or cut off. */
+const CANCEL_MS = 60_000;
 /** Precision of deadlines. A timer for each request would pile up. */
 const CHECK_MS = 20;
 /** Open requests in each direction. One member gets half: several seconds of a busy sender. */
 const REQUESTS_MAX = 2 * 65_536;
-/** Size of the open payloads in each direction. One member gets half. */
+/** Size of the received requests that are open. One member gets half. */
 const BYTES_MAX = 256 * 2 ** 20;
 /** An unreachable member takes at most this much of the queue. */
 const CHANNEL_BYTES_MAX = 32 * 2 ** 20;
-/** One fragment fits a batch, also through a relay. */
-const FRAGMENT_BYTES = 60_000;

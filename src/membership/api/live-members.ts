@@ -1,7 +1,7 @@
 /** The live members as a cached list, and the moments at which its changes have settled. */
 import { badArgument, checkFunction } from '../../core/arguments.ts';
 import type { Member } from './member.ts';
-import { MEMBER_EVENTS, type NodeHandle } from './node-handle.ts';
+import { MEMBER_EVENTS, type AbortSignalLike, type NodeHandle } from './node-handle.ts';
 import { SettleTimer } from './settle-timer.ts';
 import { onAbort, onlySignalOf, type SubscribeOptions } from './subscription.ts';
 
@@ -70,18 +70,21 @@ export class LiveMembers {
     return () => void this.#observers.delete(observer);
   }
 
-  /** Resolves as soon as a change of the members makes `holds` true, or after `waitMs`. */
-  until(holds: () => boolean, waitMs: number): Promise<void> {
+  /** Resolves when a change of the members makes `holds` true, at an abort, or after `waitMs`. */
+  until(holds: () => boolean, waitMs: number, signal?: AbortSignalLike): Promise<void> {
+    if (signal?.aborted) return Promise.resolve();
     return new Promise((resolve) => {
       const end = (): void => {
         this.#waiters.delete(check);
         cancel();
+        unlisten();
         resolve();
       };
       const check = (): void => {
         if (holds()) end();
       };
       const cancel = this.#node.platform.after(Math.max(0, waitMs), end);
+      const unlisten = onAbort(signal, end);
       this.#waiters.add(check);
       check();
     });

@@ -10,7 +10,10 @@ export interface NodeHandle {
   /** True with the option `guest`. Such a node runs no singleton and no job. */
   readonly isGuest?: boolean;
   readonly logger: TextLogger;
+  /** As the program sees it: `leaving` also while the instance is draining. */
   readonly phase: 'joining' | 'running' | 'leaving' | 'stopped';
+  /** True if the node has joined, and is running or draining. */
+  readonly isUsable: boolean;
   /** The running instance, or else the last one. Undefined before the first `join`. */
   readonly last: InstanceHandle | undefined;
   /** Events of the protocol and the host, of all instances. */
@@ -51,6 +54,8 @@ export interface NodeHandle {
 
 export interface InstanceHandle {
   readonly phase: 'running' | 'leaving' | 'stopped';
+  /** True while a leave waits for message handlers. The instance is still `running` for them. */
+  readonly isDraining: boolean;
   readonly self: Member;
   allMembers(onlyLive?: boolean): Iterable<Member>;
   member(name: string): Member | undefined;

@@ -73,6 +73,13 @@ export function onAbort(signal: AbortSignalLike | undefined, callback: () => voi
   };
 }
 
+/** True for an error that says no more than that a signal has aborted or the node has stopped. */
+export function isAbortError(error: unknown, reason: unknown): boolean {
+  const { name, code, cause } = (error ?? {}) as Record<string, unknown>;
+  const isReason = error === reason || cause === reason;
+  return isReason || name === 'AbortError' || code === 'NOT_RUNNING' || code === 'ABORTED';
+}
+
 /** All subscriptions of a signal share one listener, because Node.js warns of more than ten. */
 interface Watch {
   readonly callbacks: Set<() => void>;

@@ -42,6 +42,8 @@ export class Lifecycle {
   #finishedHandOver: HandOver | undefined;
   /** Created on first use. */
   #falseClockDetector: FalseClockDetector | undefined;
+  /** The time that the hand-over may take beyond the timeout of the leave. */
+  #overtime: { readonly fromMs: number; readonly ms: number } | undefined;
   #hasStartedTimers = false;
   #joinSinceMs = 0;
   rejoins = 0;
@@ -158,11 +160,17 @@ export class Lifecycle {
   /**
    * Hands data over for up to `timeoutMs`. Then broadcasts that this node leaves, and stops when
    * that has spread, or after 2 s.
+   *
+   * @param spentMs the part of `timeoutMs` that is used up. The hand-over still gets a second,
+   * which comes out of the time for the broadcast.
    */
-  leave(env: MembershipEnv, timeoutMs: number): void {
+  leave(env: MembershipEnv, timeoutMs: number, spentMs: number): void {
     if (this.isLeaving) return;
     this.#parts.view.phases.isLeaving = true;
-    this.#handOver = new HandOver(env, this.#parts.view, timeoutMs);
+    const restMs = Math.max(0, timeoutMs - spentMs);
+    const ms = Math.max(0, Math.min(timeoutMs, HAND_OVER_MS_MIN) - restMs);
+    this.#overtime = { fromMs: env.now + restMs, ms };
+    this.#handOver = new HandOver(env, this.#parts.view, restMs + ms);
     this.sendHandOver(env);
   }
 
@@ -188,7 +196,8 @@ export class Lifecycle {
     view.announceChange(env);
     // By stream, because no time is left to find out if UDP is blocked.
     if (handOver.successor !== undefined) sendOwnEntry(env, view, handOver.successor.peer);
-    env.after(LEAVE_MS_MAX, Timer.LeaveTimeout);
+    const { fromMs, ms } = this.#overtime!;
+    env.after(LEAVE_MS_MAX - Math.min(ms, Math.max(0, env.now - fromMs)), Timer.LeaveTimeout);
   }
 
   /**
@@ -248,3 +257,5 @@ export class Lifecycle {
 export const EXPIRY_INTERVAL_MS = 60_000;
 /** Time to broadcast that this node leaves. */
 const LEAVE_MS_MAX = 2000;
+/** Several rounds of questions, even across an ocean. */
+const HAND_OVER_MS_MIN = 1000;

@@ -55,7 +55,7 @@ export class CacheHandle {
 
   /** Returns undefined unless the node has joined and runs. */
   open(): Opened | undefined {
-    if (this.node.phase !== 'running') return undefined;
+    if (!this.node.isUsable) return undefined;
     const { bytesMax, staleOnErrorMs: staleMs } = this.options;
     return (this.opened ??= this.context.handle.command('cache', (feature, env) => {
       const { now, wallMs } = this.clocks(NO_OFFSETS);

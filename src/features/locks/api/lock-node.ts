@@ -86,6 +86,8 @@ export class LockNode {
   readonly platform: LockPlatform;
   /** True from `leave()` until the next instance. */
   isLeaving = false;
+  /** Set while a leave lets message handlers take locks. Returns true if one is running. */
+  hasHandlers: (() => boolean) | undefined;
   /** Functions of locks and jobs, with the label of their lock. */
   readonly #running = new Map<Promise<unknown>, string | undefined>();
   /** Limits for the warnings of one block: with any cause, and with the same. */
@@ -146,8 +148,10 @@ export class LockNode {
    *
    * @throws HearsayError NOT_RUNNING or LOCKS_UNAVAILABLE
    */
-  check(what: string): number {
-    if (!this.handle.isRunning || this.isLeaving) throw notRunningError(what);
+  check(what: 'lock' | 'acquire' | 'locks' | 'singleton' | 'runOnce'): number {
+    const mayBeHandler =
+      what !== 'singleton' && what !== 'runOnce' && this.hasHandlers?.() === true;
+    if (!this.handle.isRunning || (this.isLeaving && !mayBeHandler)) throw notRunningError(what);
     const setup = this.#setup;
     if (setup === undefined) {
       throw new HearsayError('LOCKS_UNAVAILABLE', `${what}: ${this.#refusal}`);
@@ -199,6 +203,7 @@ export class LockNode {
   finished(deadlineMs: number): Promise<void> | undefined {
     if (this.#running.size === 0) return undefined;
     const { node } = this.handle;
+    const awaited = [...this.#running.keys()];
     return new Promise((resolve) => {
       const cancel = node.platform.after(Math.max(0, deadlineMs - this.platform.now()), () => {
         const advice =
@@ -207,9 +212,10 @@ export class LockNode {
         const [label] = this.#running.values();
         const what = label === undefined ? 'a job' : `the lock ${label}`;
         node.warnOfUse(`leave: the function for ${what} is still running, ${PASSES_ON}: ${advice}`);
+        for (const each of awaited) this.#running.delete(each); // No later step waits for them.
         resolve();
       });
-      void Promise.allSettled(this.#running.keys()).then(() => resolve(cancel()));
+      void Promise.allSettled(awaited).then(() => resolve(cancel()));
     });
   }
 

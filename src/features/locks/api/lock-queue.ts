@@ -17,8 +17,9 @@ export interface Lease {
    */
   readonly signal: Signal;
   /**
-   * Fencing token: an integer below 2^53 that's greater than every previous holder's token. Pass it
-   * with each write, so your database can reject a holder that has lost the lock.
+   * Fencing token: an integer below 2^53 that's greater than every previous holder's token. Store
+   * it when you read and check it with each write, so your database can reject a holder that has
+   * lost the lock.
    */
   readonly token: number;
   /**
@@ -214,8 +215,9 @@ export class LockQueue {
   }
 
   /** Ends all waits, and tells all holders to stop. */
-  abortAll(): void {
+  abortAll(isSpared?: (call: QueuedCall) => boolean): void {
     for (const call of this.#calls.values()) {
+      if (isSpared?.(call) === true) continue;
       const what = `lock ${call.label}: this node is leaving or has stopped`;
       const advice = call.isGranted
         ? 'stop any work that relies on the lock'

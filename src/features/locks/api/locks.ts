@@ -154,12 +154,26 @@ export class LocksApi {
     return singleton;
   }
 
-  /** Ends all locks and jobs, then calls `leave`. If no function runs, it does so at once. */
-  async leave<T>(timeoutMs: number, leave: () => Promise<T>): Promise<T> {
+  /**
+   * Ends all locks and jobs, then calls `leave`. If no function runs, it does so immediately.
+   *
+   * @param hasHandlers while it returns true, `lock` keeps working until `close`
+   */
+  async leave<T>(
+    timeoutMs: number,
+    hasHandlers: () => boolean,
+    leave: () => Promise<T>,
+  ): Promise<T> {
     const node = this.#node;
     const deadlineMs = node.platform.now() + timeoutMs;
-    node.isLeaving = true;
-    this.#queue.abortAll();
+    if (!node.isLeaving) {
+      node.isLeaving = true;
+      node.hasHandlers = hasHandlers;
+      const isSingleton = (name: string): boolean => this.#singletons.has(name);
+      this.#queue.abortAll(
+        ({ isGranted, request }) => hasHandlers() && !isGranted && !request.names.some(isSingleton),
+      );
+    }
     const finished = node.finished(deadlineMs);
     if (finished !== undefined) await finished;
     const locks = node.handle.feature;
@@ -168,6 +182,13 @@ export class LocksApi {
     // The leader may have granted a job before it learnt that this node leaves.
     await node.finished(deadlineMs);
     return result;
+  }
+
+  /** Ends the locks that were kept for handlers. Undefined if none of their functions runs. */
+  close(deadlineMs: number): Promise<void> | undefined {
+    this.#node.hasHandlers = undefined;
+    this.#queue.abortAll();
+    return this.#holding.size === 0 ? undefined : this.#node.finished(deadlineMs);
   }
 
   #wait(call: QueuedCall, startMs: number, timeoutMs: number): Promise<Lease | undefined> {

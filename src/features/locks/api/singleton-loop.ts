@@ -2,6 +2,7 @@
 import { badArgument, isObject } from '../../../core/arguments.ts';
 import { HearsayError, stoppedError } from '../../../core/index.ts';
 import { describeError } from '../../../core/logger.ts';
+import { isAbortError } from '../../../membership/api/subscription.ts';
 import type { LockNode } from './lock-node.ts';
 import type { Lease, LockQueue, QueuedCall } from './lock-queue.ts';
 import { checkLease } from './lock-options.ts';
@@ -137,7 +138,7 @@ export class SingletonLoop {
     if (lease === undefined ? !this.#isOver : !this.#wasAborted) {
       node.calls.singletons.failed++;
       node.listeners.errors.add(what, this.#function, error);
-    } else if (lease !== undefined && !isAbort(error, lease)) {
+    } else if (lease !== undefined && !isAbortError(error, lease.signal.reason)) {
       node.warn(
         `${what} threw while stopping, so check that its work has stopped: ${describeError(error)}`,
       );
@@ -150,13 +151,6 @@ export class SingletonLoop {
       this.#wake = () => resolve(cancel());
     });
   }
-}
-
-/** True for an error that says no more than that the lease or the node has ended. */
-function isAbort(error: unknown, { signal }: Lease): boolean {
-  const { name, code, cause } = (error ?? {}) as Record<string, unknown>;
-  const isReason = error === signal.reason || cause === signal.reason;
-  return isReason || name === 'AbortError' || code === 'NOT_RUNNING' || code === 'ABORTED';
 }
 
 const RETURNED =

@@ -136,9 +136,13 @@ function nodeOf(program: Program): FeatureNode {
     get phase() {
       return program.phase;
     },
+    get isUsable() {
+      return program.phase === 'running';
+    },
     last: {
       host,
       protocol,
+      isDraining: false,
       get phase() {
         return program.phase;
       },

@@ -166,7 +166,7 @@ function replyTo(name: string, bytes: number): Uint8Array {
 }
 
 /** Outcomes that allow that the handler has run; undefined for an open call. */
-const MAY_HAVE_RUN = new Set([undefined, 'answered', 'timeout', 'unreachable']);
+const MAY_HAVE_RUN = new Set([undefined, 'answered', 'timeout', 'unreachable', 'dropped']);
 /** Time that handlers take in turn, so that replies overtake each other. */
 const WORK_MS = [1000, 0, 0, 50, 0];
 /** Twice the precision of deadlines. */

@@ -1,14 +1,16 @@
-import { equalBytes, HearsayError } from '../../core/index.ts';
-import { decodeError } from '../kit/handlers.ts';
-import type { DirectOutcome } from './env.ts';
-import { FINAL_REFUSAL, FORBIDDEN } from './messages.ts';
-import type { DirectRequest } from './protocol.ts';
+import { equalBytes, HearsayError } from '../../../core/index.ts';
+import { decodeError } from '../../kit/handlers.ts';
+import type { DirectOutcome } from '../env.ts';
+import { DROPPED_TEXT } from '../outbox.ts';
+import { FINAL_REFUSAL, FORBIDDEN } from '../messages.ts';
+import type { DirectRequest } from '../protocol.ts';
 
 /** Returns the error for a call that has ended without a result. */
 export function callError(
   { name, timeoutMs, to }: Pick<DirectRequest, 'name' | 'timeoutMs' | 'to'>,
   outcome: Exclude<DirectOutcome, 'answered'>,
   value: Uint8Array,
+  abortReason?: unknown,
 ): HearsayError {
   if (outcome === 'failed') {
     const { code, text } = decodeError(value);
@@ -30,8 +32,11 @@ export function callError(
     'no-handler': ['NO_HANDLER', 'no handler is registered: call receive() on that member'],
     busy: ['QUEUE_FULL', 'the member has too many unanswered messages: try again later'],
     unreachable: ['MEMBER_UNREACHABLE', `the member failed, left or restarted; ${unknown}`],
+    cancelled: ['ABORTED', `the call was cancelled by its signal; ${unknown}`],
+    dropped: ['RESULT_DROPPED', `the handler ran, but ${DROPPED_TEXT}`],
     timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms; ${unknown}`],
   } as const;
   const [code, text] = errors[outcome];
-  return new HearsayError(code, `send "${name}" to ${to}: ${text}`);
+  const options = outcome === 'cancelled' ? { cause: abortReason } : undefined;
+  return new HearsayError(code, `send "${name}" to ${to}: ${text}`, options);
 }

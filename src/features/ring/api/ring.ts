@@ -1,15 +1,17 @@
-import type { Tags } from '../../membership/members/member-info.ts';
-import { Rendezvous } from '../../membership/members/rendezvous.ts';
-import { checkTags } from '../../membership/contract/config.ts';
-import { checkCount, checkName, checkOptionNames, checkText } from '../../core/arguments.ts';
-import { Subscriptions } from '../../membership/api/live-members.ts';
-import type { LiveMembers, MembersChange } from '../../membership/api/live-members.ts';
-import type { Member } from '../../membership/api/member.ts';
-import { HearsayError, notRunningError, UsageError } from '../../core/index.ts';
-import type { NodeHandle } from '../../membership/api/node-handle.ts';
-import type { Content } from '../kit/content.ts';
-import { ringOwners, weightIn } from './owners.ts';
-import type { SubscribeOptions } from '../../membership/api/subscription.ts';
+import type { Tags } from '../../../membership/members/member-info.ts';
+import { Rendezvous } from '../../../membership/members/rendezvous.ts';
+import { checkTags } from '../../../membership/contract/config.ts';
+import { checkCount, checkName, checkOptionNames, checkText } from '../../../core/arguments.ts';
+import { Subscriptions } from '../../../membership/api/live-members.ts';
+import type { MembersChange } from '../../../membership/api/live-members.ts';
+import type { Member } from '../../../membership/api/member.ts';
+import { notRunningError, UsageError, type HearsayError } from '../../../core/index.ts';
+import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
+import type { Content } from '../../kit/content.ts';
+import type { Route } from '../../kit/route.ts';
+import { OwnerRoute, type RouteParts } from './owner-route.ts';
+import { ringOwners, weightIn } from '../owners.ts';
+import { givenSignal, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
 /** Options for `cluster.ring`. Use the same options in every process. */
 export interface RingOptions {
@@ -33,23 +35,22 @@ export interface RingMove extends MembersChange {
 export interface RingSendOptions {
   /** Time for the whole call, with any wait for a new owner: 1 to 600,000 ms. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
+  /** Cancels the call, or its wait for a new owner. See `cluster.send`. */
+  readonly signal?: AbortSignalLike | undefined;
 }
 
 /** Twice that of `send`: a leaving owner finishes its calls before the next owner starts ours. */
 const SEND_TIMEOUT_MS = 10_000;
 
-interface RingParts {
-  readonly node: NodeHandle;
-  readonly live: LiveMembers;
+interface RingParts extends RouteParts {
   readonly mayOwn: (member: Member) => boolean;
   readonly calls: {
-    /** Calls `next` if the receiver is leaving, and then tries the member that it names. */
     send(
       to: string,
       name: string,
       payload: unknown,
       options: RingSendOptions,
-      next: (waitMs: number) => Promise<string>,
+      route: Route,
     ): Promise<unknown>;
   };
 }
@@ -58,9 +59,10 @@ interface RingParts {
  * Assigns each key to one live member, for sharding. When a member joins or leaves, only its own
  * keys move (rendezvous hashing). Lookups are local, and the ring doesn't move any data.
  *
- * Members with the same member list agree on owners. A key can briefly have two owners after a
- * change, and has one on each side of a partition. `unsound` (degraded) members own keys only if
- * all members are unsound.
+ * Members with the same member list agree on owners. A joining member takes its keys immediately,
+ * so its handlers can overlap with the old owner's for as long as those run, and a key has one
+ * owner on each side of a partition. To serialize a key's calls, take a lock around `send`.
+ * `unsound` (degraded) members own keys only if all members are unsound.
  *
  * @example
  * const ring = cluster.ring('rooms', { where: { role: 'worker' } });
@@ -129,8 +131,8 @@ export class Ring {
   }
 
   /**
-   * Calls the key's owner, like `cluster.send`. If the owner is leaving, waits for the key to move
-   * and calls the next owner. It never repeats a call whose handler may have run.
+   * Calls the key's owner, like `cluster.send`. If the owner is leaving, restarting or still
+   * registering its handler, the call waits. It never repeats a call whose handler may have run.
    *
    * Rejects like `cluster.send`: with NO_SUCH_MEMBER if the ring is empty, and with MEMBER_LEAVING
    * if the key hasn't moved within `timeoutMs`.
@@ -166,25 +168,23 @@ export class Ring {
     payload: unknown,
     options: RingSendOptions,
   ): Promise<unknown> {
-    checkOptionNames('ring.send', options, ['timeoutMs']);
+    checkOptionNames('ring.send', options, ['timeoutMs', 'signal']);
     const { timeoutMs = SEND_TIMEOUT_MS } = options;
-    const { calls, live } = this.#parts;
-    let owner = this.#requireOwner(key);
-    const hasMoved = (): boolean => this.ownerOf(key)?.nodeId !== owner.nodeId;
-    return calls.send(owner.name, name, payload, { timeoutMs }, async (waitMs) => {
-      await live.until(hasMoved, waitMs);
-      if (hasMoved()) return (owner = this.#requireOwner(key)).name;
-      const text = `ring.send "${name}": ${owner.name} is still leaving, so no handler ran`;
-      throw new HearsayError('MEMBER_LEAVING', `${text}: try again, or raise timeoutMs`);
-    });
+    const signal = givenSignal('ring.send', options);
+    const owners = {
+      current: () => this.ownerOf(key),
+      where: this.#where,
+      emptyError: () => this.#emptyError(),
+    };
+    const route = new OwnerRoute(this.#parts, owners, name);
+    const to = route.owner?.name ?? '';
+    return this.#parts.calls.send(to, name, payload, { timeoutMs, signal }, route);
   }
 
-  #requireOwner(key: string): Member {
-    const owner = this.ownerOf(key);
-    if (owner !== undefined) return owner;
-    if (this.#parts.node.last?.phase !== 'running') throw notRunningError('ring.send');
+  #emptyError(): HearsayError {
+    if (this.#parts.node.last?.phase !== 'running') return notRunningError('ring.send');
     const text = `ring.send: the ring ${JSON.stringify(this.name)} has no members`;
-    throw new UsageError('NO_SUCH_MEMBER', `${text}: start one, or check \`where\` and the tags`);
+    return new UsageError('NO_SUCH_MEMBER', `${text}: start one, or check \`where\` and the tags`);
   }
 
   get #hashing(): Rendezvous<Member> {

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/support/world-cluster.ts';
-import { withCode } from '../../../test/support/with-code.ts';
-import { Phases } from '../../membership/list/phases.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
+import { withCode } from '../../../../test/support/with-code.ts';
+import { Phases } from '../../../membership/list/phases.ts';
 
 const MIB = 2 ** 20;
 

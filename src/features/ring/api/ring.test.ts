@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/support/world-cluster.ts';
-import { withCode } from '../../../test/support/with-code.ts';
-import { SILENT } from '../../core/logger.ts';
-import type { Ring, RingMove } from './api.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
+import { withCode } from '../../../../test/support/with-code.ts';
+import { SILENT } from '../../../core/logger.ts';
+import type { Ring, RingMove } from './ring.ts';
 
 const KEYS = Array.from({ length: 4000 }, (_, i) => `key-${i}`);
 const ownersIn = (ring: Ring) => KEYS.map((key) => ring.ownerOf(key)?.name);

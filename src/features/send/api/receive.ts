@@ -1,0 +1,269 @@
+/** Runs the handlers for received messages, and lets a leave wait for them. */
+import { checkName, isObject } from '../../../core/arguments.ts';
+import { HearsayError } from '../../../core/index.ts';
+import { SerialMap } from '../../../core/limits/serial-map.ts';
+import { describeError } from '../../../core/logger.ts';
+import { isTraced } from '../../../membership/api/diagnostics.ts';
+import { isAbortError, type SubscribeOptions } from '../../../membership/api/subscription.ts';
+import type { Content } from '../../kit/content.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import { encodeError, Handlers } from '../../kit/handlers.ts';
+import { ADAPTER_PREFIX, decodePayload, encodePayload } from '../../kit/payload.ts';
+import { NO_VALUE, OWN_PREFIX } from '../../kit/payload.ts';
+import { DIRECT_NAME_BYTES_MAX, FINAL_REFUSAL, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
+import type { ReplyKind } from '../messages.ts';
+import type { SendFeature } from '../protocol.ts';
+import { Drain } from './drain.ts';
+import { LateCalls } from './late-calls.ts';
+import { ReceivedCall, type DirectReceived } from './received-call.ts';
+import type { ReceivedMessage, Reply } from './received-call.ts';
+
+/**
+ * Handler for `cluster.receive`. Its return value goes back to the sender: JSON or a Uint8Array of
+ * up to 1 MiB, or nothing. It may be async, in which case the next message doesn't wait for it. If
+ * it throws, `send` rejects with HANDLER_FAILED.
+ */
+export type MessageHandler<T = Content | undefined> = (message: ReceivedMessage<T>) => unknown;
+
+/** Handlers of the library itself, by their reserved name. */
+export type BuiltInHandlers = Readonly<Record<string, MessageHandler<unknown>>>;
+
+export class ReceiveApi {
+  readonly #handle: FeatureHandle<SendFeature>;
+  readonly #handlers: Handlers<MessageHandler<unknown>>;
+  readonly #late: LateCalls;
+  /** Names of `notify` that have arrived without a handler. */
+  readonly #unhandled = new Set<string>();
+  /** Calls that can still get a reply, by number. */
+  #open = new SerialMap<ReceivedCall>();
+  #runningCount = 0;
+  /** Number of handlers that are still running although their call has timed out, by name. */
+  #overdue = new Map<string, number>();
+  #queue: ReceivedCall[] = [];
+  #reply: Reply | undefined;
+  #drain: Drain | undefined;
+
+  constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
+    this.#handle = handle;
+    this.#handlers = new Handlers(Object.entries(builtIn));
+    this.#late = new LateCalls(handle.node, (call, heldMs) => this.#start(call, heldMs));
+    const { events } = handle;
+    events.on('direct-received', (event) => this.#queueMessage(event));
+    events.on('direct-aborted', ({ number, why }) => this.#open.get(number)?.abort(why));
+    events.on('direct-expired', ({ number }) => this.#handleExpired(number));
+    events.on('departed', () => this.#warnOfRunning(this.#overdue.keys().next().value));
+    events.on('instance-ended', () => this.#handleEnd());
+  }
+
+  /** True while a handler of the application owes a result. */
+  get isBusy(): boolean {
+    return this.#runningCount > 0;
+  }
+
+  /** See `DirectRequest.drainDepth`. */
+  get drainDepth(): number {
+    return this.#drain?.depth ?? 0;
+  }
+
+  /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
+  addHandler(
+    name: string,
+    handler: MessageHandler<unknown>,
+    options?: SubscribeOptions,
+  ): () => void {
+    checkName('receive: name', name, DIRECT_NAME_BYTES_MAX);
+    if (name.startsWith(OWN_PREFIX)) {
+      const text = `receive: names that start with ${OWN_PREFIX} are reserved: choose another name`;
+      this.#handle.node.warnOfUse(text);
+    }
+    return this.#handlers.add('receive', name, handler, options);
+  }
+
+  /**
+   * Refuses new calls from now on. Resolves when the running handlers have finished, or cuts them
+   * off after `timeoutMs`.
+   */
+  async drain(timeoutMs: number): Promise<void> {
+    const { node } = this.#handle;
+    if (this.#drain?.isDone !== false) this.#drain = new Drain(node.name, this.#running);
+    const cancel = node.platform.after(timeoutMs, () => this.#cutOff());
+    await this.#drain.done;
+    cancel();
+  }
+
+  /** Accepts calls again after a drain. */
+  reopen(): void {
+    if (this.#drain?.isDone === true) this.#drain = undefined;
+  }
+
+  get #running(): ReceivedCall[] {
+    const calls = this.#open.keys().map((number) => this.#open.get(number)!);
+    return calls.filter(({ isRunning }) => isRunning);
+  }
+
+  /** Starts handlers in a microtask, because they may call any method of the cluster. */
+  #queueMessage(event: DirectReceived): void {
+    const call = new ReceivedCall(event, (this.#reply ??= this.#replyOfInstance()));
+    if (event.number !== NO_REPLY_ID) this.#open.add(event.number, call);
+    if (this.#late.hold(call) || this.#queue.push(call) > 1) return;
+    void Promise.resolve().then(() => {
+      const queue = this.#queue;
+      this.#queue = [];
+      for (const each of queue) this.#start(each, 0);
+    });
+  }
+
+  #replyOfInstance(): Reply {
+    const complete = this.#handle.later({ whileLeaving: true });
+    return (number, kind, value) => complete((send, env) => send.reply(env, number, kind, value));
+  }
+
+  #start(call: ReceivedCall, heldMs: number): void {
+    const { name, number } = call.event;
+    const handler = this.#handlers.get(name);
+    if (handler === undefined) {
+      if (number === NO_REPLY_ID) return this.#warnOfUnhandled(call.event);
+      return this.#finish(call, 'no-handler', NO_VALUE);
+    }
+    if (number !== NO_REPLY_ID && !this.#admit(call))
+      return this.#finish(call, 'busy', FINAL_REFUSAL);
+    let result: unknown;
+    try {
+      result = this.#call(handler, call, Math.max(0, Math.round(call.event.leftMs - heldMs)));
+    } catch (error) {
+      return this.#fail(call, handler, error);
+    }
+    if (!isObject(result) || !('then' in result)) return this.#answer(call, handler, result);
+    Promise.resolve(result).then(
+      (value) => this.#answer(call, handler, value),
+      (error: unknown) => this.#fail(call, handler, error),
+    );
+  }
+
+  /** Returns false if nobody wants the result, or this node may stop before it has one. */
+  #admit(call: ReceivedCall): boolean {
+    if (call.isGivenUp || call.cause === 'stopped' || !this.#handle.isRunning) return false;
+    // Adapters keep working during a drain, because the handlers may use them.
+    if (!isTraced(call.event.name)) return true;
+    if (this.#drain?.admit(call) === false) return false;
+    call.isRunning = true;
+    this.#runningCount++;
+    return true;
+  }
+
+  #call(handler: MessageHandler<unknown>, call: ReceivedCall, leftMs: number): unknown {
+    const { node } = this.#handle;
+    const { from, name } = call.event;
+    const payload = decodePayload(call.event.payload);
+    const tracer = node.platform.tracing?.receive;
+    if (!tracer?.hasSubscribers || !isTraced(name))
+      return handler(call.messageWith(payload, leftMs));
+    return tracer.trace({ node: node.name, name, from, payload }, (context) =>
+      handler(call.messageWith(context.payload, leftMs)),
+    );
+  }
+
+  #answer(call: ReceivedCall, handler: object, result: unknown): void {
+    if (call.event.number === NO_REPLY_ID) return;
+    let value: Uint8Array;
+    try {
+      value = encodePayload('result', result, PAYLOAD_LIMIT);
+    } catch (error) {
+      const isTooLarge = error instanceof HearsayError && error.code === PAYLOAD_LIMIT.code;
+      return this.#fail(call, handler, error, isTooLarge ? 'too-large' : 'failed');
+    }
+    this.#finish(call, 'answered', value);
+  }
+
+  #fail(call: ReceivedCall, handler: object, error: unknown, kind: ReplyKind = 'failed'): void {
+    const { name, number } = call.event;
+    const { node } = this.#handle;
+    if (number === NO_REPLY_ID)
+      return node.listeners.errors.add(`notify "${name}"`, handler, error);
+    const hasObeyed = call.cause !== undefined && isAbortError(error, call.abortReason);
+    if (!hasObeyed)
+      node.logger.warn(`the handler for message "${name}" failed: ${describeError(error)}`);
+    // The caller learns that this node has left, which tells it more than the handler's error.
+    if (hasObeyed && call.cause === 'cut-off') return this.#close(call);
+    this.#finish(call, kind, encodeError(error));
+  }
+
+  #finish(call: ReceivedCall, kind: ReplyKind, value: Uint8Array): void {
+    call.reply(call.event.number, kind, value);
+    this.#close(call);
+  }
+
+  #close(call: ReceivedCall): void {
+    const { number } = call.event;
+    if (this.#open.get(number) === call) this.#open.take(number);
+    this.#stopAwaiting(call);
+    call.onClose?.();
+  }
+
+  #stopAwaiting(call: ReceivedCall): void {
+    if (!call.isRunning) return;
+    call.isRunning = false;
+    this.#runningCount--;
+    this.#drain?.remove(call);
+  }
+
+  /** Only counts a handler that goes on, because it may never end. */
+  #handleExpired(number: number): void {
+    const call = this.#open.take(number);
+    call?.abort('timeout');
+    if (call?.isRunning !== true) return;
+    const { name } = call.event;
+    const overdue = this.#overdue;
+    overdue.set(name, (overdue.get(name) ?? 0) + 1);
+    call.onClose = () => {
+      if (overdue.get(name) === 1) overdue.delete(name);
+      else overdue.set(name, overdue.get(name)! - 1);
+    };
+    this.#stopAwaiting(call);
+  }
+
+  #cutOff(): void {
+    const running = this.#running;
+    for (const call of running) {
+      this.#handle.feature!.cutOff(call.event.number);
+      call.abort('cut-off');
+      this.#stopAwaiting(call);
+    }
+    if (running.length === 0) return;
+    this.#overdue = new Map(); // One warning is enough.
+    this.#warnOfRunning(running[0]!.event.name);
+  }
+
+  #handleEnd(): void {
+    for (const number of this.#open.keys()) {
+      const call = this.#open.get(number)!;
+      call.abort('stopped');
+      this.#stopAwaiting(call);
+    }
+    this.#open = new SerialMap();
+    this.#overdue = new Map();
+    this.#drain = this.#reply = undefined;
+  }
+
+  #warnOfRunning(name: string | undefined): void {
+    if (name === undefined) return;
+    this.#handle.node.warn(
+      `this node left while a handler for ${JSON.stringify(name)} was still running: ` +
+        "`leaveTimeoutMs` and the caller's `timeoutMs` must both cover your slowest handler",
+    );
+  }
+
+  #warnOfUnhandled({ from, name }: DirectReceived): void {
+    // Adapters close at any time, and their messages may be on the way.
+    if (name.startsWith(ADAPTER_PREFIX) || this.#unhandled.has(name)) return;
+    if (this.#unhandled.size === UNHANDLED_MAX) return;
+    const isLast = this.#unhandled.add(name).size === UNHANDLED_MAX;
+    const text = `notify "${name}" from ${from} has no handler: call receive(), or check the name`;
+    this.#handle.node.warnOfUse(
+      isLast ? `${text}; further unhandled names will not be reported` : text,
+    );
+  }
+}
+
+/** A program has few wrong names, but other members can make them up. */
+const UNHANDLED_MAX = 32;

@@ -1,0 +1,128 @@
+/** A received message from its arrival until its handler has finished, and its abort signal. */
+import { HearsayError } from '../../../core/index.ts';
+import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
+import type { Content } from '../../kit/content.ts';
+import type { AbortCause, DirectEvent } from '../env.ts';
+import { CANCEL_CAUSES, type ReplyKind } from '../messages.ts';
+
+/** The message passed to a {@link MessageHandler}. */
+export interface ReceivedMessage<T = Content | undefined> {
+  /** Name of the message. */
+  readonly name: string;
+  /** The value that was passed to `send` or `notify`; undefined if there was none. */
+  readonly payload: T;
+  /** Name of the member that sent the message. */
+  readonly from: string;
+  /** How long the message had left before its deadline when the handler started, in ms. */
+  readonly leftMs: number;
+  /**
+   * Aborts when nobody is waiting for the result: the caller has cancelled, timed out, left or
+   * crashed, or this node's `leave()` has run out of time. Pass it to `fetch` or a nested `send`.
+   * For `notify`, it never aborts.
+   *
+   * It's always set. The type is optional so that tests can build a message without it.
+   */
+  readonly signal?: Signal;
+}
+
+export type DirectReceived = Extract<DirectEvent, { type: 'direct-received' }>;
+export type Reply = (number: number, kind: ReplyKind, value: Uint8Array) => void;
+type Cause = AbortCause | 'cut-off' | 'stopped';
+
+export class ReceivedCall {
+  readonly event: DirectReceived;
+  /** Replies through the instance that received the call. */
+  readonly reply: Reply;
+  /** True while a handler of the application owes its result. */
+  isRunning = false;
+  /** The latest reason to abort the handler. */
+  cause: Cause | undefined;
+  /** Called when the handler has finished. */
+  onClose: (() => void) | undefined;
+  /** Created on first use, because it costs more than the rest of a call. */
+  #controller: ReturnType<typeof createAbortController> | undefined;
+  #reason: HearsayError | undefined;
+
+  constructor(event: DirectReceived, reply: Reply) {
+    this.event = event;
+    this.reply = reply;
+  }
+
+  /** True if the caller has been told that the call failed. */
+  get isGivenUp(): boolean {
+    return this.cause !== undefined && CANCEL_CAUSES.some((cause) => cause === this.cause);
+  }
+
+  get signal(): Signal {
+    if (this.#controller === undefined) {
+      this.#controller = createAbortController();
+      if (this.cause !== undefined) this.#controller.abort(this.abortReason);
+    }
+    return this.#controller.signal;
+  }
+
+  /** Undefined unless the call was aborted. */
+  get abortReason(): HearsayError | undefined {
+    if (this.cause === undefined) return undefined;
+    const { from, name } = this.event;
+    const text = `the call "${name}" from ${from} was aborted: ${CAUSES[this.cause]}`;
+    return (this.#reason ??= new HearsayError('ABORTED', text));
+  }
+
+  abort(cause: Cause): void {
+    if (this.isGivenUp) return;
+    this.cause = cause;
+    const controller = this.#controller;
+    if (controller === undefined) return;
+    // In a microtask, because its listeners may call any method of the cluster.
+    const reason = this.abortReason;
+    void Promise.resolve().then(() => controller.abort(reason));
+  }
+
+  /** Returns the argument of the handler. */
+  messageWith(payload: unknown, leftMs: number): ReceivedMessage<unknown> {
+    const { from, name } = this.event;
+    return MessageWithSignal.from({ name, payload, from, leftMs }, this);
+  }
+}
+
+/** Its constructor returns the given object, so a subclass can add a private field to that. */
+// oxlint-disable-next-line typescript/no-extraneous-class
+class Existing {
+  constructor(object: object) {
+    return object;
+  }
+}
+
+/** The message stays a plain object that programs can compare, log and return as it is. */
+class MessageWithSignal extends Existing {
+  #call: ReceivedCall | undefined;
+
+  /** Shared, because a getter for each message makes a call 45 % more expensive. */
+  static readonly #SIGNAL = {
+    configurable: true,
+    get(this: object): Signal | undefined {
+      return #call in this ? this.#call!.signal : undefined;
+    },
+    /** Middleware may attach a signal of its own. */
+    set(this: object, value: unknown): void {
+      const property = { value, configurable: true, enumerable: true, writable: true };
+      Object.defineProperty(this, 'signal', property);
+    },
+  };
+
+  static from<T extends object>(message: T, call: ReceivedCall): T {
+    new MessageWithSignal(message).#call = call;
+    return Object.defineProperty(message, 'signal', MessageWithSignal.#SIGNAL);
+  }
+}
+
+const CAUSES: Readonly<Record<Cause, string>> = {
+  cancelled: 'the caller cancelled it',
+  timeout: 'it timed out',
+  unreachable: 'the caller could not reach this node, and gave up',
+  'caller-left': 'the caller has left',
+  'caller-crashed': 'the caller has crashed',
+  'cut-off': 'this node is leaving, and `leaveTimeoutMs` has passed',
+  stopped: 'this node has stopped',
+};

@@ -1,0 +1,165 @@
+/** Sends messages to one member. */
+import { checkName, checkOptionNames, checkTimeout, isObject } from '../../../core/arguments.ts';
+import { HearsayError, UsageError } from '../../../core/index.ts';
+import { isTraced } from '../../../membership/api/diagnostics.ts';
+import type { Member } from '../../../membership/api/member.ts';
+import { noteUnconfirmedWrite, type AbortSignalLike } from '../../../membership/api/node-handle.ts';
+import { givenSignal, onAbort } from '../../../membership/api/subscription.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
+import { decodePayload, encodePayload, NO_VALUE } from '../../kit/payload.ts';
+import { PendingCalls } from '../../kit/pending-calls.ts';
+import type { Route } from '../../kit/route.ts';
+import type { DirectEvent } from '../env.ts';
+import { DIRECT_NAME_BYTES_MAX, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
+import type { DirectRequest, SendFeature } from '../protocol.ts';
+import { callError } from './call-error.ts';
+import type { ReceiveApi } from './receive.ts';
+
+/** Options for `cluster.send`. `cluster.notify` only takes `timeoutMs`. */
+export interface SendOptions {
+  /**
+   * How long to wait for the reply, or for delivery with `notify`: 1 to 600,000 ms. After that,
+   * `send` rejects with SEND_TIMEOUT, although the handler may have run. Default: 5,000.
+   */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Cancels the call. `send` rejects with ABORTED immediately, and the handler's `signal` aborts.
+   * The handler may have run, or may still finish.
+   */
+  readonly signal?: AbortSignalLike | undefined;
+}
+
+/** A member, or its name. */
+export type Receiver = string | Pick<Member, 'name'>;
+
+type DirectEnded = Extract<DirectEvent, { type: 'direct-ended' }>;
+
+export class SendApi {
+  readonly #handle: FeatureHandle<SendFeature>;
+  readonly #calls: PendingCalls<SendFeature, DirectEnded>;
+  readonly #receive: Pick<ReceiveApi, 'drainDepth'>;
+
+  constructor(handle: FeatureHandle<SendFeature>, receive: Pick<ReceiveApi, 'drainDepth'>) {
+    this.#handle = handle;
+    this.#receive = receive;
+    this.#calls = new PendingCalls(handle, 'send');
+    handle.events.on('direct-ended', (event) => this.#calls.resolve(event.id, event));
+  }
+
+  get openCalls(): number {
+    return this.#calls.size;
+  }
+
+  /** See `Cluster.send`. With a route, `member` is only the first choice. */
+  send(
+    member: Receiver | undefined,
+    name: string,
+    content: unknown,
+    options: SendOptions,
+    route?: Route,
+  ): Promise<unknown> {
+    const { node } = this.#handle;
+    const tracer = node.platform.tracing?.send;
+    if (!tracer?.hasSubscribers || !isTraced(name))
+      return this.#send(member, name, content, options, route);
+    const to = typeof member === 'string' ? member : (member?.name ?? '');
+    return tracer.trace({ node: node.name, name, to, payload: content }, ({ payload }) =>
+      this.#send(member, name, payload, options, route),
+    );
+  }
+
+  /** See `Cluster.notify`. */
+  notify(
+    members: Receiver | Iterable<Receiver>,
+    name: string,
+    content: unknown,
+    options: Omit<SendOptions, 'signal'>,
+  ): string[] {
+    const isList = isObject(members) && Symbol.iterator in members;
+    const names = (isList ? [...members] : [members]).map((each) => receiverOf('notify', each));
+    const timeoutMs = checkedTimeout('notify', name, options);
+    const payload = encodePayload('notify', content, PAYLOAD_LIMIT);
+    if (isTraced(name)) noteUnconfirmedWrite(this.#handle.node);
+    return this.#handle.command('notify', (feature, env) =>
+      names.filter((to) => {
+        try {
+          feature.send(env, { id: NO_REPLY_ID, to, name, payload, timeoutMs });
+          return false;
+        } catch (error) {
+          if (error instanceof HearsayError && error.code !== 'NOT_PERMITTED') return true;
+          throw error;
+        }
+      }),
+    );
+  }
+
+  async #send(
+    member: Receiver | undefined,
+    name: string,
+    content: unknown,
+    options: SendOptions,
+    route?: Route,
+  ): Promise<unknown> {
+    let to = receiverOf('send', member);
+    const timeoutMs = checkedTimeout('send', name, options);
+    const signal = givenSignal('send', options);
+    const payload = encodePayload('send', content, PAYLOAD_LIMIT);
+    const { platform } = this.#handle.node;
+    const deadlineMs = route === undefined ? 0 : platform.now() + timeoutMs;
+    let leftMs = timeoutMs;
+    for (let next = route?.first(timeoutMs, signal); ;) {
+      if (next !== undefined) {
+        to = await next;
+        leftMs = Math.max(1, deadlineMs - platform.now());
+      }
+      const { outcome, value } = signal?.aborted
+        ? CANCELLED
+        : await this.#request({ to, name, payload, timeoutMs: leftMs }, signal);
+      if (outcome === 'answered') {
+        route?.handleAnswer();
+        return decodePayload(value);
+      }
+      const error = callError({ name, timeoutMs, to }, outcome, value, signal?.reason);
+      next = route?.after(error, deadlineMs - platform.now(), signal);
+      if (next === undefined) throw error;
+    }
+  }
+
+  #request(
+    { to, name, payload, timeoutMs }: Omit<DirectRequest, 'id'>,
+    signal: AbortSignalLike | undefined,
+  ): Promise<DirectEnded> {
+    const { drainDepth } = this.#receive;
+    let unlisten: (() => void) | undefined;
+    const ended = this.#calls.start((feature, env, id) => {
+      feature.send(env, { id, to, name, payload, timeoutMs, drainDepth });
+      if (signal === undefined) return;
+      const complete = this.#handle.later({ whileLeaving: true });
+      unlisten = onAbort(signal, () => complete((send, now) => send.cancel(now, id, 'cancelled')));
+    });
+    return unlisten === undefined ? ended : ended.finally(unlisten);
+  }
+}
+
+function receiverOf(what: string, member: Receiver | undefined): string {
+  const name = typeof member === 'string' ? member : member?.name;
+  if (typeof name === 'string') return name;
+  const advice =
+    isObject(member) && 'member' in member
+      ? 'to call a service instance, pass `instance.member`'
+      : 'pass a member or its name; `ownerOf` and `pick` return undefined if there is none';
+  throw new UsageError('NO_SUCH_MEMBER', `${what}: no receiver: ${advice}`);
+}
+
+/** Checks the name and the options of a message. */
+function checkedTimeout(what: keyof typeof OPTIONS, name: string, options: SendOptions): number {
+  checkName(`${what}: name`, name, DIRECT_NAME_BYTES_MAX);
+  checkOptionNames(what, options, OPTIONS[what]);
+  const { timeoutMs = TIMEOUT_MS } = options;
+  checkTimeout(what, timeoutMs);
+  return timeoutMs;
+}
+
+const OPTIONS = { send: ['timeoutMs', 'signal'], notify: ['timeoutMs'] };
+const CANCELLED = { outcome: 'cancelled', value: NO_VALUE } as const;
+const TIMEOUT_MS = 5000;

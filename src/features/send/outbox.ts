@@ -1,0 +1,179 @@
+/**
+ * Passes payloads to the channels, and keeps the replies and cancels that those can't hold.
+ *
+ * A channel drops its queue when its member is declared dead or its port refuses. Either can be
+ * wrong, and the member would then wait for a result until its deadline. So these payloads are kept
+ * and sent again while the member is live. A result that has no room is replaced by an error.
+ */
+import { coverageMark, type NodeId } from '../../core/index.ts';
+import type { FeatureView } from '../../membership/list/feature-view.ts';
+import type { MemberInfo } from '../../membership/members/member-info.ts';
+import type { Queued } from '../channel/channel.ts';
+import type { Instance } from '../channel/env.ts';
+import { FRAGMENT_TYPE } from '../channel/messages.ts';
+import type { Channels } from '../channel/protocol.ts';
+import { encodeError } from '../kit/handlers.ts';
+import type { SendEnv } from './env.ts';
+import { NO_REPLY_ID, type DirectPayload, type Fragment } from './messages.ts';
+import { hasShare } from './open-requests.ts';
+
+interface Kept {
+  readonly to: Instance;
+  readonly payloads: DirectPayload[];
+  bytes: number;
+}
+
+export class Outbox {
+  /** Replies and cancels that found no room. */
+  rejected = 0;
+  readonly #view: FeatureView;
+  readonly #channels: Channels;
+  readonly #kept = new Map<NodeId, Kept>();
+  #keptBytes = 0;
+  #keptCount = 0;
+  #retryMs = -Infinity;
+
+  constructor(view: FeatureView, channels: Channels) {
+    this.#view = view;
+    this.#channels = channels;
+  }
+
+  /** Size of all that is queued in channels or kept here. */
+  get bytes(): number {
+    return this.#channels.queuedBytes() + this.#keptBytes;
+  }
+
+  get hasKept(): boolean {
+    return this.#keptCount > 0;
+  }
+
+  hasRoom({ nodeId, peer }: MemberInfo, length: number, channelMax = Infinity): boolean {
+    const queued = this.#channels.queuedBytes(peer) + length;
+    const kept = this.#keptCount > 0 ? (this.#kept.get(nodeId)?.bytes ?? 0) : 0;
+    return queued <= channelMax && hasShare(queued + kept, this.bytes, QUEUED_BYTES_MAX);
+  }
+
+  send(env: SendEnv, { peer }: MemberInfo, payload: DirectPayload): void {
+    const { id, kind, name, bytes: all, deadlineMs } = payload;
+    const { length } = all;
+    const remainingMs = Math.max(0, Math.floor(deadlineMs - env.now));
+    for (let offset = 0; offset === 0 || offset < length; offset += FRAGMENT_BYTES) {
+      const bytes = length <= FRAGMENT_BYTES ? all : all.subarray(offset, offset + FRAGMENT_BYTES);
+      const fragment = { type: FRAGMENT_TYPE, id, kind, name, remainingMs, length, offset, bytes };
+      this.#channels.send(env, peer, fragment, deadlineMs);
+    }
+  }
+
+  /** Sends a reply or a cancel. Returns false if it has to wait for `retry`. */
+  sendOrKeep(env: SendEnv, to: Instance, payload: DirectPayload): boolean {
+    const member = this.#infoOf(to);
+    if (member === undefined) return true;
+    if (this.hasRoom(member, payload.bytes.length)) {
+      this.send(env, member, payload);
+      return true;
+    }
+    this.rejected++;
+    this.#keep(to, withoutResult(payload));
+    return false;
+  }
+
+  /** Keeps the replies and cancels among the messages that a channel has dropped. */
+  keepDropped(to: Instance, dropped: readonly Queued[]): void {
+    for (const { message, deadlineMs } of dropped) {
+      if (message?.type !== FRAGMENT_TYPE) continue;
+      const { id, kind, name, length, offset, bytes: part } = message as Fragment;
+      if (kind === 'request' || name === 'drain' || offset + part.length < length) continue;
+      // The receiver may have given up the earlier fragments. They are views of the same buffer.
+      const bytes = new Uint8Array(part.buffer, part.byteOffset - offset, length);
+      this.#keep(to, { id, kind, name, bytes, deadlineMs });
+    }
+  }
+
+  /** Frees the results for a member that has probably crashed. If it returns, it gets errors. */
+  dropResults(nodeId: NodeId): void {
+    const kept = this.forget(nodeId);
+    for (const payload of kept?.payloads ?? []) this.#keep(kept!.to, withoutResult(payload));
+  }
+
+  /** Removes and returns what is kept for a member. */
+  forget(nodeId: NodeId): Kept | undefined {
+    const kept = this.#kept.get(nodeId);
+    if (kept === undefined) return undefined;
+    this.#kept.delete(nodeId);
+    this.#keptBytes -= kept.bytes;
+    this.#keptCount -= kept.payloads.length;
+    return kept;
+  }
+
+  /** Sends what is kept for live members, and removes what has expired. */
+  retry(env: SendEnv): void {
+    if (!this.hasKept || env.now < this.#retryMs) return;
+    this.#retryMs = env.now + RETRY_MS / 2;
+    const { roster } = this.#view;
+    for (const { to } of Array.from(this.#kept.values())) {
+      const isLive = roster.isLive(roster.slot(to.name));
+      this.resend(env, to.nodeId, () => isLive);
+    }
+  }
+
+  /** Sends the kept payloads of a member that are due, as far as there is room. */
+  resend(env: SendEnv, nodeId: NodeId, isDue = (_payload: DirectPayload): boolean => true): void {
+    const kept = this.forget(nodeId);
+    const member = kept && this.#infoOf(kept.to);
+    if (member === undefined) return;
+    for (const payload of kept!.payloads) {
+      if (payload.deadlineMs <= env.now) continue;
+      // A result already counts toward the limit, so it needs no more room.
+      if (isDue(payload) && (bytesOf(payload) > 0 || this.hasRoom(member, 0))) {
+        coverageMark('reply-resent');
+        this.send(env, member, payload);
+      } else this.#keep(member, payload);
+    }
+  }
+
+  /** Has the current address. Undefined if the instance was replaced or forgotten. */
+  #infoOf({ name, nodeId }: Instance): MemberInfo | undefined {
+    const { roster } = this.#view;
+    const info = roster.info(roster.slot(name));
+    return info?.nodeId === nodeId ? info : undefined;
+  }
+
+  #keep(to: Instance, payload: DirectPayload): void {
+    const kept = this.#kept.get(to.nodeId) ?? { to, payloads: [], bytes: 0 };
+    if (!hasShare(kept.payloads.length + 1, this.#keptCount, KEPT_MAX)) {
+      this.rejected++;
+      return;
+    }
+    if (kept.payloads.push(payload) === 1) this.#kept.set(to.nodeId, kept);
+    kept.bytes += bytesOf(payload);
+    this.#keptBytes += bytesOf(payload);
+    this.#keptCount++;
+  }
+}
+
+/** Small payloads are limited by their number, so that an error always has room. */
+function bytesOf({ bytes: { length } }: DirectPayload): number {
+  return length > RESULT_DROPPED.length ? length : 0;
+}
+
+function withoutResult(payload: DirectPayload): DirectPayload {
+  if (payload.id === NO_REPLY_ID || bytesOf(payload) === 0) return payload;
+  coverageMark('result-dropped');
+  return { ...payload, kind: 'failed', bytes: RESULT_DROPPED };
+}
+
+export const DROPPED_TEXT =
+  'its result was dropped, because too many were waiting or the caller seemed to have crashed';
+/** Value of the reply `failed` for a dropped result. To 0.7, it's an error of the handler. */
+export const RESULT_DROPPED: Uint8Array = encodeError({
+  message: DROPPED_TEXT,
+  code: 'RESULT_DROPPED',
+});
+/** Size of the payloads that wait for other members. One member gets half. */
+export const QUEUED_BYTES_MAX = 256 * 2 ** 20;
+/** Interval at which kept payloads are sent again. */
+export const RETRY_MS = 1000;
+/** One member gets half, which is as many requests as it can have open. */
+const KEPT_MAX = 2 * 65_536;
+/** One fragment fits a batch, also through a relay. */
+const FRAGMENT_BYTES = 60_000;
