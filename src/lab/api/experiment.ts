@@ -38,6 +38,8 @@ type All = typeof EXPERIMENTS & {
 /** An agent function, a module from `import * as design`, or the name of an example. */
 type CustomDesign = LabProgram | GossipModule<never> | ExampleName;
 type OneOrMore<T> = T | readonly T[];
+/** Hides the names of internal types, which a program's declarations couldn't refer to. */
+type Fields<T> = T extends unknown ? { [K in keyof T]: T[K] } : never;
 
 /** The command's flags, in camel case. Times are in milliseconds. */
 export type ExperimentOptions<N extends keyof All> = {
@@ -51,7 +53,9 @@ export type ExperimentOptions<N extends keyof All> = {
 
 /** A row of the `--json` output, including each setting that varies. */
 export type ExperimentRow<N extends keyof All> =
-  All[N] extends Experiment<infer S, infer _R, infer J> ? J & Partial<Omit<S, keyof J>> : never;
+  All[N] extends Experiment<infer S, infer _R, infer J>
+    ? Fields<J & Partial<Omit<S, keyof J>>>
+    : never;
 
 type Lists = Readonly<Record<string, readonly SweepValue[]>>;
 
