@@ -190,8 +190,8 @@ const LOST =
 const SHARED =
   'two namespaces share a store, which mixes their entries: call createKeyvStore for each Keyv';
 
-interface KeyvEntry {
+type KeyvEntry = {
   key: string;
   value: unknown;
   ttl?: number;
-}
+};

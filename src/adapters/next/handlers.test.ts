@@ -9,7 +9,9 @@ import { checkVersion } from './next-internals.ts';
 import { SharedTags } from './shared-tags.ts';
 import { nowMs } from './tag-table.ts';
 import { checkRole } from './update-sender.ts';
-import { createUseCacheHandler, type UseCacheEntry } from './use-cache-handler.ts';
+import { createUseCacheHandler, type UseCacheHandler } from './use-cache-handler.ts';
+
+type Entry = Awaited<Parameters<UseCacheHandler['set']>[1]>;
 
 const serverDistDir = temporaryFolder();
 const PAGE = { kind: 'APP_PAGE' };
@@ -18,7 +20,7 @@ function page(html: string) {
   return { ...PAGE, html, headers: { 'x-next-cache-tags': 'x,y' } };
 }
 
-async function result(value = new Blob(['text']).stream()): Promise<UseCacheEntry> {
+async function result(value = new Blob(['text']).stream()): Promise<Entry> {
   return { value, tags: ['x'], timestamp: nowMs(), stale: 1, revalidate: 60, expire: 600 };
 }
 

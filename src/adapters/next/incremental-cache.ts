@@ -5,31 +5,34 @@ import { sizedCache } from './sized-cache.ts';
 import type { Durations, SharedTags } from './shared-tags.ts';
 import { nowMs } from './tag-table.ts';
 
-export interface CachedValue {
+type CachedValue = {
   readonly kind: string;
   readonly headers?: Readonly<Record<string, unknown>>;
-}
+};
 
-export interface IncrementalEntry {
+type IncrementalEntry = {
   /** Null for a page that was not found. */
   readonly value: CachedValue | null;
   readonly lastModified: number;
   readonly cacheControl?: unknown;
-}
+};
 
-export interface EntryContext {
+type EntryContext = {
   readonly kind?: string;
   readonly tags?: readonly string[];
   readonly softTags?: readonly string[];
   readonly cacheControl?: unknown;
-}
+};
 
-export interface IncrementalHandler {
+type IncrementalHandler = {
   get(key: string, context: EntryContext): Promise<IncrementalEntry | null>;
   set(key: string, value: CachedValue | null, context: EntryContext): Promise<void>;
-  revalidateTag(tags: string | readonly string[], durations?: Durations): Promise<void>;
+  revalidateTag(
+    tags: string | readonly string[],
+    durations?: { readonly expire?: number | undefined },
+  ): Promise<void>;
   resetRequestCache(): void;
-}
+};
 
 /** Class for the option `cacheHandler` of Next.js, which creates an instance for each request. */
 export type IncrementalHandlerClass = new (server: object) => IncrementalHandler;

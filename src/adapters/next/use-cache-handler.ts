@@ -1,9 +1,9 @@
 /** Handler for `cacheHandlers`: results of `'use cache'`. */
 import { buffer } from 'node:stream/consumers';
 import { sizedCache } from './sized-cache.ts';
-import type { Durations, SharedTags } from './shared-tags.ts';
+import type { SharedTags } from './shared-tags.ts';
 
-export interface UseCacheEntry {
+type UseCacheEntry = {
   readonly value: ReadableStream<Uint8Array>;
   readonly tags: string[];
   /** When the computation started, in ms. The other times are durations in seconds. */
@@ -11,7 +11,7 @@ export interface UseCacheEntry {
   readonly stale: number;
   readonly revalidate: number;
   readonly expire: number;
-}
+};
 
 /** Handler for the results of `'use cache'`. Next.js calls its methods. */
 export interface UseCacheHandler {
@@ -26,8 +26,11 @@ export interface UseCacheHandler {
   refreshTags(): Promise<void>;
   /** Resolves to `Infinity`, which tells Next.js to leave tag checks to `get`. */
   getExpiration(): Promise<number>;
-  /** Invalidates the entries with these tags in all processes. */
-  updateTags(tags: readonly string[], durations?: Durations): Promise<void>;
+  /** Invalidates the entries with these tags in all processes. `expire` is in seconds. */
+  updateTags(
+    tags: readonly string[],
+    durations?: { readonly expire?: number | undefined },
+  ): Promise<void>;
 }
 
 export function createUseCacheHandler(

@@ -33,16 +33,8 @@ type Calls<S> = { [N in keyof S]: Call<S[N]> };
 type ValueSection = 'topics' | 'state' | 'map' | 'caches';
 type CallSection = 'messages' | 'queries';
 
-/** Types by name. A section that is left out has no names. */
-export type Section<C, S extends ValueSection | CallSection> = S extends keyof C
-  ? Required<NonNullable<C[S]>>
-  : Record<`(the contract has no ${S})`, (payload?: unknown) => void>;
-
-/** The condition makes the compiler list the names in its errors. */
-export type NameIn<S> = S extends unknown ? keyof S & string : never;
-
-export type PayloadOf<F> = F extends (...args: infer A) => unknown ? A[0] : never;
-export type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
+type PayloadOf<F> = F extends (...args: infer A) => unknown ? A[0] : never;
+type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
 
 type Call<F> = F extends (payload: never) => unknown
   ? [PayloadOf<F>] extends [Sendable<PayloadOf<F>>]

@@ -15,7 +15,7 @@ import type { TopicListener } from '../../features/topics/api/topic-notice.ts';
 import type { ListenOptions, Topic } from '../../features/topics/api/topic.ts';
 import type { SubscribeOptions, Unsubscribe } from '../../membership/api/subscription.ts';
 import type { Cluster } from '../cluster.ts';
-import type { Contract, NameIn, PayloadOf, ResultOf, Section } from './contract.ts';
+import type { Contract } from './contract.ts';
 import type { TypedEverywhere, TypedMap, TypedMemberState, TypedOwnState } from './typed-keys.ts';
 
 /** A {@link Cluster} that accepts only the names and types declared in the contract `C`. */
@@ -89,6 +89,17 @@ export interface TypedTopic<T> extends Topic<T> {
   on(listener: TopicListener<T>, options?: ListenOptions): Unsubscribe;
 }
 
+/** A {@link Ring} whose `send` accepts only what the contract declares under `messages`. */
+export interface TypedRing<S> extends Ring {
+  /** @internal */
+  send(this: never, key: never, name: never): Promise<unknown>;
+  send<N extends NameIn<S>>(
+    key: string,
+    name: N,
+    ...rest: Rest<S[N], SendOptions>
+  ): Promise<ResultOf<S[N]>>;
+}
+
 /**
  * Result of `joinCluster<C>()`: a {@link TypedCluster}, or a plain `Cluster` without a contract.
  * `any` counts as no contract, because the compiler inserts it when it checks a wrapper or a mock.
@@ -98,6 +109,20 @@ export type ClusterOf<C extends Contract<C>> = PropertyKey extends keyof C
   : TypedCluster<C>;
 
 declare const CONTRACT: unique symbol;
+
+// The aliases below aren't exported, so the compiler can inline them in a program's declarations.
+// That's why `contract.ts` and `typed-keys.ts` have their own copies of some.
+
+/** Types by name. A section that is left out has no names. */
+type Section<C, S extends string> = S extends keyof C
+  ? Required<NonNullable<C[S]>>
+  : Record<`(the contract has no ${S})`, (payload?: unknown) => void>;
+
+/** The condition makes the compiler list the names in its errors. */
+type NameIn<S> = S extends unknown ? keyof S & string : never;
+
+type PayloadOf<F> = F extends (...args: infer A) => unknown ? A[0] : never;
+type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
 
 type Caches<C> = Section<C, 'caches'>;
 type Topics<C> = Section<C, 'topics'>;
@@ -109,17 +134,6 @@ type Rest<F, Options> =
   undefined extends PayloadOf<F>
     ? [payload?: PayloadOf<F>, options?: Options]
     : [payload: PayloadOf<F>, options?: Options];
-
-/** A {@link Ring} whose `send` accepts only the messages in the contract. */
-interface TypedRing<S> extends Ring {
-  /** @internal */
-  send(this: never, key: never, name: never): Promise<unknown>;
-  send<N extends NameIn<S>>(
-    key: string,
-    name: N,
-    ...rest: Rest<S[N], SendOptions>
-  ): Promise<ResultOf<S[N]>>;
-}
 
 /** A table, because the compiler would otherwise widen a result such as `'on'` to `string`. */
 type Handlers<S> = {

@@ -9,7 +9,6 @@ import type { SharedMap } from '../../features/state/api/shared-map.ts';
 import type { MemberState, OwnState } from '../../features/state/api/state.ts';
 import type { WriteOptions } from '../../features/state/api/write-waits.ts';
 import type { Member } from '../../membership/api/member.ts';
-import type { NameIn } from './contract.ts';
 
 /** `cluster.map` with the keys and values that the contract declares under `map`. */
 export interface TypedMap<S> extends SharedMap {
@@ -89,6 +88,9 @@ interface Reads<S, C> {
     options?: WatchOptions,
   ): EventStream<Change<C, Entry<S, P>>>;
 }
+
+/** Not imported, for the reason given in `typed-cluster.ts`. */
+type NameIn<S> = S extends unknown ? keyof S & string : never;
 
 type Value<S, K extends keyof S> = Exclude<S[K], undefined>;
 

@@ -5,7 +5,7 @@ import type { ClusterEvent } from './events.ts';
 /** Receives log lines. `console` and pino loggers implement this interface. */
 export interface Logger extends TextLogger {
   /** If defined, receives each event's log line along with the event, for structured logging. */
-  logEvent?(level: LogMethod, text: string, event: ClusterEvent): void;
+  logEvent?(level: 'debug' | 'info' | 'warn' | 'error', text: string, event: ClusterEvent): void;
 }
 
 /**

@@ -63,7 +63,7 @@ export const FRAGMENT_TYPE = 'direct-fragment' as const;
 /** Channel messages that work even with `tuning.channels: false`. */
 export type DirectMessage = Batch | ChannelDial;
 
-export function isDirect(message: Message): message is DirectMessage {
+export function isDirect(message: { readonly type: string }): message is DirectMessage {
   return message.type === 'direct-fragments' || message.type === 'direct-dial';
 }
 

@@ -45,7 +45,7 @@ export interface SweepOptions {
   readonly data: object;
   readonly parameters: readonly SweepParameter[];
   readonly seeds: readonly number[];
-  /** A user's file, which the scenario or a parameter may name. */
+  /** @internal A user's file, which the scenario or a parameter may name. */
   readonly own?: OwnDesign | undefined;
   /** Applies one combination of the parameters to `data`. */
   readonly apply?: (data: object, settings: Row) => object;

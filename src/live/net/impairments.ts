@@ -69,6 +69,7 @@ export class Impairments {
   /**
    * Applies a multi-node network model to outgoing traffic. All nodes must use the same model.
    *
+   * @internal
    * @param self this node's address
    */
   simulate(network: Network<Address>, self: Address): void {

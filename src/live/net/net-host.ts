@@ -200,6 +200,8 @@ export class NetHost<P extends Protocol<M, E>, M, E> implements Host<P, M, E> {
   /**
    * Like `readdress`, but with new sockets on the same IPs. The old sockets stay open, because
    * members use them until they learn the new address.
+   *
+   * @internal
    */
   moveTo(sockets: Sockets, address: Address): void {
     this.readdress(address);

@@ -60,7 +60,7 @@ export interface ProtocolCounters {
 }
 
 /** Membership updates in SWIM broadcasts. */
-export interface UpdateCounters {
+type UpdateCounters = {
   /** Added to the broadcast queue. */
   readonly queued: number;
   /** Sent from the queue, counted once per receiver. */
@@ -69,10 +69,10 @@ export interface UpdateCounters {
   readonly received: number;
   /** Received updates that changed the member list. The rest were duplicates. */
   readonly applied: number;
-}
+};
 
 /** Event counts across all topics. */
-export interface EventCounters {
+type EventCounters = {
   readonly published: number;
   /** Received and passed to the application. */
   readonly delivered: number;
@@ -82,7 +82,7 @@ export interface EventCounters {
   readonly duplicates: number;
   /** Gaps reported to the application. */
   readonly gaps: number;
-}
+};
 
 export interface RequestCounts {
   readonly sent: number;

@@ -5,7 +5,8 @@ export const TOPOLOGIES = ['full', 'line', 'ring', 'grid', 'tree'] as const;
 
 /** A link between two nodes, by their numbers from 0. */
 export type Edge = readonly [number, number];
-export type Topology = (typeof TOPOLOGIES)[number] | readonly Edge[];
+/** Which nodes are neighbors: a named shape, or a list of edges. */
+export type Topology = (typeof TOPOLOGIES)[number] | readonly (readonly [number, number])[];
 
 const name = shape(
   `${TOPOLOGIES.join(', ')}, or edges such as [[0, 1], [1, 2]]`,

@@ -9,10 +9,10 @@ import type { ZoneLatency } from '../../core/network/zone-latency.ts';
  * Options for a network cut. The default mode is 'drop'. Cuts with different names can be active at
  * the same time.
  */
-export interface CutOptions {
+type CutOptions = {
   readonly mode?: CutMode;
   readonly name?: string;
-}
+};
 
 /** One method for each kind of fault. Processes are given by name. Each fault happens at once. */
 export abstract class FaultMethods {

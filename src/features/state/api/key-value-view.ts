@@ -12,7 +12,7 @@ export type StateHandle = FeatureHandle<StateFeature>;
 export type KeyValueChange = StateChange | MapChange;
 
 /** A change `C` whose values have type `T`. */
-export type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> & {
+type ChangeTo<C extends KeyValueChange, T> = Omit<C, 'value' | 'before'> & {
   readonly [key in 'value' | 'before']: T | undefined;
 };
 

@@ -41,9 +41,9 @@ export interface SerfAnswer {
   readonly payload: Uint8Array;
 }
 
-interface SerfMemberEvent {
+type SerfMemberEvent = {
   readonly member: ObservedMember;
-}
+};
 
 /** The events of a {@link SerfNode}, by type. */
 export interface SerfNodeEvents {
