@@ -33,6 +33,7 @@ export type {
   Access,
   RotationNotice,
   LockReport,
+  ListedLock,
 } from '../agent/client/messages.ts';
 export { BYTES_TYPE } from '../agent/client/media-types.ts';
 export type { Disconnected, HearsayClientOptions } from '../agent/client/agent-connection.ts';
@@ -46,6 +47,9 @@ export { HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
 export type { Aggregate } from '../features/state/api/everywhere.ts';
 export type { ServiceInstance } from '../features/services/instance.ts';
 export type { JsonLike } from '../features/kit/sendable.ts';
+export type { ListedKey } from '../core/transport/keyring.ts';
+export type { Direction, ImpairmentSettings } from '../core/network/impairment-settings.ts';
+export type { CutMode } from '../core/network/partitions.ts';
 export type {
   ClusterStatus,
   CommonTag,
@@ -55,3 +59,6 @@ export type {
   StatusCounts,
   TagCounts,
 } from '../agent/client/status/cluster-status.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from './hearsay.ts';

@@ -14,7 +14,7 @@ export {
   NODE_ID_BYTES,
 } from '../core/contract/design.ts';
 export type { Codec, Crypto, Design } from '../core/contract/design.ts';
-export { type Lane, type Env, ROUNDING_MS } from '../core/contract/env.ts';
+export { type Carrier, type Lane, type Env, ROUNDING_MS } from '../core/contract/env.ts';
 export {
   ERROR_CODES,
   HearsayError,
@@ -51,6 +51,8 @@ export {
 } from '../core/contract/duration-counts.ts';
 export { SIGNING_KEY_BYTES, SIGNATURE_BYTES, proofBytes } from '../core/contract/signatures.ts';
 export type { SignatureScheme, Proof } from '../core/contract/signatures.ts';
+export type { GivenOptions } from '../core/check-config.ts';
+export type { CommonEvent } from '../systems/member-event.ts';
 
 /** @deprecated Use `ResourceUsage`. */
 export type Holding = ResourceUsage;

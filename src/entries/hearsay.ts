@@ -4,7 +4,12 @@ import type { ProbeFailure } from '../membership/members/accusation.ts';
 
 export { Cluster } from '../cluster/cluster.ts';
 export type { Contract } from '../cluster/contract/contract.ts';
-export type { ClusterOf, TypedCluster, TypedTopic } from '../cluster/contract/typed-cluster.ts';
+export type {
+  ClusterOf,
+  TypedCluster,
+  TypedRing,
+  TypedTopic,
+} from '../cluster/contract/typed-cluster.ts';
 export type {
   TypedEverywhere,
   TypedMap,
@@ -39,6 +44,8 @@ export type { Logger } from '../cluster/events/logger.ts';
 export type { Trouble, TroubleCause } from '../cluster/trouble-causes.ts';
 export type { SubscribeOptions, Unsubscribe } from '../membership/api/subscription.ts';
 export type { Member } from '../membership/api/member.ts';
+export type { Quality } from '../membership/members/quality.ts';
+export type { AbortSignalLike } from '../membership/api/node-handle.ts';
 export {
   Answers,
   type Answer,
@@ -52,6 +59,7 @@ export type { WatchOptions } from '../features/state/api/key-value-view.ts';
 export { Topic, type ListenOptions } from '../features/topics/api/topic.ts';
 export type {
   PublishOptions,
+  PublishResult,
   TopicListener,
   TopicNotice,
 } from '../features/topics/api/topic-notice.ts';
@@ -70,7 +78,7 @@ export type { PickOptions, ServiceFilter, Services } from '../features/services/
 export { Cache, type CacheStats } from '../features/cache/api/cache.ts';
 export type { Loader } from '../features/cache/api/reads.ts';
 export type { CacheKey, LoadOptions, Serializer } from '../features/cache/api/options.ts';
-export type { CacheOptions, EntryOptions } from '../features/cache/api/options.ts';
+export type { CacheOptions, CacheSettings, EntryOptions } from '../features/cache/api/options.ts';
 export type { Confirmations } from '../features/cache/env.ts';
 export {
   Ring,
@@ -81,15 +89,19 @@ export {
 export type { MembersChange } from '../membership/api/live-members.ts';
 export type { MessageHandler } from '../features/send/api/receive.ts';
 export type { ReceivedMessage } from '../features/send/api/received-call.ts';
-export type { SendOptions } from '../features/send/api/send.ts';
+export type { Receiver, SendOptions } from '../features/send/api/send.ts';
 export type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';
 export type { Lease } from '../features/locks/api/lock-queue.ts';
 export { LockLostError, type Singleton } from '../features/locks/api/locks.ts';
 export type { LockHandle } from '../features/locks/api/lock-handle.ts';
 export type { LockOptions } from '../features/locks/api/lock-options.ts';
-export type { SingletonOptions, SingletonSteps } from '../features/locks/api/singleton-loop.ts';
+export type {
+  SingletonArgument,
+  SingletonOptions,
+  SingletonSteps,
+} from '../features/locks/api/singleton-loop.ts';
 export type { LockBlocker } from '../features/locks/voters/election.ts';
-export type { JobOptions, RunOnceOptions } from '../features/run-once/api.ts';
+export type { JobArgument, JobOptions, RunOnceOptions } from '../features/run-once/api.ts';
 export type { WriteOptions } from '../features/state/api/write-waits.ts';
 export { ERROR_CODES, HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
 export type { Address, NodeId } from '../core/contract/identity.ts';
@@ -145,3 +157,8 @@ export type {
   RefereeRecord,
   RefereeRequest,
 } from '../cluster/options/referee.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from './core.ts';
+export type {} from './designs/hearsay.ts';
+export type {} from './designs/serf.ts';

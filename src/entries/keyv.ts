@@ -1,1 +1,4 @@
 export { createKeyvStore, type KeyvStore, type KeyvStoreOptions } from '../adapters/keyv.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from './hearsay.ts';

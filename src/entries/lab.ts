@@ -14,6 +14,7 @@ export type {
   Advice,
   AdviceSearch,
 } from '../lab/studies/advice/advise.ts';
+export type { ProbeSettings } from '../lab/studies/advice/knobs.ts';
 export { recordTimeline } from '../lab/scenario/timeline.ts';
 export type { Opinion, OpinionSpan, Timeline, Alarm } from '../lab/scenario/timeline.ts';
 export {
@@ -27,7 +28,12 @@ export { isComparison, systemResults } from '../lab/sweep/system-results.ts';
 export type { SystemValue, SystemResult } from '../lab/sweep/system-results.ts';
 export { headOf, sweepRow, csvRow } from '../lab/sweep/sweep-results.ts';
 export type { SweepHead, SweepResults, SweepRow } from '../lab/sweep/sweep-results.ts';
-export { type SettingSummary, summarize, mainMeasure } from '../lab/sweep/sweep-summary.ts';
+export {
+  type SettingResult,
+  type SettingSummary,
+  summarize,
+  mainMeasure,
+} from '../lab/sweep/sweep-summary.ts';
 export { combinations } from '../lab/basics/combinations.ts';
 export { UsageError } from '../core/index.ts';
 export { groupBy } from '../core/group-by.ts';
@@ -49,6 +55,7 @@ export type {
   SimulateOptions,
   SimulateResult,
 } from '../lab/api/own-protocols.ts';
+export type { CheckName } from '../lab/own/own-design.ts';
 export { converge, detect, estimateConverge, rumor } from '../lab/api/single-runs.ts';
 export type {
   ConvergeOptions,
@@ -121,6 +128,8 @@ export type { Expectation, Formula, Expectations } from '../lab/scenario/theory.
 export { SCENARIO_DESIGNS } from '../lab/designs/scenario-designs.ts';
 export { measureScenario, startMeasures } from '../lab/scenario/measure-scenario.ts';
 export type { Measures, Measurements, MeasuredRun } from '../lab/scenario/measure-scenario.ts';
+export type { CommandResult } from '../lab/designs/command-results.ts';
+export type { RoundMeasures } from '../lab/own/round-observer.ts';
 export { SPREAD_PERCENTS, type SpreadTimes } from '../lab/measures/change-spread.ts';
 export { hasMemberLists } from '../lab/measures/spread-tracker.ts';
 export type { ChangeKind, ChangeTimes } from '../lab/measures/spread-tracker.ts';
@@ -191,3 +200,13 @@ export type {
   LabNode,
   LabProgram,
 } from '../lab/own/gossip-program.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from './hearsay.ts';
+export type {} from './sim.ts';
+export type {} from './designs/akka.ts';
+export type {} from './designs/cassandra.ts';
+export type {} from './designs/dynamo.ts';
+export type {} from './designs/fabric.ts';
+export type {} from './designs/heartbeat.ts';
+export type {} from './designs/redis-cluster.ts';

@@ -13,8 +13,14 @@ export { openHost, type OpenHostOptions, type Place } from '../live/net/open-hos
 export type { Bind, Transport } from '../live/net/sockets.ts';
 export { sharedContextOf, type SharedDesign } from '../live/net/open-host.ts';
 export { StreamTls, type TlsTexts } from '../live/net/stream-tls.ts';
+export type { Keyring, ListedKey } from '../core/transport/keyring.ts';
+export type { BookStats, RouteBook } from '../core/transport/route-book.ts';
 
 /** @deprecated Use `SharedDesign`. */
 export type Shared<M, S> = SharedDesign<M, S>;
 /** @deprecated Use `sharedContextOf`. */
 export const shareOf = sharedContextOf;
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from './core.ts';
+export type {} from './sim.ts';

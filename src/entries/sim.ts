@@ -25,7 +25,7 @@ export { NoGhosts } from '../sim/checkers/no-ghosts.ts';
 export { NoResurrection } from '../sim/checkers/no-resurrection.ts';
 export { NoStuckSuspicion } from '../sim/checkers/no-stuck-suspicion.ts';
 export { OneLife } from '../sim/checkers/one-life.ts';
-export type { Counters } from '../sim/counters.ts';
+export type { Counters, NodeTraffic } from '../sim/counters.ts';
 export type {
   Fault,
   LinkBandwidth,
@@ -34,6 +34,7 @@ export type {
   Partition,
   Reordering,
   Restart,
+  UdpCut,
 } from '../sim/faults/fault.ts';
 export type { Corrupt } from '../sim/transport/message-encoder.ts';
 export type { MessageObserver } from '../sim/engine/world.ts';
@@ -51,6 +52,8 @@ export type {
   ScenarioCommand,
   ScenarioDesigns,
   ConvergedStart,
+  RunObserver,
+  CommandListener,
 } from '../sim/scenario/scenario-design.ts';
 export type {
   Scenario,
@@ -60,6 +63,8 @@ export type {
 } from '../sim/scenario/scenario.ts';
 export { LATENCY_DEFAULT, parseScenario } from '../sim/scenario/parse-scenario.ts';
 export type { GivenConfig } from '../sim/scenario/scenario-nodes.ts';
+export type { Topology } from '../sim/scenario/topology.ts';
+export type { BrokenMinorityOptions } from '../sim/checkers/broken-minority.ts';
 export { pureCrypto } from '../sim/sha256.ts';
 export { SimHost, type InstanceOptions } from '../sim/sim-host.ts';
 export type { TcpFault } from '../sim/engine/sim-node.ts';
@@ -69,3 +74,6 @@ export type { WatchOptions } from '../sim/engine/checker-runner.ts';
 
 /** @deprecated Use `InstanceOptions`. */
 export type Birth = InstanceOptions;
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from './core.ts';

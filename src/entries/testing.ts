@@ -35,6 +35,11 @@ export {
 } from '../sim/testing/referee-tests.ts';
 export type { LogLine } from '../sim/testing/world-log.ts';
 export type { Process, StartOptions } from '../sim/testing/simulated-process.ts';
+export type { RoleOption } from '../sim/testing/node-options.ts';
 export type { TroubleKind, TroubleOptions } from '../sim/testing/troubles.ts';
-export { WorldError, type TimedFault } from '../sim/testing/world-error.ts';
+export { WorldError, type TimedFault, type WorldStatus } from '../sim/testing/world-error.ts';
 export { World, type WorldOptions } from '../sim/testing/world.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from './hearsay.ts';
+export type {} from './sim.ts';

@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Io } from '../cluster/io.ts';
+import type { Io, Signal } from '../cluster/io.ts';
 import { joinCluster } from './join-cluster.ts';
 
 /**
  * Returns an {@link Io} backed by the real network, for programs that also run in simulated worlds.
  */
-export function liveIo(name: string, { signal }: { readonly signal?: AbortSignal } = {}): Io {
+export function liveIo(name: string, { signal }: { readonly signal?: Signal } = {}): Io {
   return {
     name,
     joinCluster,

@@ -56,7 +56,8 @@ describe.each(['5.4', '7'])('TypeScript %s without the types of Node.js', (versi
   test.each([
     ['hearsay/client', ['es2022']],
     ['hearsay/testing', ['es2022']],
-    ['hearsay', ['es2022', 'dom']], // `liveIo` takes an `AbortSignal`.
+    ['hearsay', ['es2022']],
+    ['hearsay', ['es2022', 'dom']],
   ])('accepts %s with the libraries %j', (path, lib) => {
     project.write('bare/a.mts', `export * from '${path}';`);
     const compilerOptions = { strict: true, module: 'nodenext', lib, types: [] };

@@ -145,6 +145,7 @@ export interface LockReport extends LockStatus {
   readonly locks: readonly ListedLock[] | null;
 }
 
+/** A held lock, as an agent lists it. */
 export interface ListedLock extends LockInfo {
   /** When the lock was granted, in ms since 1970. Absent if the holder hasn't reported it. */
   readonly since?: number;

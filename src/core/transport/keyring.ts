@@ -16,6 +16,7 @@ export const NO_ENCRYPTION = { id: 0, fingerprint: 'none', material: undefined }
 /** Query that each node answers with the fingerprints of its keys. The first key encrypts. */
 export const KEYS_QUERY = 'hearsay:keys';
 
+/** A key in a keyring, without its secret. */
 export interface ListedKey {
   readonly fingerprint: string;
   /** True if this node encrypts with the key. */

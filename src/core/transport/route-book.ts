@@ -16,6 +16,7 @@ export interface BookOptions {
   readonly permanent?: boolean;
 }
 
+/** Counts of the routes in an address table. */
 export interface BookStats {
   /** Routes in the book, also those that lapse after the handler. */
   readonly routes: number;

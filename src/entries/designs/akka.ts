@@ -11,3 +11,6 @@ export type {
 } from '../../systems/akka/messages.ts';
 export { type AkkaEnv, AkkaProtocol } from '../../systems/akka/protocol.ts';
 export { akka } from '../../systems/akka/protocol.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

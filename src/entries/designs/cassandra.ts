@@ -13,3 +13,6 @@ export type {
 } from '../../systems/cassandra/messages.ts';
 export { type CassandraEnv, CassandraProtocol } from '../../systems/cassandra/protocol.ts';
 export { cassandra } from '../../systems/cassandra/protocol.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

@@ -9,3 +9,6 @@ export type {
 } from '../../systems/dynamo/messages.ts';
 export { DynamoProtocol } from '../../systems/dynamo/protocol.ts';
 export { dynamo } from '../../systems/dynamo/protocol.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

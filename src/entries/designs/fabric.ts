@@ -9,3 +9,6 @@ export type {
 } from '../../systems/fabric/messages.ts';
 export { type FabricEnv, FabricProtocol } from '../../systems/fabric/protocol.ts';
 export { fabric } from '../../systems/fabric/protocol.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

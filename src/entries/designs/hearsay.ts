@@ -18,6 +18,16 @@ export {
 } from '../../membership/contract/config.ts';
 export type { Preset, HearsayConfig } from '../../membership/contract/config.ts';
 export type { HearsayEnv } from '../../cluster/protocol/features.ts';
+export type { MembershipEnv } from '../../membership/contract/env.ts';
+export type { BaseMessage } from '../../membership/wire/messages.ts';
+export type { AnyStateMessage, StateEnv } from '../../features/state/env.ts';
+export type { SetChecksum } from '../../features/state/reconcile/reconciliation-set.ts';
+export type { TopicEnv } from '../../features/topics/env.ts';
+export type { CacheMessage } from '../../features/cache/messages.ts';
+export type { ChannelMessage } from '../../features/channel/messages.ts';
+export type { LockMessage } from '../../features/locks/env.ts';
+export type { RunOnceFeature } from '../../features/run-once/protocol.ts';
+export type { SendFeature } from '../../features/send/protocol.ts';
 export type { RequestCounts, ProtocolCounters } from '../../membership/contract/counters.ts';
 export { StateFeature } from '../../features/state/protocol.ts';
 export type { VisibleEntry } from '../../features/state/large-values/available-values.ts';
@@ -254,3 +264,6 @@ export type {
   /** @deprecated Use `TopicFetch`. */ TopicFetch as TopicWant,
   /** @deprecated Use `TopicFetchReply`. */ TopicFetchReply as TopicPage,
 } from '../../features/topics/messages.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

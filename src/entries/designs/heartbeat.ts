@@ -19,3 +19,6 @@ export { heartbeat } from '../../systems/heartbeat/protocol.ts';
 export type Fact = MemberEntry;
 /** @deprecated Use `splitIntoMessages`. */
 export const parcel = splitIntoMessages;
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

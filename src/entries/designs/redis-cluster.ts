@@ -21,3 +21,6 @@ export {
 } from '../../systems/redis-cluster/slots.ts';
 export type { SlotSet } from '../../systems/redis-cluster/slots.ts';
 export { redisCluster } from '../../systems/redis-cluster/protocol.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

@@ -16,3 +16,6 @@ export type {
 } from '../../systems/serf/messages.ts';
 export { SerfProtocol } from '../../systems/serf/protocol.ts';
 export { serf } from '../../systems/serf/protocol.ts';
+
+// Lets a program's declarations name the types of these paths without importing them.
+export type {} from '../core.ts';

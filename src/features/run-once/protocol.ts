@@ -19,6 +19,7 @@ import { Candidate, type JobSpec } from './candidate.ts';
 import { Voter, VOTES_MAX } from './voter.ts';
 import { acceptsSender, isPermitted } from '../../membership/node-identity.ts';
 
+/** The protocol behind `runOnce`. */
 export class RunOnceFeature implements Feature {
   readonly voter: Voter;
   readonly #view: FeatureView;

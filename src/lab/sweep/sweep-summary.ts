@@ -3,6 +3,7 @@ import type { Measures } from '../scenario/measure-scenario.ts';
 import { confidenceOf, deviation, mean } from '../basics/statistics.ts';
 import type { SweepParameter, SweepValue } from './sweep-plan.ts';
 
+/** The measures of one run, and the settings it ran with. */
 export interface SettingResult {
   readonly settings: Readonly<Record<string, SweepValue>>;
   readonly measures: Measures;

@@ -1,5 +1,6 @@
 import type { Checker, Observed, Report } from './checker.ts';
 
+/** Options of the check that a few faulty nodes don't harm the healthy ones. */
 export interface BrokenMinorityOptions {
   /** Names of the nodes with faults. All others are healthy. */
   readonly broken: readonly string[];

@@ -71,6 +71,7 @@ export interface LoadOptions extends EntryOptions {
   readonly signal?: AbortSignalLike | undefined;
 }
 
+/** A cache's options, with defaults filled in. */
 export type CacheSettings = {
   readonly [Name in Exclude<keyof CacheOptions, 'version' | 'serializer'>]: number;
 } & { readonly version?: string; readonly serializer?: Serializer };

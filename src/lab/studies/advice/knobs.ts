@@ -1,5 +1,6 @@
 /** For each system, the setting that decides how soon it detects a failure. */
 
+/** How often a member probes, and how long it waits for the ack. */
 export interface ProbeSettings {
   readonly probeIntervalMs: number;
   readonly probeTimeoutMs: number;
