@@ -59,7 +59,8 @@ declare global {
   const measure: (payload: unknown) => number;
   const banned: Set<string>, uploads: Set<string>, visits: Map<string, number>;
   const index: { isLoaded: boolean }, openRequests: number;
-  const tenants: string[], url: string;
+  const renderPage: (id: string, page: number, options: object) => Promise<void>;
+  const tenants: string[], url: string, searchUrl: string;
 }
 `;
 

@@ -97,9 +97,11 @@ describe.each([1, 2, 3])('with seed %i', (seed) => {
     expect(lost).toBeGreaterThan(0);
   });
 
-  test('with the lock inside the handler, calls fail', async () => {
-    const { failures } = await deploy(seed, inHandler('cluster.lock'));
-    expect(failures).toContain('HANDLER_FAILED');
+  test('with the lock inside the handler, no handler fails', async () => {
+    const { failures, lost } = await deploy(seed, inHandler('cluster.lock'));
+    expect(failures).not.toContain('HANDLER_FAILED');
+    // A call may time out before the first lock leader exists, and still count its visit.
+    expect(lost + failures.length).toBe(0);
   });
 });
 

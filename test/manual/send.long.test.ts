@@ -25,7 +25,40 @@ describePage(PAGE, {
     expect((await sample.start({ before }).line(/^[A-Z_]+ .*/))[0]).toBe('HANDLER_FAILED ENOENT');
   },
 
-  notify: async (sample) => {
+  'new AbortController': async (sample) => {
+    const after = `cluster.receive('research', ({ signal }) => new Promise(() => {
+      signal.addEventListener('abort', () => console.log(signal.reason.message));
+    }));`;
+    const worker = sample.start({ code: WORKER, after });
+    const before = `${WAIT} const [worker] = cluster.members.where({ role: 'worker' });`;
+    await sample.start({ before }).line(/^ABORTED$/);
+    await worker.line(/the caller cancelled it$/);
+  },
+
+  searchUrl: async (sample) => {
+    const before = `import { createServer } from 'node:http';
+      const server = createServer((request, response) => {
+        response.on('close', () => console.log('closed', request.url));
+        stop.abort();
+      });
+      await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+      const searchUrl = 'http://127.0.0.1:' + server.address().port;
+      const stop = new AbortController();`;
+    const after = `await cluster.send(cluster.self, 'research', 'a b', { signal: stop.signal })
+      .catch(() => {});`;
+    await sample.start({ before, after }).line(/^closed \/\?q=a%20b$/);
+  },
+
+  renderPage: async (sample) => {
+    const before = 'const renderPage = async () => {};';
+    const after = `const order = { id: 'q3', pages: 2 };
+      console.log(await cluster.send(cluster.self, 'render', order));`;
+    const app = sample.start({ before, after });
+    await app.line(/^reports/);
+    expect(app.lines).toEqual(['1', '2', 'reports/q3.pdf']);
+  },
+
+  "'warm-up'": async (sample) => {
     const after = `cluster.receive('warm-up', ({ payload }) => console.log(payload.tenant));`;
     sample.start({ before: WAIT });
     await sample.start({ code: WORKER, after }).line(/^acme$/);
