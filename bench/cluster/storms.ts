@@ -17,6 +17,12 @@ export const STORMS: Readonly<Record<string, Bench>> = {
     rejected: share(sums.rejected, sums.sent),
     'rejected but handled': share(sums.rejectedButHandled, sums.sent),
   })),
+  'storms-calls': storms(measures.measureCalls, 20, 'run twice or left waiting', (sums) => ({
+    calls: count(sums.calls),
+    'run twice or left waiting': count(sums.wrong + sums.silent),
+    rejected: share(sums.rejected, sums.calls),
+    'result dropped': count(sums.dropped),
+  })),
   'storms-ring': storms(measures.measureRing, 20, 'wrong at the end', (sums) => ({
     'time without an owner': share(sums.none, sums.samples),
     'time with several owners': share(sums.several, sums.samples),

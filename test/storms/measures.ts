@@ -1,5 +1,6 @@
 /** Programs that use one feature in a storm, and count what went wrong. */
 import { HearsayError } from '../../src/core/index.ts';
+import type { Io } from '../../src/entries/testing.ts';
 import { FROM_MS, NAMES, UNTIL_MS, type Storm } from './storm.ts';
 
 /**
@@ -150,6 +151,49 @@ export async function measureSend(storm: Storm) {
   const rejectedButHandled = rejected.filter((id) => handled.has(id)).length;
   return { ...counts, rejected: rejected.length, rejectedButHandled };
 }
+
+/**
+ * Each process makes three calls a second that take up to 8 s, have no timeout to speak of, and
+ * return up to 200 kB. It cancels one in ten. A call that is open at the end has lost its result.
+ */
+export async function measureCalls(storm: Storm) {
+  const counts = { calls: 0, wrong: 0, rejected: 0, dropped: 0, silent: 0 };
+  const started = new Set<number>();
+  const refused: number[] = [];
+  const open = new Map<number, Io>();
+  await storm.run(async (cluster, io) => {
+    cluster.receive<number>('work', async ({ payload: id, signal }) => {
+      if (started.has(id)) counts.wrong++;
+      started.add(id);
+      await io.sleep(io.random() * 8000);
+      signal!.throwIfAborted();
+      return [id, 'x'.repeat(io.random() < 0.1 ? 200_000 : 0)];
+    });
+    const ring = cluster.ring('keys');
+    await storm.repeat(io, 333, () => {
+      const id = ++counts.calls;
+      const stop = new AbortController();
+      if (io.random() < 0.1) io.sleep(io.random() * 4000).then(() => stop.abort(), Boolean);
+      open.set(id, io);
+      ring
+        .send<[number]>(`${id}`, 'work', id, { timeoutMs: 600_000, signal: stop.signal })
+        .then(
+          ([result]) => result !== id && counts.wrong++,
+          ({ code }) => {
+            if (code !== 'ABORTED') counts.rejected++;
+            if (code === 'RESULT_DROPPED') counts.dropped++;
+            if (NEVER_RAN.includes(code)) refused.push(id);
+          },
+        )
+        .finally(() => open.delete(id));
+    });
+  });
+  counts.wrong += refused.filter((id) => started.has(id)).length;
+  counts.silent = [...open.values()].filter(({ signal }) => !signal.aborted).length;
+  return counts;
+}
+
+const NEVER_RAN = ['NO_SUCH_MEMBER', 'NO_HANDLER', 'QUEUE_FULL', 'MEMBER_LEAVING'];
 
 /** Each process writes two keys of the map a second: one without waiting, one with two replicas. */
 export async function measureWrites(storm: Storm) {

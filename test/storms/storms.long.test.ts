@@ -15,6 +15,12 @@ describe.each(['crash', 'partition', 'mixed'] as const)('under faults of kind %s
     expect(rejected).toBeLessThan(sent / 3);
   });
 
+  test('no handler runs twice, and no call waits for a lost result', async () => {
+    const { calls, rejected, silent, wrong } = await sumOfStorms(measures.measureCalls, kind, 4);
+    expect({ silent, wrong }).toEqual({ silent: 0, wrong: 0 });
+    expect(rejected).toBeLessThan(calls / 3);
+  });
+
   test('no confirmed write is lost', async () => {
     const { writes, lost, rejected } = await sumOfStorms(measures.measureWrites, kind, 2);
     expect(lost).toBe(0);

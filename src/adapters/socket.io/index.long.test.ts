@@ -259,9 +259,9 @@ test('reports a broadcast that throws at its receiver, and delivers the rest', a
 test('closes a leaving server without an error, and still sends it broadcasts', async () => {
   const { world, nodes, a, b, errors } = await twoServers();
   const { received } = addSocket(b, 'ada');
-  // `leave` waits for a running handler.
-  nodes.b.receive('hang', () => new Promise(() => {}));
-  nodes.plain.send('b', 'hang', 0, { timeoutMs: 60_000 }).catch(() => {});
+  // The hand-over waits for a running handler of an adapter.
+  nodes.b.receive('hearsay/hang', () => new Promise(() => {}));
+  nodes.plain.send('b', 'hearsay/hang', 0, { timeoutMs: 60_000 }).catch(() => {});
   await world.run(1000);
   void nodes.b.leave();
   const sockets = a.fetchSockets();
@@ -269,6 +269,25 @@ test('closes a leaving server without an error, and still sends it broadcasts', 
   a.emit('news', 1);
   await world.run(1000);
   expect([nodes.b.phase, received, errors]).toEqual(['leaving', [1], []]);
+});
+
+test('a draining server still answers and gets broadcasts, also from a new server', async () => {
+  const { world, nodes, a, b, errors } = await twoServers();
+  const { received } = addSocket(b, 'ada');
+  Object.assign(b.sockets.get('ada')!, { id: 'ada', handshake: {} });
+  nodes.b.receive('hang', () => new Promise(() => {}));
+  nodes.plain.send('b', 'hang', 0, { timeoutMs: 60_000 }).catch(() => {});
+  await world.run(1000);
+  void nodes.b.leave();
+  const late = serve(nodes.plain);
+  await world.run(1000);
+  for (const server of [a, late, b]) {
+    expect(await world.until(server.fetchSockets())).toMatchObject([{ id: 'ada' }]);
+    server.emit('news', 1);
+  }
+  await world.run(1000);
+  expect(await b.adapter.serverCount()).toBe(3);
+  expect([nodes.b.phase, received, errors]).toEqual(['leaving', [1, 1, 1], []]);
 });
 
 test('local sockets get a broadcast by their rooms and its value at the call', async () => {

@@ -1,0 +1,154 @@
+import { getEventListeners } from 'node:events';
+import { describe, expect, test, vi } from 'vitest';
+import { withCode } from '../../../../test/support/with-code.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
+import { SILENT } from '../../../core/logger.ts';
+import type { ReceivedMessage } from './received-call.ts';
+
+const LONG = { timeoutMs: 240_000 };
+
+/** The handler `wait` of `b` ends only by its signal. */
+async function pair() {
+  const warn = vi.fn<(text: string) => void>();
+  const all = await worldCluster(['a', 'b', 'c'], { logger: { ...SILENT, warn } });
+  const started: unknown[] = [];
+  const aborted: string[] = [];
+  const wait = ({ payload, signal }: ReceivedMessage) =>
+    new Promise((_, reject) => {
+      started.push(payload);
+      signal!.addEventListener('abort', () => {
+        aborted.push(signal!.reason.message.replace(/.*aborted: /, ''));
+        reject(signal!.reason);
+      });
+    });
+  all.nodes.b.receive('wait', wait);
+  all.nodes.b.receive('echo', ({ payload }) => payload);
+  await all.settle(all.nodes.a.send('b', 'echo'));
+  warn.mockClear();
+  return { ...all, ...all.nodes, aborted, started, warn };
+}
+
+type Pair = Awaited<ReturnType<typeof pair>>;
+
+describe("a handler's signal", () => {
+  test.each<[string, (all: Pair, stop: AbortController) => unknown, string]>([
+    ['cancels', (_, stop) => stop.abort(), 'the caller cancelled it'],
+    ['times out', ({ world }) => world.run(60_000), 'it timed out'],
+    ['leaves', ({ a }) => void a.leave(), 'the caller has left'],
+    ['crashes', ({ world }) => world.crash('a'), 'the caller has crashed'],
+    [
+      'restarts',
+      ({ world }) => (world.powerOff('a'), world.restart('a')),
+      'the caller has crashed',
+    ],
+  ])('aborts when the caller %s', async (_, act, why) => {
+    const all = await pair();
+    const stop = new AbortController();
+    all.a.send('b', 'wait', 1, { timeoutMs: 60_000, signal: stop.signal }).catch(() => {});
+    await all.world.run(1000);
+    await act(all, stop);
+    await all.world.run(5000);
+    expect(all.aborted).toEqual([why]);
+    expect(all.warn.mock.calls.filter(([text]) => text.includes('handler'))).toEqual([]);
+  });
+
+  test('stays quiet while the caller is only declared dead', async () => {
+    const { a, aborted, b, world } = await pair();
+    a.send('b', 'wait', 1, LONG).catch(() => {});
+    await world.run(100);
+    world.pause('a');
+    await world.run(60_000);
+    expect([b.members.get('a')!.status, aborted]).toEqual(['dead', []]);
+  });
+
+  test('passes a cancel on to a nested call', async () => {
+    const { a, aborted, c, settle, world } = await pair();
+    c.receive('forward', ({ signal }) => c.send('b', 'wait', 1, { ...LONG, signal }));
+    const stop = new AbortController();
+    const call = a.send('c', 'forward', 1, { ...LONG, signal: stop.signal });
+    await world.run(100);
+    stop.abort('enough');
+    await expect(call).rejects.toMatchObject({ code: 'ABORTED', cause: 'enough' });
+    await settle(a.send('c', 'missing'), a.send('b', 'echo'));
+    await world.run(100);
+    expect(aborted).toEqual(['the caller cancelled it']);
+  });
+
+  test('leaves the message plain data, and can be replaced', async () => {
+    const { a, b, settle } = await pair();
+    b.receive('inspect', (message) => {
+      expect(message).toStrictEqual({ name: 'inspect', payload: 1, from: 'a', leftMs: 5000 });
+      expect(message.signal).toBe(message.signal);
+      return Object.assign(message, { signal: 'own' });
+    });
+    expect(await settle(a.send('b', 'inspect', 1))).toMatchObject([{ signal: 'own' }]);
+  });
+});
+
+describe("a caller's signal", () => {
+  test('that is already aborted sends nothing', async () => {
+    const { a, settle, started, world } = await pair();
+    const options = { signal: AbortSignal.abort() };
+    const calls = [a.send('b', 'wait', 1, options), a.ring('r').send('k', 'wait', 1, options)];
+    expect(await settle(...calls)).toEqual(['ABORTED', 'ABORTED']);
+    await world.run(1000);
+    expect(started).toEqual([]);
+  });
+
+  test('has one listener for 10,000 calls, and none afterwards', async () => {
+    const { a, aborted, b, settle, world } = await pair();
+    const stop = new AbortController();
+    const { signal } = stop;
+    const send = (name: string) =>
+      Array.from({ length: 10_000 }, () => a.send('b', name, 0, { ...LONG, signal }));
+    await settle(...send('echo'));
+    expect(getEventListeners(signal, 'abort')).toHaveLength(0);
+    const calls = send('wait');
+    await world.run(1000);
+    expect(getEventListeners(signal, 'abort')).toHaveLength(1);
+    stop.abort();
+    expect(new Set(await settle(...calls))).toEqual(new Set(['ABORTED']));
+    await world.run(2000);
+    expect([aborted.length, getEventListeners(signal, 'abort')]).toEqual([10_000, []]);
+    const open = [a, b].flatMap((node) => node.counters().resources);
+    expect(open.filter(({ count, what }) => what.endsWith(' messages') && count > 0)).toEqual([]);
+  });
+
+  test('must be one, and notify takes none', async () => {
+    const { a, settle } = await pair();
+    expect(await settle(a.send('b', 'echo', 1, { signal: 1 as never }))).toEqual(['BAD_OPTION']);
+    const options = { signal: AbortSignal.abort() } as never;
+    expect(() => a.notify('b', 'echo', 1, options)).toThrow(withCode('BAD_OPTION', 'signal'));
+  });
+});
+
+describe('a worker that wakes from a freeze', () => {
+  test.each([
+    [14_000, 240_000, 'MEMBER_UNREACHABLE'],
+    [3000, 1000, 'SEND_TIMEOUT'],
+  ])('of %i ms starts no call that was given up', async (freezeMs, timeoutMs, code) => {
+    const { a, settle, started, world } = await pair();
+    world.pause('b');
+    world.schedule({ atMs: world.elapsedMs + freezeMs, type: 'resume', node: 'b' });
+    const large = 'x'.repeat(200_000);
+    const calls = Array.from({ length: 10 }, () => a.send('b', 'wait', large, { timeoutMs }));
+    expect(new Set(await settle(...calls))).toEqual(new Set([code]));
+    await world.run(20_000);
+    expect(started).toEqual([]);
+  });
+
+  test("starts the others in order, and doesn't hold those of other senders", async () => {
+    const { a, b, c, settle, world } = await pair();
+    const order: unknown[] = [];
+    b.receive('note', ({ payload }) => void order.push(payload));
+    await settle(c.send('b', 'echo'));
+    world.pause('b');
+    const calls = [a.send('b', 'note', 1)];
+    await world.run(2000);
+    a.notify('b', 'note', 2);
+    calls.push(a.send('b', 'note', 3), c.send('b', 'note', 'other'));
+    world.resume('b');
+    await settle(...calls);
+    expect(order).toEqual(['other', 1, 2, 3]);
+  });
+});
