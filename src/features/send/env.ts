@@ -21,8 +21,8 @@ export type DirectEvent =
       readonly leftMs: number;
       /** How much longer than usual it took to arrive. */
       readonly waitedMs: number;
-      /** Above 0 if the sender's leave may be waiting for the reply. */
-      readonly drainDepth: number;
+      /** True if the sender's leave may be waiting for the reply. */
+      readonly isForDrain: boolean;
     }
   /** Nobody seems to wait for the reply to the `direct-received` with this number any longer. */
   | { readonly type: 'direct-aborted'; readonly number: number; readonly why: AbortCause }
@@ -34,6 +34,8 @@ export type DirectEvent =
       readonly id: number;
       readonly outcome: DirectOutcome;
       readonly value: Uint8Array;
+      /** Name of the member that has replied; undefined without a reply. */
+      readonly from: string | undefined;
     };
 
 /** `dropped`: the handler has run, but there was no room for its result. */

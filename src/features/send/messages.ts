@@ -41,12 +41,11 @@ export const FINAL_REFUSAL: Uint8Array = Uint8Array.of(1);
 export const FORBIDDEN: Uint8Array = Uint8Array.of(1);
 
 /**
- * A note is a reply with `NO_REPLY_ID`. Its name has the type, and its value is a varint. Releases
- * up to 0.7 ignore it silently, so it needs no announcement.
+ * A note is a reply with `NO_REPLY_ID`. Its name has the type, and its value is the id of a
+ * request, as a varint. Releases up to 0.7 ignore it silently, so it needs no announcement.
  *
- * - A `CancelCause`: the caller no longer waits for the request with this id.
- * - `drain`: the next request may be needed by a handler that the caller's leave waits for. The
- *   number is its depth, as `api/drain.ts` describes.
+ * - A `CancelCause`: the caller no longer waits for the request.
+ * - `drain`: the request follows, and may be needed by a handler that the caller's leave waits for.
  */
 export type Note = CancelCause | 'drain';
 export type CancelCause = (typeof CANCEL_CAUSES)[number];

@@ -70,6 +70,23 @@ test.each([
   expect(queuedBytes()).toBe(0);
 });
 
+test('results for dead callers make room for a live one', async () => {
+  const callers = Array.from({ length: 10 }, (_, i) => `c${i}`);
+  const { nodes, settle, sleep, world } = await worldCluster(['w', 'x', 'y', ...callers]);
+  const result = new Uint8Array(1_000_000);
+  nodes['w']!.receive<number>('render', ({ payload }) => sleep('w', payload).then(() => result));
+  for (const [i, name] of callers.entries()) {
+    // Half of the results finish after the verdict.
+    for (let k = 0; k < 150; k++)
+      void nodes[name]!.send('w', 'render', 1000 + (k % 2) * 30_000 + i, { timeoutMs: 600_000 });
+  }
+  await world.run(500);
+  for (const name of callers) world.powerOff(name);
+  await world.run(60_000);
+  const calls = Array.from({ length: 50 }, () => nodes['x']!.send('w', 'render', 0));
+  expect((await settle(...calls)).filter((each) => typeof each === 'string')).toEqual([]);
+}, 30_000);
+
 test('a caller that only seemed to have crashed gets errors', async () => {
   const { nodes, outcomes, world } = await calling(5, 500_000, 0);
   world.oneWayCut(['b', 'c', 'd'], ['a'], { mode: 'reject' });

@@ -3,9 +3,10 @@
  *
  * A channel drops its queue when its member is declared dead or its port refuses. Either can be
  * wrong, and the member would then wait for a result until its deadline. So these payloads are kept
- * and sent again while the member is live. A result that has no room is replaced by an error.
+ * and sent again while the member is live. A result that has no room is replaced by an error, and
+ * those for dead members make room for the live ones.
  */
-import { coverageMark, type NodeId } from '../../core/index.ts';
+import { BoundedMap, coverageMark, type NodeId } from '../../core/index.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { Queued } from '../channel/channel.ts';
@@ -29,6 +30,8 @@ export class Outbox {
   readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #kept = new Map<NodeId, Kept>();
+  /** Members that may be dead, and have results here or in their channel. */
+  readonly #absent = new BoundedMap<NodeId, Instance>(ABSENT_MAX);
   #keptBytes = 0;
   #keptCount = 0;
   #retryMs = -Infinity;
@@ -47,10 +50,22 @@ export class Outbox {
     return this.#keptCount > 0;
   }
 
-  hasRoom({ nodeId, peer }: MemberInfo, length: number, channelMax = Infinity): boolean {
-    const queued = this.#channels.queuedBytes(peer) + length;
-    const kept = this.#keptCount > 0 ? (this.#kept.get(nodeId)?.bytes ?? 0) : 0;
-    return queued <= channelMax && hasShare(queued + kept, this.bytes, QUEUED_BYTES_MAX);
+  /** Returns false if the member has used up its share, even without dead members' results. */
+  findRoom(member: MemberInfo, length: number, channelMax = Infinity): boolean {
+    const { roster } = this.#view;
+    if (this.#channels.queuedBytes(member.peer) + length > channelMax) return false;
+    if (this.#hasRoom(member, length)) return true;
+    if (!roster.isLivePeer(member.peer)) return false;
+    for (const absent of this.#absent.values()) {
+      const peer = this.#infoOf(absent)?.peer;
+      if (peer !== undefined && !roster.isLivePeer(peer)) {
+        this.#channels.clear(peer);
+        this.dropResults(absent.nodeId);
+      }
+      this.#absent.delete(absent.nodeId);
+      if (this.#hasRoom(member, length)) return true;
+    }
+    return false;
   }
 
   send(env: SendEnv, { peer }: MemberInfo, payload: DirectPayload): void {
@@ -68,7 +83,8 @@ export class Outbox {
   sendOrKeep(env: SendEnv, to: Instance, payload: DirectPayload): boolean {
     const member = this.#infoOf(to);
     if (member === undefined) return true;
-    if (this.hasRoom(member, payload.bytes.length)) {
+    if (!this.#view.roster.isLivePeer(member.peer)) this.#absent.set(to.nodeId, to);
+    if (this.findRoom(member, payload.bytes.length)) {
       this.send(env, member, payload);
       return true;
     }
@@ -86,6 +102,7 @@ export class Outbox {
       // The receiver may have given up the earlier fragments. They are views of the same buffer.
       const bytes = new Uint8Array(part.buffer, part.byteOffset - offset, length);
       this.#keep(to, { id, kind, name, bytes, deadlineMs });
+      this.#absent.set(to.nodeId, to);
     }
   }
 
@@ -124,11 +141,16 @@ export class Outbox {
     for (const payload of kept!.payloads) {
       if (payload.deadlineMs <= env.now) continue;
       // A result already counts toward the limit, so it needs no more room.
-      if (isDue(payload) && (bytesOf(payload) > 0 || this.hasRoom(member, 0))) {
+      if (isDue(payload) && (bytesOf(payload) > 0 || this.#hasRoom(member, 0))) {
         coverageMark('reply-resent');
         this.send(env, member, payload);
       } else this.#keep(member, payload);
     }
+  }
+
+  #hasRoom({ nodeId, peer }: MemberInfo, length: number): boolean {
+    const kept = this.#keptCount > 0 ? (this.#kept.get(nodeId)?.bytes ?? 0) : 0;
+    return hasShare(this.#channels.queuedBytes(peer) + kept + length, this.bytes, QUEUED_BYTES_MAX);
   }
 
   /** Has the current address. Undefined if the instance was replaced or forgotten. */
@@ -175,5 +197,7 @@ export const QUEUED_BYTES_MAX = 256 * 2 ** 20;
 export const RETRY_MS = 1000;
 /** One member gets half, which is as many requests as it can have open. */
 const KEPT_MAX = 2 * 65_536;
+/** More callers than one member has results for. */
+const ABSENT_MAX = 4096;
 /** One fragment fits a batch, also through a relay. */
 const FRAGMENT_BYTES = 60_000;

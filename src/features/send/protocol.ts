@@ -42,8 +42,8 @@ export interface DirectRequest {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly timeoutMs: number;
-  /** Above 0 if this node's leave may be waiting for the reply. */
-  readonly drainDepth?: number;
+  /** True if this node's leave may be waiting for the reply. */
+  readonly isForDrain?: boolean;
 }
 
 export class SendFeature implements Feature {
@@ -57,8 +57,8 @@ export class SendFeature implements Feature {
   readonly #received = new OpenRequests(REQUESTS_MAX, BYTES_MAX);
   /** Members that have left, with the time until which their last replies may arrive. */
   readonly #departed = new Map<NodeId, number>();
-  /** Depths from the note `drain`, until the request that follows it. */
-  readonly #drainDepths = new Map<NodeId, number>();
+  /** Senders of the note `drain`, until the request that follows it. */
+  readonly #draining = new Set<NodeId>();
   /** Received requests whose caller has cancelled them, so that they need no reply. */
   readonly #cancelled = new WeakSet<OpenRequest>();
   /** Received requests that a leave no longer waits for. */
@@ -79,7 +79,7 @@ export class SendFeature implements Feature {
    *
    * @throws HearsayError NOT_PERMITTED, NO_SUCH_MEMBER, MEMBER_UNREACHABLE or QUEUE_FULL
    */
-  send(env: SendEnv, { id, to, name, payload, timeoutMs, drainDepth = 0 }: DirectRequest): void {
+  send(env: SendEnv, { id, to, name, payload, timeoutMs, isForDrain }: DirectRequest): void {
     const { roster, self } = this.#view;
     self.signer?.checkRole('send', name);
     const slot = roster.slot(to);
@@ -93,13 +93,13 @@ export class SendFeature implements Feature {
     }
     const deadlineMs = env.now + timeoutMs;
     const isAccepted =
-      this.#outbox.hasRoom(member, payload.length, CHANNEL_BYTES_MAX) &&
+      this.#outbox.findRoom(member, payload.length, CHANNEL_BYTES_MAX) &&
       (id === NO_REPLY_ID || this.#sent.add(id, { member, id, deadlineMs, bytes: 0 }));
     if (!isAccepted) {
       const text = `send: too many messages are queued for "${to}": wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
     }
-    if (drainDepth > 0) this.#sendPayload(env, member, noteOf('drain', drainDepth, deadlineMs));
+    if (isForDrain) this.#sendPayload(env, member, noteOf('drain', id, deadlineMs));
     this.#sendPayload(env, member, { id, kind: 'request', name, bytes: payload, deadlineMs });
     this.#startTimer(env);
   }
@@ -238,8 +238,7 @@ export class SendFeature implements Feature {
       const isDropped = kind === 'failed' && equalBytes(bytes, RESULT_DROPPED);
       return this.#handleReply(env, member, id, isDropped ? 'dropped' : kind, bytes);
     }
-    const drainDepth = this.#drainDepths.get(member.nodeId) ?? 0;
-    if (drainDepth > 0) this.#drainDepths.delete(member.nodeId);
+    const isForDrain = this.#draining.size > 0 && this.#draining.delete(member.nodeId);
     const number = id === NO_REPLY_ID ? NO_REPLY_ID : ++this.#receivedCount;
     const request = { member, id, deadlineMs, bytes: bytes.length };
     if (!acceptsSender(env, this.#view, member, 'send', name)) {
@@ -257,7 +256,7 @@ export class SendFeature implements Feature {
       from: member.name,
       leftMs,
       waitedMs,
-      drainDepth,
+      isForDrain,
     });
     if (this.#departed.has(member.nodeId))
       env.emit({ type: 'direct-aborted', number, why: 'caller-left' });
@@ -265,17 +264,19 @@ export class SendFeature implements Feature {
 
   #handleReply(
     env: SendEnv,
-    { nodeId }: MemberInfo,
+    { name, nodeId }: MemberInfo,
     id: number,
     outcome: DirectOutcome,
     value: Uint8Array,
   ): void {
-    if (this.#sent.get(id)?.member.nodeId === nodeId) this.#endRequest(env, id, outcome, value);
+    if (this.#sent.get(id)?.member.nodeId !== nodeId) return;
+    this.#sent.take(id);
+    env.emit({ type: 'direct-ended', id, outcome, value, from: name });
   }
 
   #handleNote(env: SendEnv, from: NodeId, name: string, bytes: Uint8Array): void {
     const value = new ByteReader(bytes).varint();
-    if (name === 'drain') this.#drainDepths.set(from, value);
+    if (name === 'drain') this.#draining.add(from);
     const why = CANCEL_CAUSES.find((cause) => cause === name);
     const number = why && this.#received.keyOf(from, value);
     if (why === undefined || number === undefined) return;
@@ -298,7 +299,7 @@ export class SendFeature implements Feature {
   /** The instance has certainly ended. */
   #handleCallerEnd(env: SendEnv, nodeId: NodeId, why: AbortCause): void {
     this.#outbox.forget(nodeId);
-    this.#drainDepths.delete(nodeId);
+    this.#draining.delete(nodeId);
     this.#abortRequestsOf(env, nodeId, why);
   }
 
@@ -343,9 +344,9 @@ export class SendFeature implements Feature {
     for (const id of this.#sent.keys(nodeId)) this.#endRequest(env, id, 'unreachable');
   }
 
-  #endRequest(env: SendEnv, id: number, outcome: DirectOutcome, value = NO_VALUE): void {
+  #endRequest(env: SendEnv, id: number, outcome: DirectOutcome): void {
     this.#sent.take(id);
-    env.emit({ type: 'direct-ended', id, outcome, value });
+    env.emit({ type: 'direct-ended', id, outcome, value: NO_VALUE, from: undefined });
   }
 }
 

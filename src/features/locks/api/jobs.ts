@@ -111,7 +111,8 @@ export class LeaderJobs implements JobDecider {
         this.#undecided.delete(id);
         resolve(LEFT);
       };
-      const cancel = handle.node.platform.after(Math.min(Math.max(1, waitMs), DECLINE_MS_MAX), end);
+      const delayMs = Math.min(Math.max(DECLINE_MS_MIN, waitMs), DECLINE_MS_MAX);
+      const cancel = handle.node.platform.after(delayMs, end);
       this.#undecided.set(id, end);
     });
   }
@@ -129,6 +130,7 @@ const TOO_LATE = 'the lock leader or the referee did not answer in time';
 const LEFT: Decision = { result: 'left' };
 /** More than a first leader allows for clocks that differ. */
 const AHEAD_MS_MIN = 5000;
+const DECLINE_MS_MIN = 100;
 /** The caller may be a function that the leave is waiting for. */
 const DECLINE_MS_MAX = 1000;
 const EARLY_MS_MAX = 86_400_000;

@@ -151,4 +151,39 @@ describe('a worker that wakes from a freeze', () => {
     await settle(...calls);
     expect(order).toEqual(['other', 1, 2, 3]);
   });
+
+  test("doesn't let a result overtake the progress that it holds", async () => {
+    const { a, b, settle, sleep, world } = await pair();
+    const order: unknown[] = [];
+    b.receive('progress', ({ payload }) => void order.push(payload));
+    a.receive('work', async () => {
+      await sleep('a', 200);
+      void a.send('b', 'echo');
+      a.notify('b', 'progress', 'half');
+      return 'done';
+    });
+    const call = b.send('a', 'work').then((result) => order.push(result));
+    await world.run(100);
+    world.pause('b');
+    await world.run(2000);
+    world.resume('b');
+    await settle(call);
+    expect(order).toEqual(['half', 'done']);
+  });
+});
+
+describe('on a link that stays slow', () => {
+  test('calls are held only at first', async () => {
+    const { a, b, settle, sleep, world } = await pair();
+    b.receive('work', ({ leftMs }) => sleep('b', 1000).then(() => leftMs));
+    world.slow('a', 1200);
+    const calls: Promise<number>[] = [];
+    for (let i = 0; i < 100; i++) {
+      calls.push(a.send('b', 'work'));
+      await world.run(100);
+    }
+    const results = await settle(...calls);
+    expect(results.filter((each) => typeof each !== 'number')).toEqual([]);
+    expect(Math.min(...(results.slice(20) as number[]))).toBeGreaterThan(3700);
+  });
 });

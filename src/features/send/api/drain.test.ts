@@ -140,15 +140,38 @@ describe('the order and the timeouts of a leave', () => {
     expect(await settle(poll, leave(a))).toEqual(['NOT_RUNNING', 0]);
   });
 
-  test('timers that keep calling the leavers add at most two calls', async () => {
+  test('timers that keep calling the leavers add at most three calls', async () => {
     const { a, b, c, leave, repeat, settle, warnings, world } = await fleet();
     for (const from of [a, b]) {
       void c.send(from.name, 'slow', 3000, LONG);
       for (const to of [a, b]) repeat(from, () => from.send(to.name, 'slow', 1000));
     }
     await world.run(500);
-    for (const seconds of await settle(leave(a), leave(b))) expect(seconds).toBeLessThanOrEqual(5);
+    for (const seconds of await settle(leave(a), leave(b))) expect(seconds).toBeLessThanOrEqual(6);
     expect(warnings).toEqual([]);
+  });
+
+  test("a timer on a slow leaver doesn't hold up another one", async () => {
+    const { a, b, c, leave, repeat, settle, world } = await fleet();
+    void c.send(a.name, 'slow', 25_000, LONG);
+    repeat(a, () => a.send(b.name, 'slow', 300));
+    await world.run(500);
+    expect(await settle(leave(a), leave(b))).toEqual([25, 1]);
+  });
+
+  test('three leavers finish a chain of calls through all of them', async () => {
+    const { a, b, c, keyOf, leave, nodes, settle, sleep, world } = await fleet();
+    const path = [b, c, c, a].map(keyOf);
+    for (const [name, node] of Object.entries(nodes)) {
+      void a.send(node.name, 'slow', 1200);
+      node.receive<string[]>('hop', async ({ payload: [key, ...rest] }) => {
+        await sleep(name, 400);
+        return key === undefined ? name : node.ring('r').send(key, 'hop', rest, LONG);
+      });
+    }
+    const call = a.send(a.name, 'hop', path, LONG);
+    await world.run(100);
+    expect(await settle(call, leave(a), leave(b), leave(c))).toEqual(['a', 1, 2, 2]);
   });
 
   test("two leavers finish handlers that call each other's keys", async () => {

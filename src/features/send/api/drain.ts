@@ -3,15 +3,15 @@
  * that another waiting handler may need: its keys only move once it has left, so a nested
  * `ring.send` to itself or to another leaving member would deadlock.
  *
- * A node can't tell which handler makes a call, so it marks all of its calls with a *depth*:
+ * A node can't tell whether a handler or a timer makes a call. So calls are admitted in rounds,
+ * which limits how long a timer can keep a drain going:
  *
- * | while this node runs                          | its calls have the depth |
- * | --------------------------------------------- | ------------------------ |
- * | a handler that started before the drain       | 1                        |
- * | only handlers for others' calls of depth 1    | 2                        |
- * | anything else                                 | 0, and are refused       |
- *
- * So a timer that keeps calling can't keep a drain going, here or on another member.
+ * | round | calls                               | admitted while           |
+ * | ----- | ----------------------------------- | ------------------------ |
+ * | 0     | those that ran when the drain began |                          |
+ * | 1     | from another draining member        | round 0 runs             |
+ * | 2     | from another draining member        | round 1 runs             |
+ * | last  | from this node                      | an earlier round runs    |
  */
 import type { ReceivedCall } from './received-call.ts';
 
@@ -20,40 +20,45 @@ export class Drain {
   readonly done: Promise<void>;
   isDone = false;
   readonly #ownName: string;
-  /** The running calls, by the depth of the calls that they make. */
-  readonly #byDepth: readonly Set<ReceivedCall>[];
+  readonly #rounds: readonly Set<ReceivedCall>[];
   #resolve = (): void => {};
 
   constructor(ownName: string, running: readonly ReceivedCall[]) {
     this.#ownName = ownName;
-    this.#byDepth = [new Set(), new Set(running), new Set()];
+    this.#rounds = [new Set(running), new Set(), new Set(), new Set()];
     this.done = new Promise((resolve) => (this.#resolve = resolve));
     this.#check();
   }
 
-  /** Depth of a call that this node makes now. */
-  get depth(): number {
-    const index = this.#byDepth.findIndex((calls, depth) => depth > 0 && calls.size > 0);
-    return Math.max(0, index);
+  /** True if a handler may be waiting for a call that this node makes now. */
+  get needsCalls(): boolean {
+    return !this.isDone && this.#oldestRound < LAST_ROUND;
   }
 
   /** Returns false if a new call must be refused. */
   admit(call: ReceivedCall): boolean {
-    const { drainDepth, from } = call.event;
+    const { from, isForDrain } = call.event;
     const isOwn = from === this.#ownName;
     if (this.isDone) return isOwn; // Shutdown code may call this node's own handlers.
-    if (drainDepth === 0) return false;
-    this.#byDepth[drainDepth === 1 && !isOwn ? 2 : 0]!.add(call);
-    return true;
+    const round = isOwn ? LAST_ROUND : this.#oldestRound + 1;
+    const isAdmitted = isOwn ? this.needsCalls : isForDrain && round < LAST_ROUND;
+    if (isAdmitted) this.#rounds[round]!.add(call);
+    return isAdmitted;
   }
 
   remove(call: ReceivedCall): void {
-    for (const calls of this.#byDepth) calls.delete(call);
+    for (const calls of this.#rounds) calls.delete(call);
     this.#check();
   }
 
+  get #oldestRound(): number {
+    return this.#rounds.findIndex(({ size }) => size > 0);
+  }
+
   #check(): void {
-    this.isDone = this.#byDepth.every(({ size }) => size === 0);
+    this.isDone = this.#oldestRound < 0;
     if (this.isDone) this.#resolve();
   }
 }
+
+const LAST_ROUND = 3;

@@ -46,7 +46,7 @@ export class ReceiveApi {
   constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
     this.#handle = handle;
     this.#handlers = new Handlers(Object.entries(builtIn));
-    this.#late = new LateCalls(handle.node, (call, heldMs) => this.#start(call, heldMs));
+    this.#late = new LateCalls(handle.node);
     const { events } = handle;
     events.on('direct-received', (event) => this.#queueMessage(event));
     events.on('direct-aborted', ({ number, why }) => this.#open.get(number)?.abort(why));
@@ -60,9 +60,14 @@ export class ReceiveApi {
     return this.#runningCount > 0;
   }
 
-  /** See `DirectRequest.drainDepth`. */
-  get drainDepth(): number {
-    return this.#drain?.depth ?? 0;
+  /** See `Drain.needsCalls`. */
+  get needsCalls(): boolean {
+    return this.#drain?.needsCalls === true;
+  }
+
+  /** See `LateCalls.afterHeld`. */
+  afterHeld(from: string, step: () => void): void {
+    this.#late.afterHeld(from, step);
   }
 
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
@@ -105,7 +110,12 @@ export class ReceiveApi {
   #queueMessage(event: DirectReceived): void {
     const call = new ReceivedCall(event, (this.#reply ??= this.#replyOfInstance()));
     if (event.number !== NO_REPLY_ID) this.#open.add(event.number, call);
-    if (this.#late.hold(call) || this.#queue.push(call) > 1) return;
+    if (this.#late.note(event)) {
+      const { platform } = this.#handle.node;
+      const atMs = platform.now();
+      return this.afterHeld(event.from, () => this.#start(call, platform.now() - atMs));
+    }
+    if (this.#queue.push(call) > 1) return;
     void Promise.resolve().then(() => {
       const queue = this.#queue;
       this.#queue = [];

@@ -32,18 +32,24 @@ export interface SendOptions {
 /** A member, or its name. */
 export type Receiver = string | Pick<Member, 'name'>;
 
+type Receiving = Pick<ReceiveApi, 'needsCalls' | 'afterHeld'>;
 type DirectEnded = Extract<DirectEvent, { type: 'direct-ended' }>;
 
 export class SendApi {
   readonly #handle: FeatureHandle<SendFeature>;
   readonly #calls: PendingCalls<SendFeature, DirectEnded>;
-  readonly #receive: Pick<ReceiveApi, 'drainDepth'>;
+  readonly #receive: Receiving;
 
-  constructor(handle: FeatureHandle<SendFeature>, receive: Pick<ReceiveApi, 'drainDepth'>) {
+  constructor(handle: FeatureHandle<SendFeature>, receive: Receiving) {
     this.#handle = handle;
     this.#receive = receive;
     this.#calls = new PendingCalls(handle, 'send');
-    handle.events.on('direct-ended', (event) => this.#calls.resolve(event.id, event));
+    handle.events.on('direct-ended', (event) => {
+      const resolve = (): void => this.#calls.resolve(event.id, event);
+      // A result must not overtake the progress that its handler has reported.
+      if (event.from === undefined) resolve();
+      else receive.afterHeld(event.from, resolve);
+    });
   }
 
   get openCalls(): number {
@@ -129,10 +135,10 @@ export class SendApi {
     { to, name, payload, timeoutMs }: Omit<DirectRequest, 'id'>,
     signal: AbortSignalLike | undefined,
   ): Promise<DirectEnded> {
-    const { drainDepth } = this.#receive;
+    const isForDrain = this.#receive.needsCalls;
     let unlisten: (() => void) | undefined;
     const ended = this.#calls.start((feature, env, id) => {
-      feature.send(env, { id, to, name, payload, timeoutMs, drainDepth });
+      feature.send(env, { id, to, name, payload, timeoutMs, isForDrain });
       if (signal === undefined) return;
       const complete = this.#handle.later({ whileLeaving: true });
       unlisten = onAbort(signal, () => complete((send, now) => send.cancel(now, id, 'cancelled')));
