@@ -9,7 +9,7 @@ import type { ZoneSummary } from '../membership/zones/zones.ts';
 import type { Answers } from '../features/queries/api/answers.ts';
 import type { ClusterOptions, JoinRequest } from './options/join-cluster-options.ts';
 import type { Content } from '../features/kit/content.ts';
-import type { MessageHandler } from '../features/send/api/receive.ts';
+import type { MessageHandler } from '../features/kit/received-message.ts';
 import type { Receiver, SendOptions } from '../features/send/api/send.ts';
 import type { Everywhere } from '../features/state/api/everywhere.ts';
 import type { EventStream } from '../features/kit/event-stream.ts';

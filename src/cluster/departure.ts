@@ -14,6 +14,7 @@ import type { LockNode } from '../features/locks/api/lock-node.ts';
 import type { LocksApi } from '../features/locks/api/locks.ts';
 import type { RunOnceApi } from '../features/run-once/api.ts';
 import type { ReceiveApi } from '../features/send/api/receive.ts';
+import type { Servers } from '../features/services/api/calls/servers.ts';
 import type { Offers } from '../features/services/api/offers.ts';
 import type { StateHandle } from '../features/state/api/key-value-view.ts';
 import { LEAVE_TIMEOUT_MS } from '../membership/contract/config.ts';
@@ -28,6 +29,7 @@ export interface DepartureParts {
   readonly offers: Offers;
   readonly receive: ReceiveApi;
   readonly runOnce: RunOnceApi;
+  readonly servers: Servers;
   readonly state: StateHandle;
   readonly timeoutMs: number | undefined;
 }
@@ -49,10 +51,11 @@ export class Departure {
    * stays a member until the result resolves.
    */
   leave(stay?: () => Promise<void>): Promise<Closed> {
-    const { locks, node, offers, receive, state } = this.#parts;
+    const { locks, node, offers, receive, servers, state } = this.#parts;
     if (node.last?.isDraining === true && stay === undefined) return node.wrapPromise(node.leave());
     const write = state.later({ whileLeaving: true });
     offers.handleLeave((key) => write((feature, env) => void feature.delete(env, key)));
+    servers.handleLeave();
     const hasHandlers = (): boolean => receive.isBusy;
     const closed = locks.leave(this.#timeoutMs, hasHandlers, async () => {
       if (stay !== undefined) await this.#pause(stay);

@@ -1,5 +1,5 @@
 import type { ClusterOptions } from './options/join-cluster-options.ts';
-import { OwnerHistory } from '../features/ring/api/owner-route.ts';
+import { OwnerHistory } from '../features/kit/owner-history.ts';
 import { ReceiveApi } from '../features/send/api/receive.ts';
 import { SendApi } from '../features/send/api/send.ts';
 import { Everywhere } from '../features/state/api/everywhere.ts';
@@ -30,6 +30,7 @@ import { Caches } from '../features/cache/api/caches.ts';
 import { cacheFeature } from '../features/cache/index.ts';
 import { Arrival } from './arrival.ts';
 import { locksFeature } from '../features/locks/index.ts';
+import { Servers } from '../features/services/api/calls/servers.ts';
 import { Offers } from '../features/services/api/offers.ts';
 import { Services } from '../features/services/api/services.ts';
 
@@ -92,10 +93,14 @@ export class FeatureApis {
     this.everywhere = new Everywhere(this.state, this.live);
     const offers = new Offers(node, this.ownState, () => platform.now());
     this.arrival = new Arrival(node, this.lockNode, offers, options);
-    this.services = new Services(node, offers, memberStates(this.state));
+    const maySend = (member: string, name: string): boolean =>
+      node.last!.protocol.permits(member, 'send', name);
+    const servers = new Servers({ node, offers, gates: this.receive, maySend });
+    const calls = { servers, messenger: this.send, history: this.ownerHistory };
+    this.services = new Services(node, offers, memberStates(this.state), calls);
     const { locks, lockNode, receive, runOnce, state } = this;
     const timeoutMs = options.leaveTimeoutMs;
-    const parts = { node, locks, lockNode, offers, receive, runOnce, state, timeoutMs };
+    const parts = { node, locks, lockNode, offers, receive, runOnce, servers, state, timeoutMs };
     this.departure = new Departure(cluster, parts);
   }
 }

@@ -8,6 +8,7 @@ export type {
   ClusterOf,
   TypedCluster,
   TypedRing,
+  TypedServices,
   TypedTopic,
 } from '../cluster/contract/typed-cluster.ts';
 export type {
@@ -87,8 +88,9 @@ export {
   type RingSendOptions,
 } from '../features/ring/api/ring.ts';
 export type { MembersChange } from '../membership/api/live-members.ts';
-export type { MessageHandler } from '../features/send/api/receive.ts';
-export type { ReceivedMessage } from '../features/send/api/received-call.ts';
+export type { MessageHandler, ReceivedMessage } from '../features/kit/received-message.ts';
+export type { ServiceSendOptions } from '../features/services/api/calls/callers.ts';
+export type { ServeOptions } from '../features/services/api/calls/servers.ts';
 export type { Receiver, SendOptions } from '../features/send/api/send.ts';
 export type { LockInfo, LockStatus } from '../features/locks/api/lock-node.ts';
 export type { Lease } from '../features/locks/api/lock-queue.ts';

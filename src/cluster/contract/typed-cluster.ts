@@ -9,8 +9,12 @@ import type { CacheOptions } from '../../features/cache/api/options.ts';
 import type { Answers } from '../../features/queries/api/answers.ts';
 import type { QueryOptions } from '../../features/queries/api/queries.ts';
 import type { Ring, RingOptions } from '../../features/ring/api/ring.ts';
-import type { ReceivedMessage } from '../../features/send/api/received-call.ts';
+import type { ReceivedMessage } from '../../features/kit/received-message.ts';
 import type { Receiver, SendOptions } from '../../features/send/api/send.ts';
+import type { ServiceSendOptions } from '../../features/services/api/calls/callers.ts';
+import type { ServeOptions } from '../../features/services/api/calls/servers.ts';
+import type { Offer } from '../../features/services/api/offers.ts';
+import type { Services } from '../../features/services/api/services.ts';
 import type { TopicListener } from '../../features/topics/api/topic-notice.ts';
 import type { ListenOptions, Topic } from '../../features/topics/api/topic.ts';
 import type { SubscribeOptions, Unsubscribe } from '../../membership/api/subscription.ts';
@@ -29,6 +33,7 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
   readonly state: TypedOwnState<Section<C, 'state'>>;
   readonly map: TypedMap<Section<C, 'map'>>;
   readonly everywhere: TypedEverywhere<Section<C, 'state'>>;
+  readonly services: TypedServices<Messages<C>>;
   stateOf(member: Receiver): TypedMemberState<Section<C, 'state'>>;
 
   /** @internal */
@@ -97,6 +102,24 @@ export interface TypedRing<S> extends Ring {
     key: string,
     name: N,
     ...rest: Rest<S[N], SendOptions>
+  ): Promise<ResultOf<S[N]>>;
+}
+
+/** {@link Services} whose `serve` and `send` accept only the contract's `messages`. */
+export interface TypedServices<S> extends Services {
+  /** @internal */
+  serve(this: never): never;
+  serve<N extends NameIn<S>>(
+    name: N,
+    handler: Handlers<S>[N],
+    options?: ServeOptions,
+  ): Offer & Disposable;
+
+  /** @internal */
+  send(this: never): never;
+  send<N extends NameIn<S>>(
+    name: N,
+    ...rest: Rest<S[N], ServiceSendOptions>
   ): Promise<ResultOf<S[N]>>;
 }
 

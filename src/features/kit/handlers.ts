@@ -19,15 +19,17 @@ export class Handlers<H> extends Map<string, H> {
   add(what: string, name: string, handler: H, options?: SubscribeOptions): () => void {
     const signal = onlySignalOf(what, options);
     checkFunction(`${what}: handler of "${name}"`, handler);
-    if (this.has(name)) {
-      const text = `${what}: "${name}" already has a handler: remove it first`;
-      throw new UsageError('HANDLER_TAKEN', text);
-    }
+    if (this.has(name)) throw handlerTakenError(what, name);
     this.set(name, handler);
     return untilAborted(signal, () => {
       if (this.get(name) === handler) this.delete(name);
     });
   }
+}
+
+export function handlerTakenError(what: string, name: string): UsageError {
+  const text = `${what}: "${name}" already has a handler: remove it first`;
+  return new UsageError('HANDLER_TAKEN', text);
 }
 
 /** What the sender learns of an error in a handler. */

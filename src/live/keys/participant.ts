@@ -1,6 +1,6 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
-import type { ReceivedMessage } from '../../features/send/api/received-call.ts';
+import type { ReceivedMessage } from '../../features/kit/received-message.ts';
 import { isLive } from '../../membership/api/member.ts';
 import { printable } from '../../core/printable.ts';
 import { KEYS_MAX, NO_ENCRYPTION } from '../../core/transport/keyring.ts';

@@ -7,7 +7,7 @@ import { MEMBERSHIP_METRICS } from './membership-metrics.ts';
 import { linesOf, metricText, type Metric } from './metric.ts';
 import { NETWORK_METRICS } from './network-metrics.ts';
 import { isJoined, NODE_METRICS, PROCESS_METRICS, type AgentFacts } from './node-metrics.ts';
-import { SERVICE_METRICS } from './service-metrics.ts';
+import { SERVICE_CALL_METRICS, SERVICE_METRICS } from './service-metrics.ts';
 
 /** Lines by the name of their metric. */
 export type Reading = Readonly<Record<string, readonly string[] | undefined>>;
@@ -24,6 +24,7 @@ const PARTS = [
   part(LOCK_METRICS, ({ cluster }) => cluster.lockStatus),
   part(CALL_METRICS, ({ calls }) => calls),
   part(SERVICE_METRICS, ({ cluster }) => cluster),
+  part(SERVICE_CALL_METRICS, ({ calls }) => calls),
   part(CACHE_METRICS, ({ cluster }) => openCaches(cluster)),
   part(NETWORK_METRICS, ({ counters }) => counters),
 ];

@@ -9,9 +9,12 @@ import { ADAPTER_PREFIX, OWN_PREFIX } from '../trust/rights.ts';
 export interface TracingContexts {
   /** A call to `topic.publish`. */
   publish: { readonly node: string; readonly topic: string; readonly value: unknown };
-  /** A call to `cluster.send`. A `start` subscriber may replace `payload`. */
+  /**
+   * A call to `cluster.send`, `ring.send` or `services.send`. A `start` subscriber may replace
+   * `payload`. `to` is empty until a receiver is chosen, and names the last one at the end.
+   */
   send: { readonly node: string; readonly name: string; readonly to: string; payload: unknown };
-  /** A call to a `cluster.receive` handler. A `start` subscriber may replace `payload`. */
+  /** A call to a message handler. A `start` subscriber may replace `payload`. */
   receive: {
     readonly node: string;
     readonly name: string;
@@ -50,6 +53,12 @@ export class CallCounts {
   readonly singletons = { running: 0, failed: 0 };
   readonly jobs = { ran: 0, failed: 0, elsewhere: 0, skipped: 0 };
   runningJobs = 0;
+  /** The names that this node serves. */
+  served: ReadonlyMap<string, { readonly running: number; readonly queued: number }> = new Map();
+  /** The queues of `services.send`. One service can have several. */
+  serviceQueues: ReadonlyMap<string, { readonly service: string; readonly waiting: number }> =
+    new Map();
+  readonly serviceWaits: DurationCounts = newDurationCounts();
   /** Time of the last event, message or write to the map that waits for no confirmation. */
   lastWriteMs = -Infinity;
 }

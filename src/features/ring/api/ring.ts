@@ -8,7 +8,7 @@ import type { Member } from '../../../membership/api/member.ts';
 import { notRunningError, UsageError, type HearsayError } from '../../../core/index.ts';
 import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import type { Content } from '../../kit/content.ts';
-import type { Route } from '../../kit/route.ts';
+import type { Messenger } from '../../kit/route.ts';
 import { OwnerRoute, type RouteParts } from './owner-route.ts';
 import { ringOwners, weightIn } from '../owners.ts';
 import { givenSignal, type SubscribeOptions } from '../../../membership/api/subscription.ts';
@@ -44,15 +44,7 @@ const SEND_TIMEOUT_MS = 10_000;
 
 interface RingParts extends RouteParts {
   readonly mayOwn: (member: Member) => boolean;
-  readonly calls: {
-    send(
-      to: string,
-      name: string,
-      payload: unknown,
-      options: RingSendOptions,
-      route: Route,
-    ): Promise<unknown>;
-  };
+  readonly calls: Messenger;
 }
 
 /**

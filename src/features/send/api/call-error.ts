@@ -38,5 +38,5 @@ export function callError(
   } as const;
   const [code, text] = errors[outcome];
   const options = outcome === 'cancelled' ? { cause: abortReason } : undefined;
-  return new HearsayError(code, `send "${name}" to ${to}: ${text}`, options);
+  return new HearsayError(code, `send "${name}"${to && ` to ${to}`}: ${text}`, options);
 }

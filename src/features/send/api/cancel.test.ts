@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { SILENT } from '../../../core/logger.ts';
-import type { ReceivedMessage } from './received-call.ts';
+import type { ReceivedMessage } from '../../kit/received-message.ts';
 
 const LONG = { timeoutMs: 240_000 };
 

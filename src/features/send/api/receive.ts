@@ -5,32 +5,26 @@ import { SerialMap } from '../../../core/limits/serial-map.ts';
 import { describeError } from '../../../core/logger.ts';
 import { isTraced } from '../../../membership/api/diagnostics.ts';
 import { isAbortError, type SubscribeOptions } from '../../../membership/api/subscription.ts';
-import type { Content } from '../../kit/content.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import { encodeError, Handlers } from '../../kit/handlers.ts';
+import type { Entrant, Gate, Gates, Outcome } from '../../kit/gate.ts';
+import { encodeError, Handlers, handlerTakenError } from '../../kit/handlers.ts';
 import { ADAPTER_PREFIX, decodePayload, encodePayload } from '../../kit/payload.ts';
 import { NO_VALUE, OWN_PREFIX } from '../../kit/payload.ts';
+import type { MessageHandler } from '../../kit/received-message.ts';
 import { DIRECT_NAME_BYTES_MAX, FINAL_REFUSAL, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
 import type { ReplyKind } from '../messages.ts';
 import type { SendFeature } from '../protocol.ts';
 import { Drain } from './drain.ts';
 import { LateCalls } from './late-calls.ts';
-import { ReceivedCall, type DirectReceived } from './received-call.ts';
-import type { ReceivedMessage, Reply } from './received-call.ts';
-
-/**
- * Handler for `cluster.receive`. Its return value goes back to the sender: JSON or a Uint8Array of
- * up to 1 MiB, or nothing. It may be async, in which case the next message doesn't wait for it. If
- * it throws, `send` rejects with HANDLER_FAILED.
- */
-export type MessageHandler<T = Content | undefined> = (message: ReceivedMessage<T>) => unknown;
+import { ReceivedCall, type DirectReceived, type Reply } from './received-call.ts';
 
 /** Handlers of the library itself, by their reserved name. */
 export type BuiltInHandlers = Readonly<Record<string, MessageHandler<unknown>>>;
 
-export class ReceiveApi {
+export class ReceiveApi implements Gates {
   readonly #handle: FeatureHandle<SendFeature>;
   readonly #handlers: Handlers<MessageHandler<unknown>>;
+  readonly #gates = new Map<string, Gate>();
   readonly #late: LateCalls;
   /** Names of `notify` that have arrived without a handler. */
   readonly #unhandled = new Set<string>();
@@ -49,7 +43,7 @@ export class ReceiveApi {
     this.#late = new LateCalls(handle.node);
     const { events } = handle;
     events.on('direct-received', (event) => this.#queueMessage(event));
-    events.on('direct-aborted', ({ number, why }) => this.#open.get(number)?.abort(why));
+    events.on('direct-aborted', ({ number, why }) => this.#abort(this.#open.get(number), why));
     events.on('direct-expired', ({ number }) => this.#handleExpired(number));
     events.on('departed', () => this.#warnOfRunning(this.#overdue.keys().next().value));
     events.on('instance-ended', () => this.#handleEnd());
@@ -81,7 +75,22 @@ export class ReceiveApi {
       const text = `receive: names that start with ${OWN_PREFIX} are reserved: choose another name`;
       this.#handle.node.warnOfUse(text);
     }
+    if (this.#gates.has(name)) this.checkFree('receive', name);
     return this.#handlers.add('receive', name, handler, options);
+  }
+
+  provide(name: string, handler: MessageHandler<unknown>): void {
+    this.#handlers.set(name, handler);
+  }
+
+  checkFree(what: string, name: string): void {
+    if (this.#handlers.has(name) || this.#gates.get(name)?.isWithdrawn === false)
+      throw handlerTakenError(what, name);
+  }
+
+  setGate(name: string, gate: Gate | undefined): void {
+    if (gate === undefined) this.#gates.delete(name);
+    else this.#gates.set(name, gate);
   }
 
   /**
@@ -131,12 +140,29 @@ export class ReceiveApi {
   #start(call: ReceivedCall, heldMs: number): void {
     const { name, number } = call.event;
     const handler = this.#handlers.get(name);
-    if (handler === undefined) {
+    if (handler !== undefined) return this.#run(call, handler, heldMs);
+    const gate = this.#gates.get(name);
+    if (gate === undefined) {
       if (number === NO_REPLY_ID) return this.#warnOfUnhandled(call.event);
       return this.#finish(call, 'no-handler', NO_VALUE);
     }
-    if (number !== NO_REPLY_ID && !this.#admit(call))
+    // Nothing limits the notifications that could wait at a gate.
+    if (number === NO_REPLY_ID || call.isUnwanted) return this.#run(call, gate.handler, heldMs);
+    const { platform } = this.#handle.node;
+    const sinceMs = platform.now() - heldMs;
+    const entrant: Entrant = {
+      from: call.event.from,
+      start: () => this.#run(call, gate.handler, platform.now() - sinceMs),
+      refuse: () => this.#finish(call, 'busy', NO_VALUE),
+    };
+    call.exitGate = (outcome) => gate.exit(entrant, outcome);
+    gate.enter(entrant);
+  }
+
+  #run(call: ReceivedCall, handler: MessageHandler<unknown>, heldMs: number): void {
+    if (call.event.number !== NO_REPLY_ID && !this.#admit(call))
       return this.#finish(call, 'busy', FINAL_REFUSAL);
+    call.hasStarted = true;
     let result: unknown;
     try {
       result = this.#call(handler, call, Math.max(0, Math.round(call.event.leftMs - heldMs)));
@@ -152,7 +178,7 @@ export class ReceiveApi {
 
   /** Returns false if nobody wants the result, or this node may stop before it has one. */
   #admit(call: ReceivedCall): boolean {
-    if (call.isGivenUp || call.cause === 'stopped' || !this.#handle.isRunning) return false;
+    if (call.isUnwanted || !this.#handle.isRunning) return false;
     // Adapters keep working during a drain, because the handlers may use them.
     if (!isTraced(call.event.name)) return true;
     if (this.#drain?.admit(call) === false) return false;
@@ -182,7 +208,7 @@ export class ReceiveApi {
       const isTooLarge = error instanceof HearsayError && error.code === PAYLOAD_LIMIT.code;
       return this.#fail(call, handler, error, isTooLarge ? 'too-large' : 'failed');
     }
-    this.#finish(call, 'answered', value);
+    this.#finish(call, 'answered', value, 'returned');
   }
 
   #fail(call: ReceivedCall, handler: object, error: unknown, kind: ReplyKind = 'failed'): void {
@@ -194,20 +220,26 @@ export class ReceiveApi {
     if (!hasObeyed)
       node.logger.warn(`the handler for message "${name}" failed: ${describeError(error)}`);
     // The caller learns that this node has left, which tells it more than the handler's error.
-    if (hasObeyed && call.cause === 'cut-off') return this.#close(call);
-    this.#finish(call, kind, encodeError(error));
+    if (hasObeyed && call.cause === 'cut-off') return this.#close(call, 'aborted');
+    this.#finish(call, kind, encodeError(error), hasObeyed ? 'aborted' : 'threw');
   }
 
-  #finish(call: ReceivedCall, kind: ReplyKind, value: Uint8Array): void {
+  #finish(call: ReceivedCall, kind: ReplyKind, value: Uint8Array, outcome?: Outcome): void {
     call.reply(call.event.number, kind, value);
-    this.#close(call);
+    this.#close(call, outcome);
   }
 
-  #close(call: ReceivedCall): void {
+  #close(call: ReceivedCall, outcome: Outcome = 'aborted'): void {
     const { number } = call.event;
     if (this.#open.get(number) === call) this.#open.take(number);
     this.#stopAwaiting(call);
     call.onClose?.();
+    call.exitGate?.(outcome);
+  }
+
+  #abort(call: ReceivedCall | undefined, cause: NonNullable<ReceivedCall['cause']>): void {
+    call?.abort(cause);
+    if (call?.exitGate !== undefined && !call.hasStarted) this.#finish(call, 'busy', NO_VALUE);
   }
 
   #stopAwaiting(call: ReceivedCall): void {
@@ -220,7 +252,7 @@ export class ReceiveApi {
   /** Only counts a handler that goes on, because it may never end. */
   #handleExpired(number: number): void {
     const call = this.#open.take(number);
-    call?.abort('timeout');
+    this.#abort(call, 'timeout');
     if (call?.isRunning !== true) return;
     const { name } = call.event;
     const overdue = this.#overdue;
@@ -247,7 +279,7 @@ export class ReceiveApi {
   #handleEnd(): void {
     for (const number of this.#open.keys()) {
       const call = this.#open.get(number)!;
-      call.abort('stopped');
+      this.#abort(call, 'stopped');
       this.#stopAwaiting(call);
     }
     this.#open = new SerialMap();

@@ -1,29 +1,10 @@
 /** A received message from its arrival until its handler has finished, and its abort signal. */
 import { HearsayError } from '../../../core/index.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
-import type { Content } from '../../kit/content.ts';
+import type { Outcome } from '../../kit/gate.ts';
+import type { ReceivedMessage } from '../../kit/received-message.ts';
 import type { AbortCause, DirectEvent } from '../env.ts';
 import { CANCEL_CAUSES, type ReplyKind } from '../messages.ts';
-
-/** The message passed to a {@link MessageHandler}. */
-export interface ReceivedMessage<T = Content | undefined> {
-  /** Name of the message. */
-  readonly name: string;
-  /** The value that was passed to `send` or `notify`; undefined if there was none. */
-  readonly payload: T;
-  /** Name of the member that sent the message. */
-  readonly from: string;
-  /** How long the message had left before its deadline when the handler started, in ms. */
-  readonly leftMs: number;
-  /**
-   * Aborts when nobody is waiting for the result: the caller has cancelled, timed out, left or
-   * crashed, or this node's `leave()` has run out of time. Pass it to `fetch` or a nested `send`.
-   * For `notify`, it never aborts.
-   *
-   * It's always set. The type is optional so that tests can build a message without it.
-   */
-  readonly signal?: Signal;
-}
 
 export type DirectReceived = Extract<DirectEvent, { type: 'direct-received' }>;
 export type Reply = (number: number, kind: ReplyKind, value: Uint8Array) => void;
@@ -35,8 +16,11 @@ export class ReceivedCall {
   readonly reply: Reply;
   /** True while a handler of the application owes its result. */
   isRunning = false;
+  hasStarted = false;
   /** The latest reason to abort the handler. */
   cause: Cause | undefined;
+  /** Set while the call is at a gate, or has passed one. Tells the gate that the call is over. */
+  exitGate: ((outcome: Outcome) => void) | undefined;
   /** Called when the handler has finished. */
   onClose: (() => void) | undefined;
   /** Created on first use, because it costs more than the rest of a call. */
@@ -51,6 +35,11 @@ export class ReceivedCall {
   /** True if the caller has been told that the call failed. */
   get isGivenUp(): boolean {
     return this.cause !== undefined && CANCEL_CAUSES.some((cause) => cause === this.cause);
+  }
+
+  /** True if its handler must not start. */
+  get isUnwanted(): boolean {
+    return this.isGivenUp || this.cause === 'stopped';
   }
 
   get signal(): Signal {

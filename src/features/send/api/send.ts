@@ -8,7 +8,7 @@ import { givenSignal, onAbort } from '../../../membership/api/subscription.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import { decodePayload, encodePayload, NO_VALUE } from '../../kit/payload.ts';
 import { PendingCalls } from '../../kit/pending-calls.ts';
-import type { Route } from '../../kit/route.ts';
+import type { Messenger, Route } from '../../kit/route.ts';
 import type { DirectEvent } from '../env.ts';
 import { DIRECT_NAME_BYTES_MAX, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
 import type { DirectRequest, SendFeature } from '../protocol.ts';
@@ -35,7 +35,7 @@ export type Receiver = string | Pick<Member, 'name'>;
 type Receiving = Pick<ReceiveApi, 'needsCalls' | 'afterHeld'>;
 type DirectEnded = Extract<DirectEvent, { type: 'direct-ended' }>;
 
-export class SendApi {
+export class SendApi implements Messenger {
   readonly #handle: FeatureHandle<SendFeature>;
   readonly #calls: PendingCalls<SendFeature, DirectEnded>;
   readonly #receive: Receiving;
@@ -69,8 +69,8 @@ export class SendApi {
     if (!tracer?.hasSubscribers || !isTraced(name))
       return this.#send(member, name, content, options, route);
     const to = typeof member === 'string' ? member : (member?.name ?? '');
-    return tracer.trace({ node: node.name, name, to, payload: content }, ({ payload }) =>
-      this.#send(member, name, payload, options, route),
+    return tracer.trace({ node: node.name, name, to, payload: content }, (context) =>
+      this.#send(member, name, context.payload, options, route, context),
     );
   }
 
@@ -105,6 +105,7 @@ export class SendApi {
     content: unknown,
     options: SendOptions,
     route?: Route,
+    context?: { to: string },
   ): Promise<unknown> {
     let to = receiverOf('send', member);
     const timeoutMs = checkedTimeout('send', name, options);
@@ -113,20 +114,27 @@ export class SendApi {
     const { platform } = this.#handle.node;
     const deadlineMs = route === undefined ? 0 : platform.now() + timeoutMs;
     let leftMs = timeoutMs;
-    for (let next = route?.first(timeoutMs, signal); ;) {
+    for (let next = route?.first({ deadlineMs, signal, bytes: payload.length }); ;) {
       if (next !== undefined) {
         to = await next;
         leftMs = Math.max(1, deadlineMs - platform.now());
+        if (context !== undefined) context.to = to;
       }
-      const { outcome, value } = signal?.aborted
-        ? CANCELLED
-        : await this.#request({ to, name, payload, timeoutMs: leftMs }, signal);
-      if (outcome === 'answered') {
+      let ended: Pick<DirectEnded, 'outcome' | 'value'> = CANCELLED;
+      try {
+        if (!signal?.aborted)
+          ended = await this.#request({ to, name, payload, timeoutMs: leftMs }, signal);
+      } catch (error) {
+        next = route?.after(error as HearsayError, false);
+        if (next === undefined) throw error;
+        continue;
+      }
+      if (ended.outcome === 'answered') {
         route?.handleAnswer();
-        return decodePayload(value);
+        return decodePayload(ended.value);
       }
-      const error = callError({ name, timeoutMs, to }, outcome, value, signal?.reason);
-      next = route?.after(error, deadlineMs - platform.now(), signal);
+      const error = callError({ name, timeoutMs, to }, ended.outcome, ended.value, signal?.reason);
+      next = route?.after(error, true);
       if (next === undefined) throw error;
     }
   }

@@ -44,7 +44,8 @@ export interface OfferOptions extends CheckOptions {
 export interface Offer {
   /**
    * Reports the load, such as the number of open requests, so that `pick` prefers idle instances.
-   * All instances must use the same unit. Updates are sent at most once every 50 ms.
+   * All instances must use the same unit. Each change goes to every member, at most once every
+   * 50 ms, so this suits a few dozen instances. `services.serve` balances without reports.
    */
   setLoad(load: number): void;
   /** Changes the weight or replaces the tags. The instance keeps its health status. */
@@ -71,6 +72,8 @@ interface OwnInstance {
 }
 
 export class Offers {
+  /** True once the program has called `setLoad`. */
+  reportsLoad = false;
   readonly #node: NodeHandle;
   readonly #store: Store;
   readonly #now: () => number;
@@ -113,6 +116,7 @@ export class Offers {
         if (load === instance.entry.load) return;
         const problem = loadProblem(load);
         if (problem !== undefined) throw badArgument('setLoad', problem);
+        this.reportsLoad = true;
         instance.entry = { ...instance.entry, load };
         if (this.#instances.has(instance)) this.#publishAfter(LOAD_DELAY_MS, service);
       },
@@ -166,6 +170,13 @@ export class Offers {
         this.#node.warn(`leave: cannot withdraw the services: ${(error as Error).message}`);
       }
     });
+  }
+
+  /** This node's instances of a service, if a leave has withdrawn them. */
+  withdrawnByLeave(service: string): ServiceEntry[] {
+    if (this.#nodeId !== undefined || this.#node.phase === 'joining') return [];
+    const healthy = this.#instancesOf(service).filter(({ health }) => health.why === undefined);
+    return healthy.map(({ entry }) => entry);
   }
 
   #portOf({ port }: ServiceEntry): number {
@@ -238,7 +249,7 @@ export function checkOffer(
   checkServiceName(service);
   const what = `services: ${JSON.stringify(service)}`;
   if (options === undefined) throw badArgument(what, 'pass { port }, with 0 if it has no server');
-  checkOptionNames(what, options, OPTIONS);
+  checkOptionNames(what, options, OFFER_OPTIONS);
   checkHealthOptions(what, options);
   const { port, tags = {}, weight = 1 } = options;
   // A server that listens on all addresses is reached at that of its member.
@@ -272,7 +283,8 @@ function checked(what: string, entry: ServiceEntry): ServiceEntry {
   return { ...entry, tags: { ...entry.tags } };
 }
 
-const OPTIONS = 'port host tags weight check intervalMs timeoutMs failures successes'.split(' ');
+export const OFFER_OPTIONS =
+  'port host tags weight check intervalMs timeoutMs failures successes'.split(' ');
 /** The same as for topics and rings. */
 const NAME_BYTES_MAX = 128;
 /** A program may report with each request, but each write goes to all members. */

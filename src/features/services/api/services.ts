@@ -3,11 +3,18 @@ import { notRunningError, Xoshiro128 } from '../../../core/index.ts';
 import type { NodeHandle } from '../../../membership/api/node-handle.ts';
 import { checkTags } from '../../../membership/contract/config.ts';
 import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
+import type { Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
+import type { OwnerHistory } from '../../kit/owner-history.ts';
+import type { MessageHandler } from '../../kit/received-message.ts';
+import type { Messenger } from '../../kit/route.ts';
 import { healthChanges, SERVICE_EVENTS, type ServiceEvent } from '../health-changes.ts';
 import { idOf, pickInstance, type ServiceInstance } from '../instance.ts';
 import { equalApartFromLoads } from '../service-table.ts';
+import { Callers, type ServiceSendOptions } from './calls/callers.ts';
+import type { ServeOptions, Servers } from './calls/servers.ts';
 import { Catalog, type Defer, type States } from './catalog.ts';
+import { warnOfLoadFlood } from './load-flood.ts';
 import { checkServiceName, type Offer, type OfferOptions, type Offers } from './offers.ts';
 import {
   onlySignalOf,
@@ -31,6 +38,13 @@ export interface PickOptions extends ServiceFilter {
   readonly exclude?: Iterable<Pick<ServiceInstance, 'member' | 'address'>> | undefined;
 }
 
+/** What `serve` and `send` need. A scenario has none of it, because it runs no promises. */
+interface CallParts {
+  readonly servers: Servers;
+  readonly messenger: Messenger;
+  readonly history: OwnerHistory;
+}
+
 type WatchFilter = ServiceFilter & SubscribeOptions;
 type Lists = AsyncIterableIterator<ServiceInstance[]>;
 
@@ -45,16 +59,21 @@ export class Services {
   readonly #node: NodeHandle;
   readonly #offers: Offers;
   readonly #catalog: Catalog;
+  readonly #servers: Servers | undefined;
+  readonly #callers: Callers | undefined;
   #random: Xoshiro128 | undefined;
 
   /** @internal */
-  constructor(node: NodeHandle, offers: Offers, states: States, defer?: Defer) {
+  constructor(node: NodeHandle, offers: Offers, states: States, calls?: CallParts, defer?: Defer) {
     this.#node = node;
     this.#offers = offers;
     // A microtask, because a listener may call any method of the cluster.
     defer ??= (run) => void node.detach(() => Promise.resolve().then(run));
     this.#catalog = new Catalog(node, states, defer);
+    this.#servers = calls?.servers;
+    this.#callers = calls && new Callers({ ...calls, node, offers, catalog: this.#catalog });
     states.onChange((change) => offers.handleChange(change));
+    warnOfLoadFlood(node, offers, states);
   }
 
   /**
@@ -68,9 +87,47 @@ export class Services {
   /** @internal */
   offer<_Use = Disposable>(name: string, options: OfferOptions): Offer;
   offer(name: string, options: OfferOptions): Offer {
-    const offer = this.#offers.add(name, options);
-    onAbort(runningSetup.signal?.(), () => offer.withdraw());
-    return Object.assign(offer, { [Symbol.dispose]: () => offer.withdraw() });
+    return disposable(this.#offers.add(name, options));
+  }
+
+  /**
+   * Registers a handler and offers it as a service, for `services.send` to call. At most
+   * `concurrency` of its calls run at the same time. After `withdraw()`, running calls finish.
+   *
+   * @example
+   * cluster.services.serve<string>('shout', ({ payload }) => payload.toUpperCase(), {
+   *   concurrency: 4,
+   * });
+   *
+   * @param name a string of 1 to 128 bytes, which is also the name of its messages
+   * @throws HearsayError HANDLER_TAKEN, BAD_OPTION, DATA_FULL or NOT_PERMITTED
+   */
+  serve<T = Content | undefined>(
+    name: string,
+    handler: MessageHandler<T>,
+    options: ServeOptions = {},
+  ): Offer & Disposable {
+    return disposable(this.#servers!.serve(name, handler as MessageHandler<unknown>, options));
+  }
+
+  /**
+   * Calls a free instance of a service, and resolves to its handler's result. If all are busy, it
+   * waits for one. It tries another instance whenever the handler certainly hasn't run.
+   *
+   * Rejects like `cluster.send`: with NO_SUCH_MEMBER if there is no instance, and with QUEUE_FULL
+   * if none was free within `timeoutMs`.
+   *
+   * @example
+   * const loud = await cluster.services.send<string>('shout', 'hello', { timeoutMs: 60_000 });
+   *
+   * @param payload JSON or a Uint8Array, at most 1 MiB
+   */
+  send<R = Content | undefined>(
+    name: string,
+    payload?: unknown,
+    options: ServiceSendOptions = {},
+  ): Promise<R> {
+    return this.#node.wrapPromise(this.#callers!.send(name, payload, options) as Promise<R>);
   }
 
   /** Returns the healthy instances of a service, sorted by member. */
@@ -171,6 +228,12 @@ export class Services {
   all(): ServiceInstance[] {
     return this.#catalog.all();
   }
+}
+
+/** Inside the function of `shareCluster`, a reload also withdraws it. */
+function disposable(offer: Offer): Offer & Disposable {
+  onAbort(runningSetup.signal?.(), () => offer.withdraw());
+  return Object.assign(offer, { [Symbol.dispose]: () => offer.withdraw() });
 }
 
 function without(instances: ServiceInstance[], exclude: PickOptions['exclude']): ServiceInstance[] {

@@ -45,7 +45,7 @@ export class Program {
       (check, end) => void this.after(0, () => endCheck(check(), end)),
     );
     this.everywhere = new Everywhere(state, live);
-    this.services = new Services(node, offers, memberStates(state), (run) => run());
+    this.services = new Services(node, offers, memberStates(state), undefined, (run) => run());
     const start = (): void => {
       if (host.protocol.member(node.name)?.nodeId === this.instance) offers.start();
       else this.after(JOIN_MS, start);

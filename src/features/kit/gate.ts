@@ -1,0 +1,31 @@
+/** Lets another feature decide when the handler of a received call starts. */
+import type { MessageHandler } from './received-message.ts';
+
+export interface Gate {
+  readonly handler: MessageHandler<unknown>;
+  /** True if it only takes calls until the name gets another handler. */
+  readonly isWithdrawn: boolean;
+  /** Calls `start` or `refuse`, now or later. */
+  enter(entrant: Entrant): void;
+  /** Called once for each entrant: when its handler has finished, or when it will never start. */
+  exit(entrant: Entrant, outcome: Outcome): void;
+}
+
+export interface Entrant {
+  readonly from: string;
+  start(): void;
+  /** The caller gets QUEUE_FULL. */
+  refuse(): void;
+}
+
+/** `aborted`: the handler never started, or stopped because of its signal. */
+export type Outcome = 'returned' | 'threw' | 'aborted';
+
+/** The handlers of a node's messages. */
+export interface Gates {
+  /** Adds a handler of the library itself. */
+  provide(name: string, handler: MessageHandler<unknown>): void;
+  /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
+  checkFree(what: string, name: string): void;
+  setGate(name: string, gate: Gate | undefined): void;
+}

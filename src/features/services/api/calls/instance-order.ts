@@ -1,0 +1,94 @@
+/**
+ * The order in which one caller asks the instances of a service. It's random by weight, so callers
+ * spread out, and it's kept for a while, so each caller reuses a few connections.
+ */
+import type { Random } from '../../../../core/index.ts';
+import { ln } from '../../../../core/logarithm.ts';
+import type { ServiceInstance } from '../../instance.ts';
+
+export class Candidate {
+  readonly member: string;
+  weight = 1;
+  /** A draw from the exponential distribution. Divided by the weight, it gives the position. */
+  draw: number;
+  /** Calls of this caller. */
+  running = 0;
+  /** `overdue`: it should have answered by now. */
+  question: 'none' | 'open' | 'overdue' = 'none';
+  /** It isn't asked before this time, because it has refused a call or didn't answer. */
+  skipUntilMs = -Infinity;
+  restUntilMs = -Infinity;
+
+  constructor(member: string, draw: number) {
+    this.member = member;
+    this.draw = draw;
+  }
+}
+
+export class InstanceOrder {
+  /** If no instance is left, the last ones stay, because they may only be restarting. */
+  candidates: Candidate[] = [];
+  /** True once all instances have been passed, since the last time that no call was waiting. */
+  hasLapped = false;
+  readonly #random: Random;
+  #cursor = 0;
+  #restarts = 0;
+
+  constructor(random: Random) {
+    this.#random = random;
+  }
+
+  update(instances: readonly ServiceInstance[]): void {
+    if (instances.length === 0) return;
+    const before = new Map(this.candidates.map((each) => [each.member, each]));
+    const after = new Map<string, Candidate>();
+    for (const { member, weight } of instances) {
+      const candidate = before.get(member) ?? new Candidate(member, this.#draw());
+      candidate.weight = weight;
+      after.set(member, candidate);
+    }
+    this.candidates = [...after.values()];
+    this.#sort();
+  }
+
+  add(member: string): void {
+    if (!this.candidates.some((each) => each.member === member))
+      this.candidates.push(new Candidate(member, this.#draw()));
+  }
+
+  /** Starts from the front again. The order changes now and then, so that shares follow weights. */
+  restart(): void {
+    this.#cursor = 0;
+    this.hasLapped = false;
+    if (++this.#restarts < this.candidates.length) return;
+    this.#restarts = 0;
+    for (const candidate of this.candidates) candidate.draw = this.#draw();
+    this.#sort();
+  }
+
+  /** Returns the next candidate that `mayAsk`. In the first lap, it must also look free. */
+  next(
+    mayAsk: (candidate: Candidate) => boolean,
+    looksFree: (candidate: Candidate) => boolean,
+  ): Candidate | undefined {
+    const { candidates } = this;
+    for (let steps = (this.hasLapped ? 1 : 2) * candidates.length; steps > 0; steps--) {
+      if (this.#cursor >= candidates.length) {
+        this.#cursor = 0;
+        this.hasLapped = true;
+      }
+      const candidate = candidates[this.#cursor++]!;
+      if (mayAsk(candidate) && (this.hasLapped || looksFree(candidate))) return candidate;
+    }
+    return undefined;
+  }
+
+  /** Weighted random order, as in Efraimidis and Spirakis (2006). */
+  #sort(): void {
+    this.candidates.sort((a, b) => a.draw / a.weight - b.draw / b.weight);
+  }
+
+  #draw(): number {
+    return -ln(1 - this.#random.float());
+  }
+}

@@ -1,0 +1,128 @@
+/** The services that this node runs with `serve`, and its answers to questions for a turn. */
+import { badArgument, checkCount, checkFunction } from '../../../../core/arguments.ts';
+import { checkOptionNames } from '../../../../core/arguments.ts';
+import { isTraced } from '../../../../membership/api/diagnostics.ts';
+import type { NodeHandle } from '../../../../membership/api/node-handle.ts';
+import type { Gates } from '../../../kit/gate.ts';
+import type { MessageHandler, ReceivedMessage } from '../../../kit/received-message.ts';
+import { checkServiceName, OFFER_OPTIONS } from '../offers.ts';
+import type { Offer, OfferOptions, Offers } from '../offers.ts';
+import { Slots } from './slots.ts';
+import { PATIENCE_MS_MAX, TURN_QUESTION, UNUSED_TURNS, type TurnAnswer } from './turns.ts';
+
+/** Options for `cluster.services.serve`: those of `offer`, but without an address. */
+export interface ServeOptions extends Omit<OfferOptions, 'port' | 'host'> {
+  /** How many calls may run at the same time. Others wait for their turn. Default: 1. */
+  readonly concurrency?: number | undefined;
+}
+
+export interface ServerParts {
+  readonly node: NodeHandle;
+  readonly offers: Offers;
+  readonly gates: Gates;
+  /** True if the member's role allows it to send messages with this name. */
+  readonly maySend: (member: string, name: string) => boolean;
+}
+
+export class Servers {
+  readonly #parts: ServerParts;
+  /** A withdrawn service stays until it's idle, in case it's served again. */
+  readonly #slots = new Map<string, Slots>();
+  /** Services that were just withdrawn, each with the function that cancels its removal. */
+  readonly #lingering = new Map<string, () => void>();
+  #isLeaving = false;
+
+  constructor(parts: ServerParts) {
+    this.#parts = parts;
+    const { gates, node } = parts;
+    gates.provide(TURN_QUESTION, (message) => this.#handleQuestion(message));
+    gates.provide(UNUSED_TURNS, ({ from, payload }) => {
+      const [service, count] = Array.isArray(payload) ? payload : [];
+      this.#slots.get(service)?.release(from, Number(count));
+    });
+    node.events.on('instance-opened', () => (this.#isLeaving = false));
+    node.calls.served = this.#slots;
+  }
+
+  /** See `Services.serve`. */
+  serve(name: string, handler: MessageHandler<unknown>, options: ServeOptions): Offer {
+    const { gates, node, offers } = this.#parts;
+    checkServiceName(name);
+    if (!isTraced(name)) throw badArgument('services.serve: name', RESERVED);
+    checkFunction(`services.serve: handler of "${name}"`, handler);
+    checkOptionNames('services.serve', options, OPTIONS);
+    const { concurrency = 1, ...offerOptions } = options;
+    checkCount('services.serve: concurrency', concurrency, 1);
+    gates.checkFree('services.serve', name);
+    // No call can arrive before the end of this function.
+    const offer = offers.add(name, { ...offerOptions, port: 0 });
+    // The calls of a withdrawn handler still count toward the limit.
+    const slots = this.#slots.get(name) ?? new Slots(node, handler, concurrency);
+    Object.assign(slots, { handler, concurrency, isWithdrawn: false });
+    this.#slots.set(name, slots);
+    this.#lingering.get(name)?.();
+    gates.setGate(name, slots);
+    let isOffered = true;
+    const withdraw = (): void => {
+      if (!isOffered) return;
+      isOffered = false;
+      offer.withdraw();
+      slots.isWithdrawn = true;
+      slots.turnAway('withdrawn');
+      this.#removeLater(name, slots);
+    };
+    return { ...offer, withdraw };
+  }
+
+  /** Call when `leave()` begins. This node's own handlers can still get turns. */
+  handleLeave(): void {
+    this.#isLeaving = true;
+    for (const slots of this.#slots.values()) slots.turnAway('leaving');
+  }
+
+  #handleQuestion({ from, payload }: ReceivedMessage<unknown>): TurnAnswer | Promise<TurnAnswer> {
+    const { maySend, node } = this.#parts;
+    const [service, wanted, patienceMs, ageMs, isForced] = Array.isArray(payload) ? payload : [];
+    if (this.#isLeaving && from !== node.name) return 'leaving';
+    if (this.#lingering.has(service)) return 'withdrawn';
+    const slots = this.#slots.get(service);
+    // A forbidden call gets its error, but no reservation.
+    if (slots?.isWithdrawn !== false || !maySend(from, service)) return 'unlimited';
+    return slots.ask({
+      from,
+      wanted: Math.max(1, wholeUpTo(wanted, Number.MAX_SAFE_INTEGER)),
+      patienceMs: wholeUpTo(patienceMs, PATIENCE_MS_MAX),
+      sinceMs: node.platform.now() - wholeUpTo(ageMs, Number.MAX_SAFE_INTEGER),
+      isForced: isForced === 1,
+    });
+  }
+
+  /** Calls that are on their way to a withdrawn service still run, for a moment. */
+  #removeLater(name: string, slots: Slots): void {
+    const { gates, node } = this.#parts;
+    const remove = (): void => {
+      this.#lingering.get(name)?.();
+      gates.setGate(name, undefined);
+      slots.whenIdle(() => slots.isWithdrawn && this.#slots.delete(name));
+    };
+    if (node.phase === 'stopped') return remove();
+    const stops = [
+      node.platform.after(LINGER_MS, remove),
+      node.events.on('instance-ended', remove),
+    ];
+    this.#lingering.set(name, () => {
+      for (const stop of stops) stop();
+      this.#lingering.delete(name);
+    });
+  }
+}
+
+/** The value comes from another member. */
+function wholeUpTo(value: unknown, max: number): number {
+  return typeof value === 'number' && value > 0 ? Math.min(max, Math.floor(value)) : 0;
+}
+
+const OPTIONS = ['concurrency', ...OFFER_OPTIONS.filter((name) => !/^(port|host)$/.test(name))];
+const RESERVED = 'names that start with hearsay: or hearsay/ are reserved: choose another';
+/** Callers have heard of the withdrawal by then. */
+const LINGER_MS = 2000;
