@@ -30,6 +30,7 @@ import { scale } from './membership/scale.ts';
 import { starvation } from './membership/starvation.ts';
 import { queries } from './queries/queries.ts';
 import { released } from './released/released.ts';
+import { agents } from './services/agents.ts';
 import { speed } from './sim/speed.ts';
 import { stateHealing } from './state/state.ts';
 import type { Bench } from './support/measurement.ts';
@@ -60,6 +61,7 @@ export const PUBLISHED: Groups = {
   bursts,
   joins,
   growth,
+  agents,
   queries,
 };
 

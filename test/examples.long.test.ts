@@ -34,7 +34,7 @@ test('only the keys of a killed worker move', async () => {
 test('skills disappear with their agent', async () => {
   const [before, after] = await run('skills');
   expect(before).toContain('count by ash: 3 words');
-  expect(after).toContain('shout by elm: NEWS TRAVELS FAST\n  count: no agent has this skill');
+  expect(after).toContain('shout by elm: NEWS TRAVELS FAST\n  count: NO_SUCH_MEMBER');
 });
 
 /** Examples and samples that handle a signal, unless `manual/` or `recipes/` runs them. */

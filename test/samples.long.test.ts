@@ -60,6 +60,7 @@ declare global {
   const banned: Set<string>, uploads: Set<string>, visits: Map<string, number>;
   const index: { isLoaded: boolean }, openRequests: number;
   const renderPage: (id: string, page: number, options: object) => Promise<void>;
+  const summarize: (text: string, signal: AbortSignal) => Promise<string>;
   const tenants: string[], url: string, searchUrl: string;
 }
 `;

@@ -23,6 +23,11 @@ export const STORMS: Readonly<Record<string, Bench>> = {
     rejected: share(sums.rejected, sums.calls),
     'result dropped': count(sums.dropped),
   })),
+  'storms-services': storms(measures.measureServices, 20, 'wrong or left waiting', (sums) => ({
+    calls: count(sums.calls),
+    'wrong or left waiting': count(sums.wrong + sums.stuck),
+    rejected: share(sums.rejected, sums.calls),
+  })),
   'storms-ring': storms(measures.measureRing, 20, 'wrong at the end', (sums) => ({
     'time without an owner': share(sums.none, sums.samples),
     'time with several owners': share(sums.several, sums.samples),

@@ -22,6 +22,7 @@ export const BENCH_TABLES = {
   bursts: () => columnTable('change', linesOf('bursts')),
   joins: () => columnTable('case', linesOf('joins')),
   growth: () => columnTable('members', linesOf('growth')),
+  agents,
   application,
   footprint,
   startup,
@@ -67,6 +68,14 @@ function numbersOf(line) {
   return Object.values(namedFigures(line)).map((cell) =>
     cell.startsWith('not finished') ? Infinity : numberOf(cell.replace('over ', '')),
   );
+}
+
+function agents() {
+  const lines = linesOf('agents');
+  const sizes = lines.filter(({ measured }) => measured.includes(': '));
+  const others = lines.slice(sizes.length);
+  const rows = others.map(({ what, measured, on }) => [`${what} (${on})`, measured]);
+  return `${columnTable('agents', sizes)}\n\n${figureTable(['case', 'result'], rows)}`;
 }
 
 function detection() {

@@ -88,7 +88,11 @@ export {
   type RingSendOptions,
 } from '../features/ring/api/ring.ts';
 export type { MembersChange } from '../membership/api/live-members.ts';
-export type { MessageHandler, ReceivedMessage } from '../features/kit/received-message.ts';
+export type {
+  MessageHandler,
+  ReceivedMessage,
+  ServiceMessage,
+} from '../features/kit/received-message.ts';
 export type { ServiceSendOptions } from '../features/services/api/calls/callers.ts';
 export type { ServeOptions } from '../features/services/api/calls/servers.ts';
 export type { Receiver, SendOptions } from '../features/send/api/send.ts';

@@ -13,7 +13,7 @@ function start(sample: Sample, count: number) {
 describePage(PAGE, {
   '// network.mjs': async (sample) => {
     const after = `await ask(cluster, 'fly').catch((error) => console.log(error.message));`;
-    await sample.start({ after }).line(/^no agent has this skill$/);
+    await sample.start({ after }).line(/^services.send "fly": no member offers it/);
   },
   '// agent.mjs': async (sample) => {
     const [first, second] = start(sample, 2);

@@ -17,6 +17,11 @@ describePage(PAGE, {
     await sample.start({ before: waitFor(COUNT) }).line(/^found$/);
   },
 
+  'services.serve': async (sample) => {
+    const before = 'const summarize = (text, signal) => `${text}, ${signal.aborted}`;';
+    await sample.start({ before }).line(/^a long text, false$/);
+  },
+
   'check:': async (sample) => {
     const app = sample.start({ before: 'const index = { isLoaded: true };', after });
     await becomes(app, COUNT, 1);

@@ -193,6 +193,43 @@ export async function measureCalls(storm: Storm) {
   return counts;
 }
 
+/** Each process serves two calls at a time, and calls the service at about 80 % of that capacity. */
+export async function measureServices(storm: Storm) {
+  const counts = { calls: 0, wrong: 0, rejected: 0, stuck: 0 };
+  const started = new Set<number>();
+  const refused: number[] = [];
+  const open = new Map<number, Io>();
+  await storm.run(async ({ services }, io) => {
+    let running = 0;
+    const work = async ({ payload: id }: { payload: number }): Promise<number> => {
+      if (started.has(id) || running >= 2) counts.wrong++;
+      started.add(id);
+      running++;
+      await io.sleep(io.random() * 1600);
+      running--;
+      return id;
+    };
+    services.serve('work', work, { concurrency: 2 });
+    await storm.repeat(io, 500, () => {
+      const id = ++counts.calls;
+      open.set(id, io);
+      services
+        .send('work', id, { timeoutMs: 600_000 })
+        .then(
+          (result) => result !== id && counts.wrong++,
+          ({ code }) => {
+            counts.rejected++;
+            if (NEVER_RAN.includes(code)) refused.push(id);
+          },
+        )
+        .finally(() => open.delete(id));
+    });
+  });
+  counts.wrong += refused.filter((id) => started.has(id)).length;
+  counts.stuck = [...open.values()].filter(({ signal }) => !signal.aborted).length;
+  return counts;
+}
+
 const NEVER_RAN = ['NO_SUCH_MEMBER', 'NO_HANDLER', 'QUEUE_FULL', 'MEMBER_LEAVING'];
 
 /** Each process writes two keys of the map a second: one without waiting, one with two replicas. */

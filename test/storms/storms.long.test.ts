@@ -21,6 +21,12 @@ describe.each(['crash', 'partition', 'mixed'] as const)('under faults of kind %s
     expect(rejected).toBeLessThan(calls / 3);
   });
 
+  test('a service keeps its limit, runs no call twice, and leaves none waiting', async () => {
+    const { calls, rejected, stuck, wrong } = await sumOfStorms(measures.measureServices, kind, 3);
+    expect({ stuck, wrong }).toEqual({ stuck: 0, wrong: 0 });
+    expect(rejected).toBeLessThan(calls / 10);
+  });
+
   test('no confirmed write is lost', async () => {
     const { writes, lost, rejected } = await sumOfStorms(measures.measureWrites, kind, 2);
     expect(lost).toBe(0);

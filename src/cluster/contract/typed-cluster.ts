@@ -9,7 +9,7 @@ import type { CacheOptions } from '../../features/cache/api/options.ts';
 import type { Answers } from '../../features/queries/api/answers.ts';
 import type { QueryOptions } from '../../features/queries/api/queries.ts';
 import type { Ring, RingOptions } from '../../features/ring/api/ring.ts';
-import type { ReceivedMessage } from '../../features/kit/received-message.ts';
+import type { ReceivedMessage, ServiceMessage } from '../../features/kit/received-message.ts';
 import type { Receiver, SendOptions } from '../../features/send/api/send.ts';
 import type { ServiceSendOptions } from '../../features/services/api/calls/callers.ts';
 import type { ServeOptions } from '../../features/services/api/calls/servers.ts';
@@ -111,7 +111,7 @@ export interface TypedServices<S> extends Services {
   serve(this: never): never;
   serve<N extends NameIn<S>>(
     name: N,
-    handler: Handlers<S>[N],
+    handler: ServiceHandlers<S>[N],
     options?: ServeOptions,
   ): Offer & Disposable;
 
@@ -161,6 +161,10 @@ type Rest<F, Options> =
 /** A table, because the compiler would otherwise widen a result such as `'on'` to `string`. */
 type Handlers<S> = {
   [N in keyof S]: (message: ReceivedMessage<PayloadOf<S[N]>>) => Returned<ResultOf<S[N]>>;
+};
+
+type ServiceHandlers<S> = {
+  [N in keyof S]: (message: ServiceMessage<PayloadOf<S[N]>>) => Returned<ResultOf<S[N]>>;
 };
 
 /** As for any callback, `void` allows every result. */

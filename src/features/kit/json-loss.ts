@@ -71,5 +71,5 @@ export function unusableObject(value: object): string | undefined {
   const isKept = isPlain || Array.isArray(value) || Object.keys(value).length > 0;
   return isKept && !(value instanceof Error)
     ? undefined
-    : `is an instance of ${value.constructor.name}`;
+    : `is an instance of ${value.constructor.name || Object.prototype.toString.call(value).slice(8, -1)}`;
 }

@@ -21,6 +21,11 @@ export interface ReceivedMessage<T = Content | undefined> {
   readonly signal?: Signal;
 }
 
+/** The message passed to a handler of `services.serve`. Its `signal` isn't optional. */
+export interface ServiceMessage<T = Content | undefined> extends ReceivedMessage<T> {
+  readonly signal: Signal;
+}
+
 /**
  * Handler for `cluster.receive` and `services.serve`. Its return value goes back to the sender:
  * JSON or a Uint8Array of up to 1 MiB, or nothing. It may be async, in which case the next message

@@ -28,13 +28,16 @@ export function callError(
   }
   const unknown = 'the handler may have run';
   const errors = {
-    'too-large': ['MESSAGE_TOO_LARGE', "the handler's result exceeds 1 MiB"],
+    'too-large': [
+      'MESSAGE_TOO_LARGE',
+      "the handler's result exceeds 1 MiB: store it and return a key",
+    ],
     'no-handler': ['NO_HANDLER', 'no handler is registered: call receive() on that member'],
     busy: ['QUEUE_FULL', 'the member has too many unanswered messages: try again later'],
     unreachable: ['MEMBER_UNREACHABLE', `the member failed, left or restarted; ${unknown}`],
     cancelled: ['ABORTED', `the call was cancelled by its signal; ${unknown}`],
     dropped: ['RESULT_DROPPED', `the handler ran, but ${DROPPED_TEXT}`],
-    timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms; ${unknown}`],
+    timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms (\`timeoutMs\`); ${unknown}`],
   } as const;
   const [code, text] = errors[outcome];
   const options = outcome === 'cancelled' ? { cause: abortReason } : undefined;

@@ -6,7 +6,7 @@ import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import type { Content } from '../../kit/content.ts';
 import { EventStream } from '../../kit/event-stream.ts';
 import type { OwnerHistory } from '../../kit/owner-history.ts';
-import type { MessageHandler } from '../../kit/received-message.ts';
+import type { MessageHandler, ServiceMessage } from '../../kit/received-message.ts';
 import type { Messenger } from '../../kit/route.ts';
 import { healthChanges, SERVICE_EVENTS, type ServiceEvent } from '../health-changes.ts';
 import { idOf, pickInstance, type ServiceInstance } from '../instance.ts';
@@ -104,7 +104,7 @@ export class Services {
    */
   serve<T = Content | undefined>(
     name: string,
-    handler: MessageHandler<T>,
+    handler: (message: ServiceMessage<T>) => unknown,
     options: ServeOptions = {},
   ): Offer & Disposable {
     return disposable(this.#servers!.serve(name, handler as MessageHandler<unknown>, options));

@@ -1,0 +1,337 @@
+import { describe, expect, test, vi } from 'vitest';
+import { withCode } from '../../../../../test/support/with-code.ts';
+import { worldCluster } from '../../../../../test/support/world-cluster.ts';
+import { SILENT } from '../../../../core/logger.ts';
+import { World, type Io } from '../../../../entries/testing.ts';
+import type { ServeOptions } from './servers.ts';
+import { TURN_QUESTION } from './turns.ts';
+
+const LONG = { timeoutMs: 120_000 };
+
+/** `g` and `h` call the workers, whose service `work` takes as long as its payload says. */
+async function fleet<N extends string>(workers: readonly N[], options: ServeOptions = {}) {
+  const all = await worldCluster(['g', 'h', ...workers], { leaveTimeoutMs: 60_000 });
+  const { nodes, sleep, world } = all;
+  const starts: { readonly name: string; readonly atMs: number; readonly ms: number }[] = [];
+  const peak = { running: 0 };
+  const serve = (name: N, own = options) => {
+    let running = 0;
+    const work = async ({ payload: ms }: { payload: number }): Promise<string> => {
+      if (ms < 0) throw new Error('bad input');
+      starts.push({ name, atMs: world.elapsedMs, ms });
+      peak.running = Math.max(peak.running, ++running);
+      await sleep(name, ms);
+      running--;
+      return name;
+    };
+    return nodes[name].services.serve('work', work, own);
+  };
+  const offers = Object.fromEntries(workers.map((name) => [name, serve(name)]));
+  await world.run(1000);
+  const send = (ms: number, own: object = LONG) => nodes.g.services.send<string>('work', ms, own);
+  const many = (count: number, ms: number, own?: object) =>
+    Array.from({ length: count }, () => send(ms, own));
+  /** Resolves to the results or the codes, and the time that they took. */
+  const timed = async (...calls: Promise<unknown>[]) => {
+    const startMs = world.elapsedMs;
+    return { results: await all.settle(...calls), ms: world.elapsedMs - startMs };
+  };
+  return { ...all, many, offers, peak, send, serve, starts, timed };
+}
+
+function tally(values: readonly unknown[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const value of values) counts[String(value)] = (counts[String(value)] ?? 0) + 1;
+  return counts;
+}
+
+describe('slots', () => {
+  test('calls fill all slots and no more, also beside cluster.send', async () => {
+    const { many, nodes, peak, timed } = await fleet(['a', 'b', 'c'], { concurrency: 4 });
+    const direct = Array.from({ length: 8 }, () => nodes.h.send('a', 'work', 1000, LONG));
+    const { ms, results } = await timed(...direct, ...many(28, 1000));
+    expect([tally(results), peak.running]).toEqual([{ a: 12, b: 12, c: 12 }, 4]);
+    expect(ms).toBeLessThan(3300);
+  });
+
+  test('a busy process that is its own only instance waits for itself', async () => {
+    const { nodes, settle } = await fleet(['a']);
+    const calls = [1, 2, 3].map(() => nodes.a.services.send('work', 500));
+    expect(await settle(...calls)).toEqual(['a', 'a', 'a']);
+  });
+
+  test('short calls leave the queue of an instance that turns slow', async () => {
+    const { many, send, settle, starts, timed, world } = await fleet(['a', 'b']);
+    await settle(...many(200, 0));
+    const slow = send(30_000);
+    const { ms, results } = await timed(...many(50, 0));
+    expect([results.filter((name) => name !== 'a' && name !== 'b'), ms < 1000]).toEqual([[], true]);
+    await world.until(slow);
+    expect(starts).toHaveLength(251);
+  });
+
+  test('a caller that dies after its turn costs the slot one second', async () => {
+    const { nodes, send, settle, timed, world } = await fleet(['a']);
+    expect(await settle(nodes.h.send('a', TURN_QUESTION, ['work', 1, 0, 0, 0]))).toEqual([1]);
+    world.powerOff('h');
+    const { ms, results } = await timed(send(0));
+    expect([results, Math.round(ms / 1000)]).toEqual([['a'], 1]);
+  });
+
+  test('a malformed question gets an answer, and holds nothing for long', async () => {
+    const { nodes, send, settle } = await fleet(['a']);
+    const questions = [null, 'work', [7], ['work', 'many', 1e300, -1, {}]];
+    const answers = await settle(
+      ...questions.map((each) => nodes.h.send('a', TURN_QUESTION, each)),
+    );
+    expect(answers).toEqual(['unlimited', 'unlimited', 'unlimited', 1]);
+    expect(await settle(send(0))).toEqual(['a']);
+  });
+});
+
+describe('the order of calls', () => {
+  test('old calls of one caller come before newer ones of another', async () => {
+    const { nodes, send, settle, starts, world } = await fleet(['a', 'b']);
+    const calls: Promise<unknown>[] = [];
+    for (let i = 0; i < 30; i++) {
+      calls.push(i % 5 === 0 ? nodes.h.services.send('work', 1000 + i, LONG) : send(1000 + i));
+      await world.run(200);
+    }
+    await settle(...calls);
+    const overtaken = starts.map(({ ms }, position) => position - (ms - 1000));
+    expect(Math.max(...overtaken)).toBeLessThanOrEqual(1);
+  });
+
+  test('under ten times the load, the instances still finish their calls', async () => {
+    const { nodes, send, settle, starts, world } = await fleet(['a', 'b']);
+    const calls: Promise<unknown>[] = [];
+    const bytesBefore = world.counts.counters.bytes;
+    for (let i = 0; i < 1200; i++) {
+      calls.push(send(1000, {}).catch(({ code }) => code));
+      await world.run(50);
+    }
+    const { QUEUE_FULL: refused = 0, SEND_TIMEOUT: wasted = 0 } = tally(await settle(...calls));
+    expect(starts.length).toBeGreaterThan(125);
+    expect([refused, wasted <= 4]).toEqual([1200 - starts.length, true]);
+    expect(world.counts.counters.bytes - bytesBefore).toBeLessThan(200 * 1200);
+    void nodes.h.send('a', 'work', 5000).catch(() => {});
+    void nodes.h.send('b', 'work', 5000).catch(() => {});
+    await world.run(100);
+    await expect(world.until(send(0, { timeoutMs: 500 }))).rejects.toThrow(
+      withCode('QUEUE_FULL', '(2 busy)'),
+    );
+  });
+
+  test('too many waiting payloads are refused immediately', async () => {
+    const { nodes, send, settle } = await fleet(['a']);
+    void send(60_000);
+    const large = new Uint8Array(2 ** 20);
+    const calls = Array.from({ length: 128 }, () => nodes.g.services.send('work', large));
+    for (const call of calls) call.catch(() => {});
+    await expect(calls.at(-1)).rejects.toThrow(withCode('QUEUE_FULL', 'waiting on this node'));
+    await settle(...calls);
+  });
+
+  test('idle instances get calls by their weight, and only if they match', async () => {
+    const { offers, send, settle, world } = await fleet(['a', 'b', 'c']);
+    offers['a']!.update({ weight: 4 });
+    offers['b']!.update({ tags: { gpu: 'yes' } });
+    offers['c']!.update({ weight: 0 });
+    await world.run(1000);
+    const results: unknown[] = [];
+    for (let i = 0; i < 500; i++) results.push(...(await settle(send(20))));
+    const { a, b = 0, c } = tally(results);
+    expect([a, c, Math.abs(b - 100) < 40]).toEqual([500 - b, undefined, true]);
+    expect(await settle(send(0, { where: { gpu: 'yes' } }))).toEqual(['b']);
+  });
+
+  test('a cancelled call never starts, and its slot is not lost', async () => {
+    const { send, settle, starts, timed, world } = await fleet(['a']);
+    const stop = new AbortController();
+    const calls = [send(2000), send(1, { signal: stop.signal })];
+    world.at(world.elapsedMs + 1990, () => stop.abort());
+    expect(await settle(...calls)).toEqual(['a', 'ABORTED']);
+    expect((await timed(send(0))).ms).toBeLessThan(300);
+    expect(starts.map(({ ms }) => ms)).toEqual([2000, 0]);
+  });
+});
+
+describe('faults', () => {
+  test.each(['pause', 'crash', 'powerOff'] as const)(
+    'after a %s, only the calls that an instance had taken suffer',
+    async (fault) => {
+      const { many, send, starts, timed, world } = await fleet(['a', 'b', 'c']);
+      const taken = many(3, 500).map((call) => call.catch(({ code }) => code));
+      await world.run(100);
+      world[fault]('a');
+      for (let i = 0; i < 40; i++) expect((await timed(send(0))).ms).toBeLessThan(1000);
+      expect(tally(await world.until(Promise.all(taken)))).toEqual({
+        MEMBER_UNREACHABLE: 1,
+        b: 1,
+        c: 1,
+      });
+      expect(starts).toHaveLength(43);
+    },
+  );
+
+  test('retries repeat a lost call, but not one whose handler threw', async () => {
+    const { nodes, send, settle, starts, world } = await fleet(['a', 'b']);
+    const call = send(2000, { retries: 1 });
+    await world.run(100);
+    world.crash(starts[0]!.name);
+    expect(await settle(call)).toEqual([starts[1]?.name ?? expect.any(String)]);
+    expect(starts).toHaveLength(2);
+    const handler = vi.fn(() => new Uint8Array(2e6));
+    nodes.h.services.serve('large', handler);
+    await world.run(1000);
+    const large = nodes.g.services.send('large', 0, { retries: 3 });
+    expect(await settle(send(-1, { retries: 3 }), large)).toEqual([
+      'HANDLER_FAILED',
+      'MESSAGE_TOO_LARGE',
+    ]);
+    expect(handler).toHaveBeenCalledOnce();
+  });
+
+  test('a retry that finds no instance still says that the handler may have run', async () => {
+    const { send, settle, world } = await fleet(['a']);
+    const call = send(2000, { retries: 1 });
+    await world.run(100);
+    world.crash('a');
+    expect(await settle(call)).toEqual(['MEMBER_UNREACHABLE']);
+  });
+
+  test('bad input for every instance fails promptly, and stops no good call', async () => {
+    const { many, send, timed } = await fleet(['a', 'b', 'c']);
+    const bad = await timed(...many(60, -1));
+    expect([tally(bad.results), bad.ms < 1000]).toEqual([{ HANDLER_FAILED: 60 }, true]);
+    expect((await timed(send(0))).ms).toBeLessThan(100);
+  });
+
+  test('handlers that reject a third of their input keep their capacity', async () => {
+    const { send, timed } = await fleet(['a', 'b']);
+    const isBad = (i: number): boolean => (i * i * 7 + i * 13) % 31 < 10;
+    const { ms } = await timed(...Array.from({ length: 1500 }, (_, i) => send(isBad(i) ? -1 : 40)));
+    expect(ms).toBeLessThan(1.3 * 500 * 40);
+  });
+});
+
+describe('instances that come and go', () => {
+  test('without a usable one, the error names the cause immediately', async () => {
+    const { nodes, offers, send, world } = await fleet(['a']);
+    const fails = (call: Promise<unknown>, cause: string) =>
+      expect(call).rejects.toThrow(withCode('NO_SUCH_MEMBER', cause));
+    await fails(nodes.g.services.send('wrok'), 'no member offers it');
+    await fails(send(0, { where: { gpu: 'yes' } }), '`where`');
+    offers['a']!.update({ weight: 0 });
+    nodes.h.services.serve('sick', () => 1, { check: () => Promise.reject(new Error('no GPU')) });
+    await world.run(1000);
+    await fails(send(0), 'weight 0');
+    await fails(nodes.g.services.send('sick'), 'no GPU');
+  });
+
+  test('a withdrawal lets running calls finish, and frees the name', async () => {
+    const { many, nodes, offers, peak, serve, settle, world } = await fleet(['a', 'b']);
+    const calls = many(4, 3000);
+    await world.run(100);
+    offers['a']!.withdraw();
+    expect(tally(await settle(...calls))).toEqual({ a: 1, b: 3 });
+    expect(await settle(nodes.g.send('a', 'work', 0))).toEqual(['NO_HANDLER']);
+    serve('a').withdraw();
+    nodes.a.receive('work', () => 'plain');
+    expect([await settle(nodes.g.send('a', 'work')), peak.running]).toEqual([['plain'], 1]);
+  });
+
+  test('the calls of a withdrawn handler count toward the limit of the next', async () => {
+    const { offers, send, serve, settle, starts, world } = await fleet(['a']);
+    const first = send(5000);
+    await world.run(100);
+    offers['a']!.withdraw();
+    await world.run(3000);
+    serve('a');
+    await world.run(100);
+    await settle(first, send(0));
+    expect(starts[1]!.atMs - starts[0]!.atMs).toBeGreaterThanOrEqual(5000);
+  });
+
+  test('one that uses offer and receive can be called; one without a handler says so', async () => {
+    const { nodes, settle, world } = await fleet(['a', 'b']);
+    for (const node of [nodes.a, nodes.b]) node.services.offer('plain', { port: 0 });
+    await world.run(1000);
+    const send = () => nodes.g.services.send('plain');
+    expect(await settle(send())).toEqual(['NO_HANDLER']);
+    nodes.b.receive('plain', () => 'b');
+    for (let i = 0; i < 10; i++) expect(await settle(send())).toEqual(['b']);
+  });
+
+  test('calls wait through a long drain and the restart of the only instance', async () => {
+    const world = new World({ seed: 1 });
+    const worker = async (io: Io): Promise<void> => {
+      const { services } = await io.joinCluster({ leaveTimeoutMs: 60_000 });
+      services.serve('leaf', () => 'done');
+      services.serve<number>('work', ({ payload }) =>
+        io.sleep(payload).then(() => services.send('leaf')),
+      );
+    };
+    world.start('a', worker);
+    const results: unknown[] = [];
+    world.start('g', async (io) => {
+      const { services } = await io.joinCluster();
+      await io.sleep(5000);
+      for (const ms of [20_000, 0, 0]) {
+        void services.send('work', ms, LONG).then((result) => results.push(result));
+        await io.sleep(ms === 0 ? 7000 : 15_000);
+      }
+    });
+    await world.run(8000);
+    await world.stop('a');
+    await world.run(5000);
+    world.restart('a');
+    await world.run(5000);
+    expect(results).toEqual(['done', 'done', 'done']);
+  });
+
+  test("a caller's leave rejects its waiting calls", async () => {
+    const { many, nodes, settle, world } = await fleet(['a']);
+    const calls = many(3, 5000);
+    await world.run(100);
+    const results = await settle(...calls, nodes.g.leave());
+    expect(results.slice(0, 3)).toEqual(['NOT_RUNNING', 'NOT_RUNNING', 'NOT_RUNNING']);
+  });
+});
+
+test('wrong use is refused, and leaves nothing behind', async () => {
+  const { nodes, send, settle } = await fleet(['a']);
+  const { services } = nodes.a;
+  expect(() => services.serve('work', () => {})).toThrow(withCode('HANDLER_TAKEN', '"work"'));
+  expect(() => nodes.a.receive('work', () => {})).toThrow(withCode('HANDLER_TAKEN', '"work"'));
+  for (const options of [{ concurrency: 0 }, { concurrency: 1.5 }, { port: 1 }, { weight: -1 }])
+    expect(() => services.serve('x', () => {}, options as never)).toThrow(withCode('BAD_OPTION'));
+  expect(() => services.serve('hearsay:x', () => {})).toThrow(withCode('BAD_OPTION', 'reserved'));
+  services.serve('x', () => {});
+  const wrong = [{ retries: -1 }, { timeoutMs: 0 }, { retry: 1 }, { where: 'gpu' }];
+  expect(new Set(await settle(...wrong.map((each) => send(0, each))))).toEqual(
+    new Set(['BAD_OPTION']),
+  );
+});
+
+test.each([
+  [12, 1],
+  [4, 0],
+])(
+  '%i members that report their load 20 times a second warn %i times',
+  async (size, count) => {
+    const warn = vi.fn<(text: string) => void>();
+    const names = Array.from({ length: size }, (_, i) => `m${i}`);
+    const { nodes, world } = await worldCluster(names, { logger: { ...SILENT, warn } });
+    const offers = names.map((name) => nodes[name]!.services.offer('web', { port: 80 }));
+    warn.mockClear();
+    for (let i = 1; i < 440; i++) {
+      for (const offer of offers) offer.setLoad(i);
+      await world.run(50);
+    }
+    expect(warn.mock.calls.filter(([text]) => text.includes('flooding'))).toHaveLength(
+      size * count,
+    );
+  },
+  30_000,
+);
