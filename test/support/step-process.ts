@@ -23,8 +23,9 @@ export class StepProcess<Steps extends Record<keyof Steps, (...args: never[]) =>
   #hasEnded = false;
   #nextId = 0;
 
-  constructor(script: string, options: object) {
+  constructor(script: string, options: object, env: NodeJS.ProcessEnv = {}) {
     this.child = fork(script, [JSON.stringify(options)], {
+      env: { ...process.env, ...env },
       execArgv: ['--expose-gc'],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
