@@ -3,6 +3,7 @@ import { exactLimits } from './adapters/exact-limit.ts';
 import { application, largerApplication } from './application/application.ts';
 import { rest } from './application/rest.ts';
 import { caches } from './cache/cache.ts';
+import { calls } from './calls/calls.ts';
 import { lockFaults } from './cluster/lock-faults.ts';
 import { lockRecovery } from './cluster/lock-recovery.ts';
 import { locks } from './cluster/locks.ts';
@@ -76,6 +77,7 @@ export const CHECKS: Groups = {
   data: stateHealing,
   'events-healing': eventHealing,
   'lock-faults': lockFaults,
+  calls,
   crash: crashes,
   live,
   crowd: crowdCosts,

@@ -24,7 +24,7 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
   --rounds N        brokers, locks, cache: rounds after the warm-up (6, 7, 9);
                     fleet, application, rest (3); fleet-packed, application-12 (1);
                     import (15); reality (6); joins, join-costs: seeds (5);
-                    fleet-events: starts (5); lock-recovery: trials (3); released: pairs
+                    fleet-events: starts (5); lock-recovery: trials (3); released, calls: pairs
   --seconds N       length of a round (application 180, rest 30, brokers 0.5, locks 0.25),
                     or of soak and lock-faults (600); phase limit: fleet (120), fleet-packed (90)
   --profile FOLDER  application, rest, brokers, locks, soak: writes a CPU profile of each process`;
