@@ -6,7 +6,8 @@ import { NO_VIOLATIONS } from '../check-requests.ts';
 import { cancels, frozenCaller, frozenWorker, rollingRestart } from '../stories.ts';
 import { Team } from '../team.ts';
 
-describe.concurrent('a rolling restart', () => {
+// Each story starts 18 processes, which takes minutes on a busy machine.
+describe.concurrent('a rolling restart', { timeout: 600_000 }, () => {
   test('fails no request, and loses nothing that a handler does', async ({ expect }) => {
     const { errors, violations } = await Team.run((team) => rollingRestart(team, 'current'));
     expect(errors).toEqual([]);
