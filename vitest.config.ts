@@ -18,7 +18,7 @@ const longLive = LIVE.map((start) => `${start}.long.test.ts`);
 /** Slow tests whose many processes need the whole machine. */
 const longAlone = [
   'test/{agent/chaos,topics/live}/**/*.long.test.ts',
-  'test/{membership/live/leaving,released/{full-rate,locks}}.long.test.ts',
+  'test/{membership/live/leaving,calls/live/restart,released/{full-rate,locks}}.long.test.ts',
 ];
 /** Slow tests whose processes only compute, so that they can wait for the CPU. */
 const batch = [

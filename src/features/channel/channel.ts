@@ -42,6 +42,8 @@ export interface Queued {
   readonly queuedMs: number;
   /** After this time it is dropped once it is first in the queue. Until then it can be sent. */
   readonly deadlineMs: number;
+  /** False if it has never left this node. */
+  wasSent: boolean;
 }
 
 type MessageTest = (message: Message | undefined) => boolean;
@@ -150,7 +152,7 @@ export class Channel {
       this.#slowFrom = this.end + 1;
     }
     const bytes = size + OVERHEAD_BYTES;
-    this.#unsent.push({ message, bytes, queuedMs: now, deadlineMs });
+    this.#unsent.push({ message, bytes, queuedMs: now, deadlineMs, wasSent: false });
     this.#totals.messages++;
     this.#addBytes(bytes);
   }
@@ -191,6 +193,7 @@ export class Channel {
       const queued = this.#unsent.head!;
       if (messages.length > 0 && this.batchBytes + queued.bytes > room) break;
       this.#unacked.push(this.#unsent.shift()!);
+      queued.wasSent = true;
       this.#unackedBytes += queued.bytes;
       this.batchBytes += queued.bytes;
       const { bytes, deadlineMs, message } = queued;

@@ -93,17 +93,10 @@ export class Outbox {
     return false;
   }
 
-  /** Keeps the replies and cancels among the messages that a channel has dropped. */
-  keepDropped(to: Instance, dropped: readonly Queued[]): void {
-    for (const { message, deadlineMs } of dropped) {
-      if (message?.type !== FRAGMENT_TYPE) continue;
-      const { id, kind, name, length, offset, bytes: part } = message as Fragment;
-      if (kind === 'request' || name === 'drain' || offset + part.length < length) continue;
-      // The receiver may have given up the earlier fragments. They are views of the same buffer.
-      const bytes = new Uint8Array(part.buffer, part.byteOffset - offset, length);
-      this.#keep(to, { id, kind, name, bytes, deadlineMs });
-      this.#absent.set(to.nodeId, to);
-    }
+  /** Keeps a reply or a cancel that its channel has dropped. */
+  keepDropped(to: Instance, payload: DirectPayload): void {
+    this.#keep(to, payload);
+    this.#absent.set(to.nodeId, to);
   }
 
   /** Frees the results for a member that has probably crashed. If it returns, it gets errors. */
@@ -171,6 +164,18 @@ export class Outbox {
     this.#keptBytes += bytesOf(payload);
     this.#keptCount++;
   }
+}
+
+/** Returns the whole payload if this is its last fragment. The fragments share its buffer. */
+export function payloadEndingWith(
+  message: Queued['message'],
+  deadlineMs: number,
+): DirectPayload | undefined {
+  if (message?.type !== FRAGMENT_TYPE) return undefined;
+  const { id, kind, name, length, offset, bytes: part } = message as Fragment;
+  if (offset + part.length < length) return undefined;
+  const bytes = new Uint8Array(part.buffer, part.byteOffset - offset, length);
+  return { id, kind, name, bytes, deadlineMs };
 }
 
 /** Small payloads are limited by their number, so that an error always has room. */

@@ -21,6 +21,7 @@ import { NO_VALUE } from '../kit/payload.ts';
 import { Timer, type AbortCause, type DirectOutcome, type SendEnv } from './env.ts';
 import {
   CANCEL_CAUSES,
+  FINAL_REFUSAL,
   FORBIDDEN,
   NO_REPLY_ID,
   type CancelCause,
@@ -30,7 +31,7 @@ import {
   type ReplyKind,
 } from './messages.ts';
 import { OpenRequests, type OpenRequest } from './open-requests.ts';
-import { Outbox, QUEUED_BYTES_MAX, RESULT_DROPPED, RETRY_MS } from './outbox.ts';
+import { Outbox, payloadEndingWith, QUEUED_BYTES_MAX, RESULT_DROPPED, RETRY_MS } from './outbox.ts';
 import { INCOMPLETE_BYTES_MAX, Reassembly } from './reassembly.ts';
 import { acceptsSender } from '../../membership/node-identity.ts';
 
@@ -63,6 +64,8 @@ export class SendFeature implements Feature {
   readonly #cancelled = new WeakSet<OpenRequest>();
   /** Received requests that a leave no longer waits for. */
   readonly #cutOff = new WeakSet<OpenRequest>();
+  /** Requests that their channel has dropped before they had left this node. */
+  readonly #unsent = new WeakSet<OpenRequest>();
   #receivedCount = 0;
   #rejected = 0;
   readonly #checks = new Alarm(Timer.DirectCheck);
@@ -176,7 +179,14 @@ export class SendFeature implements Feature {
   }
 
   handleChannelDrop(member: Instance, dropped: readonly Queued[]): void {
-    this.#outbox.keepDropped(member, dropped);
+    for (const { deadlineMs, message, wasSent } of dropped) {
+      const payload = payloadEndingWith(message, deadlineMs);
+      if (payload?.kind === 'request') {
+        const request = this.#sent.get(payload.id);
+        if (request !== undefined && !wasSent) this.#unsent.add(request);
+      } else if (payload !== undefined && payload.name !== 'drain')
+        this.#outbox.keepDropped(member, payload);
+    }
   }
 
   handleMemberChange(
@@ -189,11 +199,8 @@ export class SendFeature implements Feature {
     const { nodeId } = before;
     const status = after?.nodeId === nodeId ? after.status : 'replaced';
     if (status === 'dead') this.#handleDeath(env, nodeId, hasCrashed);
-    else if (status === 'left') {
-      // The news that a member has left can overtake its replies.
-      this.#departed.set(nodeId, env.now + this.#view.config.probeTimeoutMs);
-      this.#handleCallerEnd(env, nodeId, 'caller-left');
-    } else if (status === 'replaced' || !isLive(status)) {
+    else if (status === 'left') this.#handleLeft(env, nodeId);
+    else if (status === 'replaced' || !isLive(status)) {
       this.#endRequestsTo(env, nodeId);
       this.#handleCallerEnd(env, nodeId, status === 'replaced' ? 'caller-crashed' : 'caller-left');
     } else if (!isLive(before.status)) this.#outbox.resend(env, nodeId);
@@ -285,6 +292,15 @@ export class SendFeature implements Feature {
     env.emit({ type: 'direct-aborted', number, why });
   }
 
+  #handleLeft(env: SendEnv, nodeId: NodeId): void {
+    for (const id of this.#sent.keys(nodeId)) {
+      if (this.#unsent.has(this.#sent.get(id)!)) this.#endRequest(env, id, 'busy', FINAL_REFUSAL);
+    }
+    // The news that a member has left can overtake its replies.
+    this.#departed.set(nodeId, env.now + this.#view.config.probeTimeoutMs);
+    this.#handleCallerEnd(env, nodeId, 'caller-left');
+  }
+
   #handleDeath(env: SendEnv, nodeId: NodeId, hasCrashed: boolean): void {
     if (hasCrashed) {
       this.#outbox.dropResults(nodeId);
@@ -344,9 +360,9 @@ export class SendFeature implements Feature {
     for (const id of this.#sent.keys(nodeId)) this.#endRequest(env, id, 'unreachable');
   }
 
-  #endRequest(env: SendEnv, id: number, outcome: DirectOutcome): void {
+  #endRequest(env: SendEnv, id: number, outcome: DirectOutcome, value = NO_VALUE): void {
     this.#sent.take(id);
-    env.emit({ type: 'direct-ended', id, outcome, value: NO_VALUE, from: undefined });
+    env.emit({ type: 'direct-ended', id, outcome, value, from: undefined });
   }
 }
 

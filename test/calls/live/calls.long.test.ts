@@ -2,28 +2,8 @@
 import { describe, test } from 'vitest';
 import { RELEASE_0_7 } from '../../released/build.ts';
 import { requireRelease } from '../../released/required-release.ts';
-import { NO_VIOLATIONS } from '../check-requests.ts';
-import { cancels, frozenCaller, frozenWorker, rollingRestart } from '../stories.ts';
+import { cancels, frozenCaller, frozenWorker } from '../stories.ts';
 import { Team } from '../team.ts';
-
-// Each story starts 18 processes, which takes minutes on a busy machine.
-describe.concurrent('a rolling restart', { timeout: 600_000 }, () => {
-  test('fails no request, and loses nothing that a handler does', async ({ expect }) => {
-    const { errors, violations } = await Team.run((team) => rollingRestart(team, 'current'));
-    expect(errors).toEqual([]);
-    expect(violations).toEqual(NO_VIOLATIONS);
-  });
-
-  describe('of 0.7', () => {
-    requireRelease(RELEASE_0_7);
-
-    test('fails the same check', async ({ expect }) => {
-      const { violations } = await Team.run((team) => rollingRestart(team, RELEASE_0_7));
-      for (const rule of ['failed', 'result', 'event', 'write', 'lock'] as const)
-        expect(violations[rule].length).toBeGreaterThan(0);
-    });
-  });
-});
 
 test("a cancel aborts the handler's signal", async ({ expect }) => {
   const { calls, delaysMs, errorCodes } = await Team.run((team) => cancels(team, 'current', 3));

@@ -81,6 +81,14 @@ test('without a successor, calls fail from 10 s after the leave', async () => {
   expect(await timed(call())).toEqual(['NO_SUCH_MEMBER', 0]);
 });
 
+test('a first call that is overtaken by the news of a leave goes to the next owner', async () => {
+  const { clusters, keyOf, ring, runs, settle, world } = await gateway(['a', 'b']);
+  const key = keyOf('a');
+  world.pairCut([['g', 'a']]);
+  expect((await settle(ring.send(key, 'work', 0), clusters.get('a')!.leave()))[0]).toBe('b');
+  expect(runs).toEqual(['b']);
+});
+
 test('after a crash, the running call fails and the next one waits for the key', async () => {
   const { keyOf, ring, runs, settle, world } = await gateway(['a', 'b']);
   const key = keyOf('a');

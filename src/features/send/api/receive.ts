@@ -125,12 +125,14 @@ export class ReceiveApi implements Gates {
       return this.afterHeld(event.from, () => this.#start(call, platform.now() - atMs));
     }
     if (this.#queue.push(call) > 1) return;
-    void Promise.resolve().then(() => {
-      const queue = this.#queue;
-      this.#queue = [];
-      for (const each of queue) this.#start(each, 0);
-    });
+    void Promise.resolve().then(this.#startQueued);
   }
+
+  readonly #startQueued = (): void => {
+    const queue = this.#queue;
+    this.#queue = [];
+    for (const call of queue) this.#start(call, 0);
+  };
 
   #replyOfInstance(): Reply {
     const complete = this.#handle.later({ whileLeaving: true });
