@@ -37,6 +37,7 @@ import { stateHealing } from './state/state.ts';
 import type { Bench } from './support/measurement.ts';
 import { systems } from './systems/systems.ts';
 import { eventHealing } from './topics/events-healing.ts';
+import { workQueue } from './work-queue/work-queue.ts';
 
 type Groups = Readonly<Record<string, Bench>>;
 
@@ -50,6 +51,7 @@ export const PUBLISHED: Groups = {
   rest,
   import: importCost,
   brokers,
+  'work-queue': workQueue,
   cache: caches,
   locks,
   'exact-limit': exactLimits,
