@@ -130,7 +130,7 @@ function* linesOf(
   }
 }
 
-/** For each kind of load. Saturating with 0 ms runs longer, because it warms up most of the code. */
+/** For each kind of load. The saturated 0 ms load runs longer, as it warms up most code. */
 const WARM_UP_SECONDS = 2;
 /** No measured round has this seed. */
 const WARM_UP_SEED = 1_000_000;

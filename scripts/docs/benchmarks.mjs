@@ -27,6 +27,7 @@ export const BENCH_TABLES = {
   footprint,
   startup,
   brokers: brokersTable,
+  'work-queue': workQueue,
   cache,
   locks,
   'lock-recovery': lockRecovery,
@@ -123,6 +124,17 @@ function startup() {
 
 function ownAndRedis(line) {
   return [/^hearsay/, /^Redis/].map((system) => namedFigure(line, system) ?? '–');
+}
+
+function workQueue() {
+  const lines = linesOf('work-queue', /, concurrency /);
+  const rows = lines.map((line) => [
+    ...line.what.split('; '),
+    ...Object.values(namedFigures(line)),
+  ]);
+  const head = ['handler', 'measure', ...Object.keys(namedFigures(lines[0]))];
+  const [rounds] = lines[0].on.split(':');
+  return `Each figure is the median of ${rounds}.\n\n${figureTable(head, rows, 2)}`;
 }
 
 function cache() {
