@@ -37,7 +37,7 @@ export const ERROR_CODES = {
   FAILED: 'A key file cannot be read, or the node has stopped after an error.',
   SOCKET_TAKEN: 'Another agent is using this control socket.',
   SOCKET_UNUSABLE: 'The control socket cannot be created at this path.',
-  NO_SUCH_MEMBER: 'No member with this name is known to this node.',
+  NO_SUCH_MEMBER: 'No member with this name is known, or a ring or service has no member to call.',
   NO_AGENT: 'No agent is responding at this address or control socket.',
   NO_ACCESS: 'The token is missing or wrong, or its role does not allow this request.',
   TOO_MANY_REQUESTS: 'The client is sending too many requests or has too many open streams.',
@@ -61,7 +61,8 @@ export const ERROR_CODES = {
   BAD_TOPIC: 'A topic must be a string of 1 to 128 bytes.',
   EVENT_TOO_LARGE:
     'An event exceeds 1 MiB, or 63 KiB while a member has `tuning.channels` off. Use the map.',
-  QUEUE_FULL: 'The send queue is full. Await `drained()` or earlier calls, then try again.',
+  QUEUE_FULL:
+    'A queue is full, or no instance was free in time. Await `drained()` or earlier calls.',
   MESSAGE_TOO_LARGE:
     "A direct message or its result exceeds 1 MiB, or a design's message does not fit in a packet.",
   MEMBER_UNREACHABLE: 'The receiver of a message has failed, left or restarted.',

@@ -193,7 +193,7 @@ export async function measureCalls(storm: Storm) {
   return counts;
 }
 
-/** Each process serves two calls at a time, and calls the service at about 80 % of that capacity. */
+/** Each process serves two calls at a time, and calls the service at 80 % of that capacity. */
 export async function measureServices(storm: Storm) {
   const counts = { calls: 0, wrong: 0, rejected: 0, stuck: 0 };
   const started = new Set<number>();

@@ -69,7 +69,8 @@ export function unusableObject(value: object): string | undefined {
   const prototype = Object.getPrototypeOf(value) as object | null;
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   const isKept = isPlain || Array.isArray(value) || Object.keys(value).length > 0;
-  return isKept && !(value instanceof Error)
-    ? undefined
-    : `is an instance of ${value.constructor.name || Object.prototype.toString.call(value).slice(8, -1)}`;
+  if (isKept && !(value instanceof Error)) return undefined;
+  // The class of a generator has no name, but a tag.
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  return `is an instance of ${value.constructor.name || tag}`;
 }

@@ -10,8 +10,8 @@ export class OwnerHistory {
   readonly joinedMs = new BoundedMap<NodeId, number>(ITEMS_MAX);
   /** Times at which calls found instances unreachable. */
   readonly failedMs = new BoundedMap<NodeId, number>(ITEMS_MAX);
-  /** The latest members to leave, by name. */
-  readonly left = new BoundedMap<string, { tags: Tags; atMs: number }>(ITEMS_MAX);
+  /** The latest members to leave or fail, by name. */
+  readonly gone = new BoundedMap<string, { tags: Tags; atMs: number; hasLeft: boolean }>(ITEMS_MAX);
 
   constructor(node: NodeHandle) {
     const { events, platform } = node;
@@ -19,8 +19,8 @@ export class OwnerHistory {
       this.joinedMs.setNewest(member.nodeId, platform.now());
     });
     events.on('joined', () => this.joinedMs.setNewest(node.last!.self.nodeId, platform.now()));
-    events.on('member-left', ({ member }) => {
-      this.left.setNewest(member.name, { tags: member.tags, atMs: platform.now() });
+    events.on(['member-left', 'member-failed'], ({ member: { name, tags }, type }) => {
+      this.gone.setNewest(name, { tags, atMs: platform.now(), hasLeft: type === 'member-left' });
     });
   }
 }

@@ -10,7 +10,7 @@ export interface Route {
   /** Returns undefined if the call can go to its first receiver now. */
   first(call: RoutedCall): Promise<string> | undefined;
   /**
-   * Returns undefined if the call ends with this error.
+   * Returns undefined if the call ends with this error. It may also throw another one.
    *
    * @param wasSent false if the error is local, so that the handler can't have run
    */

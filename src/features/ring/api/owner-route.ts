@@ -45,8 +45,8 @@ export class OwnerRoute implements Route {
     this.#call = call;
     const { history } = this.#parts;
     if (this.owner === undefined) {
-      const leavers = [...history.left.values()].filter(({ tags }) =>
-        hasTags(tags, this.#owners.where),
+      const leavers = [...history.gone.values()].filter(
+        ({ hasLeft, tags }) => hasLeft && hasTags(tags, this.#owners.where),
       );
       return this.#nextOwner(Math.min(this.#leftMs, this.#restOf(START_MS, leavers.at(-1)?.atMs)));
     }

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { lockCluster } from '../../../../test/support/world-cluster.ts';
 import { departureOf } from '../../../cluster/departure.ts';
@@ -90,7 +91,7 @@ describe('a handler that runs during leave()', () => {
 
   test('can be cancelled, which ends the drain', async () => {
     const { a, c, leave, settle, world } = await fleet();
-    a.receive('wait', ({ signal }) => new Promise((end) => (signal!.onabort = () => end(0))));
+    a.receive('wait', ({ signal }) => once(signal!, 'abort').then(() => 0));
     const stop = new AbortController();
     const call = c.send(a.name, 'wait', null, { ...LONG, signal: stop.signal });
     await world.run(100);

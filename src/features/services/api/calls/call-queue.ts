@@ -93,12 +93,12 @@ export class CallQueue {
     const isForced = this.#resting >= RESTING_MAX || this.#restsEverywhere(now);
     const mayAsk = ({ question, restUntilMs, skipUntilMs }: Candidate): boolean =>
       question === 'none' && now >= skipUntilMs && (isForced || now >= restUntilMs);
-    const looksFree = ({ member, running }: Candidate): boolean =>
+    const looksIdle = ({ member, running }: Candidate): boolean =>
       running === 0 && last!.member(member)?.status === 'alive';
     for (const candidate of this.#freed) if (mayAsk(candidate)) this.#ask(candidate, isForced);
     this.#freed.clear();
     while (this.#asked.size < this.#questionsMax) {
-      const candidate = order.next(mayAsk, looksFree);
+      const candidate = order.next(mayAsk, looksIdle);
       if (candidate === undefined) break;
       this.#ask(candidate, isForced);
     }

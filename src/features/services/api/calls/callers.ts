@@ -1,4 +1,4 @@
-/** The calls of `services.send`: each waits for a turn, is sent, and waits again if it's refused. */
+/** The calls of `services.send`. Each waits for a turn, and again if it's then refused. */
 import { checkCount, checkOptionNames } from '../../../../core/arguments.ts';
 import { countDuration, HearsayError, notRunningError } from '../../../../core/index.ts';
 import { stoppedError, Xoshiro128 } from '../../../../core/index.ts';
@@ -15,7 +15,7 @@ import type { WaitingCall } from './waiting-calls.ts';
 
 /** Options for `cluster.services.send`. */
 export interface ServiceSendOptions {
-  /** Calls only instances that have all of these tags. */
+  /** Calls only instances that were served or offered with all of these `tags`. */
   readonly where?: Tags | undefined;
   /** Time for the whole call, with its wait for an instance: 1 to 600,000 ms. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
@@ -126,12 +126,11 @@ class ServiceCall implements Route, WaitingCall {
     if (code === 'NO_HANDLER') {
       (this.#withoutHandler ??= new Set()).add(member!);
       if (this.#withoutHandler.size >= this.#queue.supply.size && this.#queue.supply.lists(member!))
-        return Promise.reject(this.#doubt ?? error);
+        throw this.#doubt ?? error;
     }
     if (!isRefused && !(isLost && this.#retries-- > 0)) return undefined;
     if (!isRefused) this.#doubt = error;
-    const isRunning = this.#parts.node.last?.phase === 'running';
-    return isRunning ? this.#enqueue(true) : Promise.reject(stoppedError('services.send'));
+    return this.#enqueue(true);
   }
 
   handleAnswer(): void {
@@ -158,8 +157,9 @@ class ServiceCall implements Route, WaitingCall {
   }
 
   #enqueue(isRepeat: boolean): Promise<string> {
-    const { platform } = this.#parts.node;
+    const { last, platform } = this.#parts.node;
     const { bytes, signal } = this.#call;
+    if (last?.phase !== 'running') return Promise.reject(stoppedError('services.send'));
     if (signal?.aborted) return Promise.resolve('');
     return new Promise((resolve, reject) => {
       const end = (): void => {

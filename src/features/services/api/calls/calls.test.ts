@@ -122,6 +122,12 @@ describe('the order of calls', () => {
     );
   });
 
+  test('calls with the same deadline keep their order to the end', async () => {
+    const { many, settle } = await fleet(['a']);
+    const results = await settle(...many(5, 3000, {}));
+    expect(results).toEqual(['a', 'a', 'a', 'SEND_TIMEOUT', 'QUEUE_FULL']);
+  });
+
   test('too many waiting payloads are refused immediately', async () => {
     const { nodes, send, settle } = await fleet(['a']);
     void send(60_000);
@@ -181,7 +187,7 @@ describe('faults', () => {
     world.crash(starts[0]!.name);
     expect(await settle(call)).toEqual([starts[1]?.name ?? expect.any(String)]);
     expect(starts).toHaveLength(2);
-    const handler = vi.fn(() => new Uint8Array(2e6));
+    const handler = vi.fn<() => Uint8Array>(() => new Uint8Array(2e6));
     nodes.h.services.serve('large', handler);
     await world.run(1000);
     const large = nodes.g.services.send('large', 0, { retries: 3 });
@@ -290,6 +296,24 @@ describe('instances that come and go', () => {
     expect(results).toEqual(['done', 'done', 'done']);
   });
 
+  test('after a crash of the only instance, new calls wait 10 s for another', async () => {
+    const { send, serve, settle, timed, world } = await fleet(['a']);
+    await settle(send(0));
+    world.crash('a');
+    await world.run(2000);
+    const call = send(0);
+    world.restart('a');
+    await world.run(3000);
+    const stop = new AbortController();
+    serve('a', { signal: stop.signal });
+    expect(await settle(call)).toEqual(['a']);
+    await world.run(10_000);
+    stop.abort();
+    await world.run(1000);
+    const { ms, results } = await timed(send(0).catch(({ message }) => message));
+    expect([results, ms < 500]).toEqual([[expect.stringContaining('on a, is gone')], true]);
+  });
+
   test("a caller's leave rejects its waiting calls", async () => {
     const { many, nodes, settle, world } = await fleet(['a']);
     const calls = many(3, 5000);
@@ -304,7 +328,7 @@ test('wrong use is refused, and leaves nothing behind', async () => {
   const { services } = nodes.a;
   expect(() => services.serve('work', () => {})).toThrow(withCode('HANDLER_TAKEN', '"work"'));
   expect(() => nodes.a.receive('work', () => {})).toThrow(withCode('HANDLER_TAKEN', '"work"'));
-  for (const options of [{ concurrency: 0 }, { concurrency: 1.5 }, { port: 1 }, { weight: -1 }])
+  for (const options of [{ concurrency: 0 }, { concurrency: 1.5 }, { port: 1 }, { timeoutMs: 1 }])
     expect(() => services.serve('x', () => {}, options as never)).toThrow(withCode('BAD_OPTION'));
   expect(() => services.serve('hearsay:x', () => {})).toThrow(withCode('BAD_OPTION', 'reserved'));
   services.serve('x', () => {});

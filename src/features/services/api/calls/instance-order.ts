@@ -28,14 +28,19 @@ export class Candidate {
 export class InstanceOrder {
   /** If no instance is left, the last ones stay, because they may only be restarting. */
   candidates: Candidate[] = [];
-  /** True once all instances have been passed, since the last time that no call was waiting. */
-  hasLapped = false;
   readonly #random: Random;
   #cursor = 0;
+  #laps = 0;
+  #restOfLap = 0;
   #restarts = 0;
 
   constructor(random: Random) {
     this.#random = random;
+  }
+
+  /** True once every instance has been asked, since the last time that no call was waiting. */
+  get hasLapped(): boolean {
+    return this.#laps > 2;
   }
 
   update(instances: readonly ServiceInstance[]): void {
@@ -58,29 +63,35 @@ export class InstanceOrder {
 
   /** Starts from the front again. The order changes now and then, so that shares follow weights. */
   restart(): void {
-    this.#cursor = 0;
-    this.hasLapped = false;
+    this.#cursor = this.#laps = this.#restOfLap = 0;
     if (++this.#restarts < this.candidates.length) return;
     this.#restarts = 0;
     for (const candidate of this.candidates) candidate.draw = this.#draw();
     this.#sort();
   }
 
-  /** Returns the next candidate that `mayAsk`. In the first lap, it must also look free. */
+  /** Returns the next candidate that `mayAsk`. In the first lap, it must also look idle. */
   next(
     mayAsk: (candidate: Candidate) => boolean,
-    looksFree: (candidate: Candidate) => boolean,
+    looksIdle: (candidate: Candidate) => boolean,
   ): Candidate | undefined {
     const { candidates } = this;
-    for (let steps = (this.hasLapped ? 1 : 2) * candidates.length; steps > 0; steps--) {
-      if (this.#cursor >= candidates.length) {
-        this.#cursor = 0;
-        this.hasLapped = true;
-      }
-      const candidate = candidates[this.#cursor++]!;
-      if (mayAsk(candidate) && (this.hasLapped || looksFree(candidate))) return candidate;
+    for (let steps = 2 * candidates.length; steps > 0; steps--) {
+      if (this.#restOfLap-- <= 0) this.#startLap();
+      const candidate = candidates[this.#cursor++ % candidates.length]!;
+      if (mayAsk(candidate) && (this.#laps > 1 || looksIdle(candidate))) return candidate;
     }
     return undefined;
+  }
+
+  /** The second lap is for the instances that this caller is using, from the least used on. */
+  #startLap(): void {
+    const { candidates } = this;
+    this.#restOfLap = candidates.length - 1;
+    if (++this.#laps !== 2) return;
+    const least = candidates.reduce((min, { running }) => Math.min(min, running || min), Infinity);
+    if (least === Infinity) this.#laps++;
+    else this.#cursor = candidates.findIndex(({ running }) => running === least);
   }
 
   /** Weighted random order, as in Efraimidis and Spirakis (2006). */

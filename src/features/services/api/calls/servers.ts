@@ -1,8 +1,11 @@
 /** The services that this node runs with `serve`, and its answers to questions for a turn. */
 import { badArgument, checkCount, checkFunction } from '../../../../core/arguments.ts';
 import { checkOptionNames } from '../../../../core/arguments.ts';
+import { UsageError } from '../../../../core/index.ts';
 import { isTraced } from '../../../../membership/api/diagnostics.ts';
 import type { NodeHandle } from '../../../../membership/api/node-handle.ts';
+import { givenSignal, untilAborted } from '../../../../membership/api/subscription.ts';
+import type { SubscribeOptions } from '../../../../membership/api/subscription.ts';
 import type { Gates } from '../../../kit/gate.ts';
 import type { MessageHandler, ReceivedMessage } from '../../../kit/received-message.ts';
 import { checkServiceName, OFFER_OPTIONS } from '../offers.ts';
@@ -11,7 +14,7 @@ import { Slots } from './slots.ts';
 import { PATIENCE_MS_MAX, TURN_QUESTION, UNUSED_TURNS, type TurnAnswer } from './turns.ts';
 
 /** Options for `cluster.services.serve`: those of `offer`, but without an address. */
-export interface ServeOptions extends Omit<OfferOptions, 'port' | 'host'> {
+export interface ServeOptions extends Omit<OfferOptions, 'port' | 'host'>, SubscribeOptions {
   /** How many calls may run at the same time. Others wait for their turn. Default: 1. */
   readonly concurrency?: number | undefined;
 }
@@ -51,8 +54,16 @@ export class Servers {
     if (!isTraced(name)) throw badArgument('services.serve: name', RESERVED);
     checkFunction(`services.serve: handler of "${name}"`, handler);
     checkOptionNames('services.serve', options, OPTIONS);
-    const { concurrency = 1, ...offerOptions } = options;
+    const { concurrency = 1, signal: _, ...offerOptions } = options;
+    const signal = givenSignal('services.serve', options);
+    if (options.timeoutMs !== undefined && options.check === undefined)
+      throw badArgument(
+        'services.serve: timeoutMs',
+        'it limits `check`: pass it to `send` instead',
+      );
     checkCount('services.serve: concurrency', concurrency, 1);
+    if (this.#slots.get(name)?.isWithdrawn === false)
+      throw new UsageError('HANDLER_TAKEN', `services.serve: "${name}" ${SERVED}`);
     gates.checkFree('services.serve', name);
     // No call can arrive before the end of this function.
     const offer = offers.add(name, { ...offerOptions, port: 0 });
@@ -71,7 +82,7 @@ export class Servers {
       slots.turnAway('withdrawn');
       this.#removeLater(name, slots);
     };
-    return { ...offer, withdraw };
+    return { ...offer, withdraw: untilAborted(signal, withdraw) };
   }
 
   /** Call when `leave()` begins. This node's own handlers can still get turns. */
@@ -122,7 +133,12 @@ function wholeUpTo(value: unknown, max: number): number {
   return typeof value === 'number' && value > 0 ? Math.min(max, Math.floor(value)) : 0;
 }
 
-const OPTIONS = ['concurrency', ...OFFER_OPTIONS.filter((name) => !/^(port|host)$/.test(name))];
+const SERVED = 'is already served: call `withdraw()` on its offer first';
+const OPTIONS = [
+  'concurrency',
+  'signal',
+  ...OFFER_OPTIONS.filter((name) => !/^(port|host)$/.test(name)),
+];
 const RESERVED = 'names that start with hearsay: or hearsay/ are reserved: choose another';
 /** Callers have heard of the withdrawal by then. */
 const LINGER_MS = 2000;

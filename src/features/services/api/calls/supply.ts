@@ -57,7 +57,7 @@ export class Supply {
       order.update(usable);
     }
     if (this.size > 0) return (this.#expectedMs = now);
-    if (this.#former.some((name) => now < (history.left.get(name)?.atMs ?? -Infinity) + START_MS))
+    if (this.#former.some((name) => now < (history.gone.get(name)?.atMs ?? -Infinity) + START_MS))
       this.#expectedMs = now;
     // A leave withdraws the offers, but its handlers may need one of them.
     if (offers.withdrawnByLeave(this.service).some((entry) => this.#matches(entry)))
@@ -76,10 +76,12 @@ export class Supply {
     const all = this.#all ?? [];
     const tagged = all.filter(({ tags }) => hasTags(tags, this.#where));
     const { member, why } = tagged.find(({ isHealthy }) => !isHealthy) ?? {};
-    let cause = 'no member offers it: start one, or check the name';
+    let cause = 'no member offers it: call `services.serve` on one, or check the name';
     if (why !== undefined) cause = `no instance is healthy; on ${member}, ${why}`;
     else if (tagged.length > 0) cause = 'all of its instances have weight 0: raise one';
-    else if (all.length > 0) cause = 'no instance matches `where`: check the tags of the offers';
+    else if (this.#former.length > 0)
+      cause = `its last instance, on ${this.#former[0]}, is gone: start another`;
+    else if (all.length > 0) cause = NO_MATCH;
     return new UsageError('NO_SUCH_MEMBER', `services.send "${this.service}": ${cause}`);
   }
 
@@ -87,3 +89,6 @@ export class Supply {
     return weight > 0 && hasTags(tags, this.#where);
   }
 }
+
+const NO_MATCH =
+  'no instance matches `where`: pass these `tags` to `serve` or `offer`, not to the member';

@@ -2,8 +2,8 @@
  * How a caller finds a free instance, without any gossip about load.
  *
  * 1. The caller asks instances for a *turn*, one after another and without the payload.
- * 2. An instance with a free slot reserves it and says yes. A busy one holds the question for a part
- *    of the time that the call has waited, and gives its next free slot to the oldest call.
+ * 2. An instance with a free slot reserves it and says yes. A busy one holds the question for a
+ *    part of the time that the call has waited, and gives its next free slot to the oldest call.
  * 3. The caller gives the turn to its oldest waiting call, which is then an ordinary `send`. It
  *    returns the turns that it doesn't need.
  *

@@ -15,6 +15,7 @@ export class WaitingCalls implements Iterable<WaitingCall> {
   readonly #others = new Set<WaitingCall>();
   /** Average duration of the calls that got a result. */
   #meanMs: number | undefined;
+  #deviationMs = 0;
 
   get size(): number {
     return this.#repeats.size + this.#others.size;
@@ -33,22 +34,32 @@ export class WaitingCalls implements Iterable<WaitingCall> {
     return this.#others.delete(call) || this.#repeats.delete(call);
   }
 
+  /** Averages like TCP's estimate of the round trip (RFC 6298). */
   noteDuration(ms: number): void {
-    this.#meanMs = 0.9 * (this.#meanMs ?? ms) + 0.1 * ms;
+    this.#meanMs ??= ms;
+    this.#deviationMs += (Math.abs(ms - this.#meanMs) - this.#deviationMs) / 4;
+    this.#meanMs += (ms - this.#meanMs) / 8;
   }
 
   /**
-   * The oldest call that can still finish, or else the newest one. In a lasting overload, the very
-   * oldest would start just before its timeout, and so would every call after it.
+   * The oldest call that can still finish, or else the one with the most time left. In a lasting
+   * overload, the very oldest would start just before its timeout, and so would all after it.
    */
   next(now: number): WaitingCall | undefined {
-    let last: WaitingCall | undefined;
-    for (last of this) if (this.hasTime(last, now)) break;
-    return last;
+    let best: WaitingCall | undefined;
+    for (const call of this) {
+      if (this.hasTime(call, now)) return call;
+      if (best === undefined || call.deadlineMs > best.deadlineMs) best = call;
+    }
+    return best;
   }
 
   /** No call is passed over in the first half of its timeout. */
   hasTime({ deadlineMs, startMs }: WaitingCall, now: number): boolean {
-    return deadlineMs - now >= Math.min(2 * (this.#meanMs ?? 0), (deadlineMs - startMs) / 2);
+    const neededMs = MARGIN * (this.#meanMs ?? 0) + 2 * this.#deviationMs;
+    return deadlineMs - now >= Math.min(neededMs, (deadlineMs - startMs) / 2);
   }
 }
+
+/** Even calls that always take equally long need time to travel. */
+const MARGIN = 1.1;
