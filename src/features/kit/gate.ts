@@ -18,8 +18,8 @@ export interface Entrant {
   refuse(): void;
 }
 
-/** `aborted`: the handler never started, or stopped because of its signal. */
-export type Outcome = 'returned' | 'threw' | 'aborted';
+/** `failed`: the handler threw or timed out. `aborted`: it never started, or obeyed a cancel. */
+export type Outcome = 'returned' | 'failed' | 'aborted';
 
 /** The handlers of a node's messages. */
 export interface Gates {

@@ -26,6 +26,8 @@ export interface RoutedCall {
 }
 
 export interface Messenger {
+  /** True if this node's leave may be waiting for the calls that it makes now. */
+  readonly isForDrain: boolean;
   send(
     to: string,
     name: string,

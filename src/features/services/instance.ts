@@ -6,7 +6,7 @@ import { isObject } from '../../core/arguments.ts';
 import { ipOf, type Random, withoutStream } from '../../core/index.ts';
 import type { Member } from '../../membership/api/member.ts';
 import { ADAPTER_PREFIX } from '../../membership/trust/rights.ts';
-import type { Tags } from '../../membership/members/member-info.ts';
+import { hasTags, type Tags } from '../../membership/members/member-info.ts';
 
 /** One instance of a service. The object is frozen, because callers share it. */
 export interface ServiceInstance {
@@ -46,10 +46,9 @@ export function instancesIn(
   member: Pick<Member, 'name' | 'address' | 'nodeId'>,
   value: unknown,
 ): ServiceInstance[] | undefined {
-  const { nodeId, entries } = Object(value) as Record<string, unknown>;
-  if (!Array.isArray(entries) || entries.length > OFFERS_MAX || !entries.every(isEntry))
-    return undefined;
-  if (nodeId !== member.nodeId) return [];
+  const entries = entriesIn(value);
+  if (entries === undefined) return undefined;
+  if ((value as { nodeId: unknown }).nodeId !== member.nodeId) return [];
   return entries.map(
     ({ host = ipOf(withoutStream(member.address)), port, tags, weight, load, why }) =>
       Object.freeze({
@@ -65,6 +64,21 @@ export function instancesIn(
         ...(why !== undefined && { why }),
       }),
   );
+}
+
+/** Undefined if the value is malformed. */
+export function entriesIn(value: unknown): ServiceEntry[] | undefined {
+  const { entries } = Object(value) as Record<string, unknown>;
+  const isValid = Array.isArray(entries) && entries.length <= OFFERS_MAX && entries.every(isEntry);
+  return isValid ? entries : undefined;
+}
+
+/** True if `services.send` with this filter may call the instance. */
+export function takesCalls(
+  { tags, weight, why }: Pick<ServiceInstance, 'tags' | 'weight' | 'why'>,
+  where: Tags,
+): boolean {
+  return why === undefined && weight > 0 && hasTags(tags, where);
 }
 
 export function idOf({ address, member }: Pick<ServiceInstance, 'address' | 'member'>): string {

@@ -223,7 +223,7 @@ export class ReceiveApi implements Gates {
       node.logger.warn(`the handler for message "${name}" failed: ${describeError(error)}`);
     // The caller learns that this node has left, which tells it more than the handler's error.
     if (hasObeyed && call.cause === 'cut-off') return this.#close(call, 'aborted');
-    this.#finish(call, kind, encodeError(error), hasObeyed ? 'aborted' : 'threw');
+    this.#finish(call, kind, encodeError(error), hasObeyed ? 'aborted' : 'failed');
   }
 
   #finish(call: ReceivedCall, kind: ReplyKind, value: Uint8Array, outcome?: Outcome): void {
@@ -236,7 +236,7 @@ export class ReceiveApi implements Gates {
     if (this.#open.get(number) === call) this.#open.take(number);
     this.#stopAwaiting(call);
     call.onClose?.();
-    call.exitGate?.(outcome);
+    call.exitGate?.(call.cause === 'timeout' && call.hasStarted ? 'failed' : outcome);
   }
 
   #abort(call: ReceivedCall | undefined, cause: NonNullable<ReceivedCall['cause']>): void {

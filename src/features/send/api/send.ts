@@ -52,6 +52,10 @@ export class SendApi implements Messenger {
     });
   }
 
+  get isForDrain(): boolean {
+    return this.#receive.needsCalls;
+  }
+
   get openCalls(): number {
     return this.#calls.size;
   }
@@ -143,7 +147,7 @@ export class SendApi implements Messenger {
     { to, name, payload, timeoutMs }: Omit<DirectRequest, 'id'>,
     signal: AbortSignalLike | undefined,
   ): Promise<DirectEnded> {
-    const isForDrain = this.#receive.needsCalls;
+    const { isForDrain } = this;
     let unlisten: (() => void) | undefined;
     const ended = this.#calls.start((feature, env, id) => {
       feature.send(env, { id, to, name, payload, timeoutMs, isForDrain });

@@ -10,6 +10,7 @@ import {
   loadProblem,
   OFFERS_MAX,
   SERVICE_PREFIX,
+  takesCalls,
   type ServiceEntry,
 } from '../instance.ts';
 import {
@@ -172,11 +173,11 @@ export class Offers {
     });
   }
 
-  /** This node's instances of a service, if a leave has withdrawn them. */
-  withdrawnByLeave(service: string): ServiceEntry[] {
-    if (this.#nodeId !== undefined || this.#node.phase === 'joining') return [];
-    const healthy = this.#instancesOf(service).filter(({ health }) => health.why === undefined);
-    return healthy.map(({ entry }) => entry);
+  /** True if this node has such an instance, even if a leave has withdrawn it. */
+  takesCalls(service: string, where: Tags): boolean {
+    return this.#instancesOf(service).some(
+      ({ entry, health }) => health.why === undefined && takesCalls(entry, where),
+    );
   }
 
   #portOf({ port }: ServiceEntry): number {

@@ -12,6 +12,7 @@ import { healthChanges, SERVICE_EVENTS, type ServiceEvent } from '../health-chan
 import { idOf, pickInstance, type ServiceInstance } from '../instance.ts';
 import { equalApartFromLoads } from '../service-table.ts';
 import { Callers, type ServiceSendOptions } from './calls/callers.ts';
+import { FormerOffers } from './calls/former-offers.ts';
 import type { ServeOptions, Servers } from './calls/servers.ts';
 import { Catalog, type Defer, type States } from './catalog.ts';
 import { warnOfLoadFlood } from './load-flood.ts';
@@ -70,8 +71,12 @@ export class Services {
     // A microtask, because a listener may call any method of the cluster.
     defer ??= (run) => void node.detach(() => Promise.resolve().then(run));
     this.#catalog = new Catalog(node, states, defer);
+    const createCallers = ({ history, messenger }: CallParts): Callers => {
+      const former = new FormerOffers(states, history);
+      return new Callers({ node, catalog: this.#catalog, former, messenger });
+    };
     this.#servers = calls?.servers;
-    this.#callers = calls && new Callers({ ...calls, node, offers, catalog: this.#catalog });
+    this.#callers = calls && createCallers(calls);
     states.onChange((change) => offers.handleChange(change));
     warnOfLoadFlood(node, offers, states);
   }

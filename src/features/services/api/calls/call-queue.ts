@@ -22,6 +22,10 @@ export class CallQueue {
   #running = 0;
   /** Instances in a row that said they rest. */
   #resting = 0;
+  /** True if all instances have rested since the last result. */
+  #wasForced = false;
+  /** True if an instance has not answered in time, since the last time that no call waited. */
+  #hasMetSilence = false;
   #isScheduled = false;
   #cancelPoll: (() => void) | undefined;
 
@@ -47,6 +51,7 @@ export class CallQueue {
     if (!this.#waiting.delete(call) || this.#waiting.size > 0) return;
     this.#asked.clear();
     this.#freed.clear();
+    this.#hasMetSilence = false;
     this.order.restart();
     this.#cancelPoll?.();
   }
@@ -60,6 +65,7 @@ export class CallQueue {
     this.#running--;
     candidate.running--;
     if (ms !== undefined) {
+      if (this.#wasForced) this.#pardonAll();
       candidate.restUntilMs = -Infinity;
       this.#waiting.noteDuration(ms);
     }
@@ -91,8 +97,9 @@ export class CallQueue {
       if (call.startMs > oldestMs) call.fail(supply.emptyError());
     if (this.#waiting.size === 0) return;
     const isForced = this.#resting >= RESTING_MAX || this.#restsEverywhere(now);
-    const mayAsk = ({ question, restUntilMs, skipUntilMs }: Candidate): boolean =>
-      question === 'none' && now >= skipUntilMs && (isForced || now >= restUntilMs);
+    this.#wasForced ||= isForced && supply.size > 0;
+    const mayAsk = ({ isPardoned, question, restUntilMs, skipUntilMs }: Candidate): boolean =>
+      question === 'none' && now >= skipUntilMs && (isForced || isPardoned || now >= restUntilMs);
     const looksIdle = ({ member, running }: Candidate): boolean =>
       running === 0 && last!.member(member)?.status === 'alive';
     for (const candidate of this.#freed) if (mayAsk(candidate)) this.#ask(candidate, isForced);
@@ -107,14 +114,18 @@ export class CallQueue {
 
   /** If all instances fail, the input is more likely to blame than they are. */
   #restsEverywhere(now: number): boolean {
-    return this.order.candidates.every(
-      ({ question, restUntilMs }) => now < restUntilMs || question === 'overdue',
-    );
+    return this.order.candidates.every(({ restUntilMs }) => now < restUntilMs);
   }
 
-  /** Once all instances have been busy, waiting at several beats asking one after another. */
+  /** The input has become good again, so the other instances needn't finish their rest. */
+  #pardonAll(): void {
+    this.#wasForced = false;
+    for (const candidate of this.order.candidates) candidate.isPardoned = true;
+  }
+
+  /** If all instances have been busy, or some are down, asking one after another is too slow. */
   get #breadth(): number {
-    return this.order.hasLapped ? BREADTH : 1;
+    return this.order.hasLapped || this.#hasMetSilence ? BREADTH : 1;
   }
 
   /** Grows with the calls that have found a slot, so an overload can't multiply the questions. */
@@ -131,20 +142,24 @@ export class CallQueue {
     const asksAll = this.order.hasLapped && length <= BREADTH;
     const shareMs = Math.max(Number(this.order.hasLapped), (ageMs * this.#breadth) / AGE_DIVISOR);
     const patienceMs = Math.floor(Math.min(PATIENCE_MS_MAX, asksAll ? Infinity : shareMs));
-    const wanted = Math.ceil(this.#waiting.size / length);
+    const wanted = candidate.isPardoned ? 1 : Math.ceil(this.#waiting.size / length);
     const priority = this.#waiting.hasTime(call, now) ? ageMs : 0;
-    const question: TurnQuestion = [this.service, wanted, patienceMs, priority, isForced ? 1 : 0];
+    const force = isForced || candidate.isPardoned ? 1 : 0;
+    const where = this.#messenger.isForDrain ? ([this.supply.where] as const) : ([] as const);
+    const question: TurnQuestion = [this.service, wanted, patienceMs, priority, force, ...where];
     candidate.question = 'open';
     this.#asked.add(candidate);
     const cancel = platform.after(patienceMs + ANSWER_MS, () => {
       candidate.question = 'overdue';
-      if (this.#asked.delete(candidate)) this.#schedule();
+      if (!this.#asked.delete(candidate)) return;
+      this.#hasMetSilence = true;
+      this.#schedule();
     });
     const end = (answer: unknown): void => {
       cancel();
       candidate.question = 'none';
       this.#asked.delete(candidate);
-      this.#handleAnswer(candidate, answer as TurnAnswer | undefined, wanted);
+      this.#handleAnswer(candidate, answer as TurnAnswer | undefined, question);
       this.#schedule();
     };
     this.#messenger
@@ -152,19 +167,24 @@ export class CallQueue {
       .then(end, ({ code }: HearsayError) => end(REFUSALS[code]));
   }
 
-  #handleAnswer(candidate: Candidate, answer: TurnAnswer | undefined, wanted: number): void {
+  #handleAnswer(candidate: Candidate, answer: TurnAnswer | undefined, asked: TurnQuestion): void {
     const now = this.#node.platform.now();
-    if (typeof answer === 'number')
-      return this.#useTurns(candidate, Math.min(answer, wanted), true);
-    if (answer === 'unlimited' && this.supply.lists(candidate.member))
-      return this.#useTurns(candidate, wanted, false);
+    const [, wanted, , , , where] = asked;
+    const isListed = this.supply.lists(candidate.member);
+    if (answer === 'unlimited' && isListed) return this.#useTurns(candidate, wanted, false);
+    if (typeof answer === 'number') {
+      const count = Math.min(answer, wanted);
+      // An instance checks the `where` of a draining caller itself.
+      if (isListed || where !== undefined) return this.#useTurns(candidate, count, true);
+      this.#release(candidate, count);
+    }
     if (typeof answer === 'object' && answer?.restMs > 0) {
       candidate.restUntilMs = now + answer.restMs;
       this.#resting++;
       return;
     }
     candidate.skipUntilMs = now + SKIP_MS;
-    this.supply.handleRefusal(this.order, candidate, answer === 'leaving', now);
+    this.supply.handleRefusal(candidate.member, answer === 'leaving', now);
   }
 
   #useTurns(candidate: Candidate, count: number, areReserved: boolean): void {
@@ -173,9 +193,14 @@ export class CallQueue {
     for (let call; count >= 1 && (call = this.#waiting.next(now)); count--) {
       this.#running++;
       candidate.running++;
+      candidate.isPardoned = false;
       call.start(candidate);
     }
-    if (count < 1 || !areReserved) return;
+    if (areReserved) this.#release(candidate, count);
+  }
+
+  #release(candidate: Candidate, count: number): void {
+    if (count < 1) return;
     try {
       this.#messenger.notify(candidate.member, UNUSED_TURNS, [this.service, count], {});
     } catch {
@@ -203,4 +228,4 @@ const SKIP_MS = 200;
 /** Interval of the checks for a new instance, while there is none to ask. */
 const POLL_MS = 50;
 /** After so many resting instances in a row, the others probably rest too. */
-const RESTING_MAX = 8;
+const RESTING_MAX = 16;

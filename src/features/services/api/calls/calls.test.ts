@@ -47,8 +47,9 @@ function tally(values: readonly unknown[]): Record<string, number> {
 
 describe('slots', () => {
   test('calls fill all slots and no more, also beside cluster.send', async () => {
-    const { many, nodes, peak, timed } = await fleet(['a', 'b', 'c'], { concurrency: 4 });
+    const { many, nodes, peak, timed, world } = await fleet(['a', 'b', 'c'], { concurrency: 4 });
     const direct = Array.from({ length: 8 }, () => nodes.h.send('a', 'work', 1000, LONG));
+    await world.run(20);
     const { ms, results } = await timed(...direct, ...many(28, 1000));
     expect([tally(results), peak.running]).toEqual([{ a: 12, b: 12, c: 12 }, 4]);
     expect(ms).toBeLessThan(3300);
@@ -68,6 +69,23 @@ describe('slots', () => {
     expect([results.filter((name) => name !== 'a' && name !== 'b'), ms < 1000]).toEqual([[], true]);
     await world.until(slow);
     expect(starts).toHaveLength(251);
+  });
+
+  test('callers of cluster.send do not starve those that ask for a turn', async () => {
+    const { nodes, send, timed, world } = await fleet(['a']);
+    const loop = async (): Promise<void> => {
+      for (let i = 0; i < 100; i++) await nodes.h.send('a', 'work', 200, LONG);
+    };
+    void Promise.all([loop(), loop()]);
+    await world.run(1000);
+    expect((await timed(send(0))).ms).toBeLessThan(1000);
+  });
+
+  test.each([20, 200])('calls of %i ms keep a distant instance busy', async (callMs) => {
+    const { many, timed, world } = await fleet(['a']);
+    world.slow('a', 50);
+    const { ms, results } = await timed(...many(300, callMs));
+    expect([tally(results), ms < 1.5 * 300 * callMs]).toEqual([{ a: 300 }, true]);
   });
 
   test('a caller that dies after its turn costs the slot one second', async () => {
@@ -213,6 +231,35 @@ describe('faults', () => {
     expect((await timed(send(0))).ms).toBeLessThan(100);
   });
 
+  test('after a long run of bad input, all instances work again', async () => {
+    const { many, send, settle, timed, world } = await fleet(['a', 'b', 'c', 'd']);
+    for (let i = 0; i < 200; i++) {
+      await settle(...many(4, -1));
+      await world.run(200);
+    }
+    await settle(send(0));
+    expect((await timed(...many(8, 1000))).ms).toBeLessThan(2500);
+  });
+
+  test('a frozen instance does not send the backlog to a broken one', async () => {
+    const { many, nodes, settle, world } = await fleet(['a']);
+    nodes.h.services.serve('work', () => Promise.reject(new Error('broken')));
+    await world.run(1000);
+    const calls = many(200, 50).map((call) => call.catch(({ code }) => code));
+    await world.run(500);
+    world.pause('a');
+    await world.run(2000);
+    world.resume('a');
+    expect(tally(await settle(...calls))['HANDLER_FAILED']).toBeLessThan(10);
+  });
+
+  test('many lost instances delay a call by about a second', async () => {
+    const names = Array.from({ length: 16 }, (_, i) => `w${i}`);
+    const { send, timed, world } = await fleet(names);
+    for (const name of names.slice(2)) world.powerOff(name);
+    expect((await timed(send(0))).ms).toBeLessThan(1100);
+  });
+
   test('handlers that reject a third of their input keep their capacity', async () => {
     const { send, timed } = await fleet(['a', 'b']);
     const isBad = (i: number): boolean => (i * i * 7 + i * 13) % 31 < 10;
@@ -233,6 +280,40 @@ describe('instances that come and go', () => {
     await world.run(1000);
     await fails(send(0), 'weight 0');
     await fails(nodes.g.services.send('sick'), 'no GPU');
+  });
+
+  test.each([{ weight: 0 }, { tags: { v: '2' } }])(
+    'one that changes to %j gets no calls',
+    async (change) => {
+      const { offers, send, settle, world } = await fleet(['a'], { tags: { v: '1' } });
+      const call = () => send(0, { where: { v: '1' } });
+      expect(await settle(call())).toEqual(['a']);
+      offers['a']!.update(change);
+      await world.run(1000);
+      expect(await settle(call())).toEqual(['NO_SUCH_MEMBER']);
+    },
+  );
+
+  test('a first call waits for the successor of an instance that has just left', async () => {
+    const { send, serve, settle, world } = await fleet(['a']);
+    await world.stop('a');
+    world.restart('a');
+    await world.run(1000);
+    const call = send(0);
+    await world.run(2000);
+    serve('a');
+    expect(await settle(call)).toEqual(['a']);
+  });
+
+  test("a draining handler can use another draining member's service", async () => {
+    const { nodes, send, settle, sleep, world } = await fleet(['a'], { concurrency: 2 });
+    const { g, h } = nodes;
+    h.services.serve('think', () => sleep('h', 1000).then(() => h.services.send('work', 0)));
+    await world.run(1000);
+    const calls = [g.services.send('think'), send(3000)];
+    await world.run(100);
+    const results = await settle(...calls, h.leave(), nodes.a.leave());
+    expect(results.slice(0, 2)).toEqual(['a', 'a']);
   });
 
   test('a withdrawal lets running calls finish, and frees the name', async () => {

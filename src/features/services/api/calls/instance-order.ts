@@ -18,6 +18,8 @@ export class Candidate {
   /** It isn't asked before this time, because it has refused a call or didn't answer. */
   skipUntilMs = -Infinity;
   restUntilMs = -Infinity;
+  /** True if it gets one call in spite of its rest. */
+  isPardoned = false;
 
   constructor(member: string, draw: number) {
     this.member = member;
@@ -26,7 +28,6 @@ export class Candidate {
 }
 
 export class InstanceOrder {
-  /** If no instance is left, the last ones stay, because they may only be restarting. */
   candidates: Candidate[] = [];
   readonly #random: Random;
   #cursor = 0;
@@ -43,8 +44,7 @@ export class InstanceOrder {
     return this.#laps > 2;
   }
 
-  update(instances: readonly ServiceInstance[]): void {
-    if (instances.length === 0) return;
+  update(instances: readonly Pick<ServiceInstance, 'member' | 'weight'>[]): void {
     const before = new Map(this.candidates.map((each) => [each.member, each]));
     const after = new Map<string, Candidate>();
     for (const { member, weight } of instances) {
@@ -54,11 +54,6 @@ export class InstanceOrder {
     }
     this.candidates = [...after.values()];
     this.#sort();
-  }
-
-  add(member: string): void {
-    if (!this.candidates.some((each) => each.member === member))
-      this.candidates.push(new Candidate(member, this.#draw()));
   }
 
   /** Starts from the front again. The order changes now and then, so that shares follow weights. */

@@ -1,11 +1,12 @@
 /** The services that this node runs with `serve`, and its answers to questions for a turn. */
 import { badArgument, checkCount, checkFunction } from '../../../../core/arguments.ts';
-import { checkOptionNames } from '../../../../core/arguments.ts';
+import { checkOptionNames, isObject } from '../../../../core/arguments.ts';
 import { UsageError } from '../../../../core/index.ts';
 import { isTraced } from '../../../../membership/api/diagnostics.ts';
 import type { NodeHandle } from '../../../../membership/api/node-handle.ts';
 import { givenSignal, untilAborted } from '../../../../membership/api/subscription.ts';
 import type { SubscribeOptions } from '../../../../membership/api/subscription.ts';
+import type { Tags } from '../../../../membership/members/member-info.ts';
 import type { Gates } from '../../../kit/gate.ts';
 import type { MessageHandler, ReceivedMessage } from '../../../kit/received-message.ts';
 import { checkServiceName, OFFER_OPTIONS } from '../offers.ts';
@@ -85,16 +86,20 @@ export class Servers {
     return { ...offer, withdraw: untilAborted(signal, withdraw) };
   }
 
-  /** Call when `leave()` begins. This node's own handlers can still get turns. */
+  /** Call when `leave()` begins. Handlers that a leave waits for can still get turns. */
   handleLeave(): void {
     this.#isLeaving = true;
     for (const slots of this.#slots.values()) slots.turnAway('leaving');
   }
 
   #handleQuestion({ from, payload }: ReceivedMessage<unknown>): TurnAnswer | Promise<TurnAnswer> {
-    const { maySend, node } = this.#parts;
-    const [service, wanted, patienceMs, ageMs, isForced] = Array.isArray(payload) ? payload : [];
-    if (this.#isLeaving && from !== node.name) return 'leaving';
+    const { maySend, node, offers } = this.#parts;
+    const [service, wanted, patienceMs, ageMs, isForced, where] = Array.isArray(payload)
+      ? payload
+      : [];
+    const isForDrain = isObject(where) && offers.takesCalls(service, where as Tags);
+    if (this.#isLeaving && !isForDrain) return 'leaving';
+    if (where !== undefined && !isForDrain) return 'withdrawn';
     if (this.#lingering.has(service)) return 'withdrawn';
     const slots = this.#slots.get(service);
     // A forbidden call gets its error, but no reservation.

@@ -16,6 +16,7 @@ export interface Question {
 
 interface Reservation {
   readonly from: string;
+  readonly atMs: number;
   count: number;
   readonly cancel: () => void;
 }
@@ -28,13 +29,17 @@ export class Slots implements Gate {
   readonly #breaker = new Breaker();
   /** With their start times, oldest first. */
   readonly #running = new Map<Entrant, number>();
-  /** Calls that have arrived without a free slot. Those with a turn have a timer to cancel. */
+  /** Calls with a turn that wait for a slot. Each has the function that cancels its refusal. */
   readonly #queued = new Map<Entrant, (() => void) | undefined>();
+  /** Calls of `cluster.send`, which have not asked for a turn, with their arrival times. */
+  readonly #unannounced = new Map<Entrant, number>();
   readonly #reservations = new Set<Reservation>();
   #reserved = 0;
   readonly #held = new Map<Question, (answer: TurnAnswer) => void>();
-  /** Starts high, so that calls only queue here after a dozen short ones. */
-  #meanMs = 4 * SHORT_MS;
+  /** Average duration of a call. It starts high, so that one short call proves nothing. */
+  #meanMs = Infinity;
+  /** Average time from a turn to its call, which is a round trip. */
+  #roundTripMs = 0;
   #isStarting = false;
   #onIdle: (() => void) | undefined;
 
@@ -49,7 +54,7 @@ export class Slots implements Gate {
   }
 
   get queued(): number {
-    return this.#queued.size;
+    return this.#queued.size + this.#unannounced.size;
   }
 
   /** Answers as soon as there is room, or with 0 when the patience is over. */
@@ -76,7 +81,7 @@ export class Slots implements Gate {
   /** Sends the callers that are waiting here to other instances. */
   turnAway(answer: TurnAnswer): void {
     for (const end of this.#held.values()) end(answer);
-    for (const [entrant, timer] of this.#queued) if (timer !== undefined) entrant.refuse();
+    for (const entrant of this.#queued.keys()) entrant.refuse();
   }
 
   /** Calls `callback` once no call is running or queued. It replaces an earlier one. */
@@ -86,12 +91,20 @@ export class Slots implements Gate {
   }
 
   enter(entrant: Entrant): void {
-    const hasTurn = this.#takeTurn(entrant.from);
-    const mustWait = this.#running.size + this.#queued.size >= this.concurrency;
-    // A turn promises a short wait. If an earlier call takes long, another instance is better.
-    const bounces = hasTurn && mustWait;
-    const cancel = bounces ? this.#platform.after(BOUNCE_MS, () => entrant.refuse()) : undefined;
-    this.#queued.set(entrant, cancel);
+    const now = this.#platform.now();
+    const turn = this.#takeTurn(entrant.from);
+    if (turn === undefined) this.#unannounced.set(entrant, now);
+    else {
+      this.#roundTripMs += (now - turn.atMs - this.#roundTripMs) / 10;
+      // A turn promises a short wait. If an earlier call takes long, another instance is better.
+      const mustWait = this.#running.size + this.#queued.size >= this.concurrency;
+      const waitMs = Math.max(
+        BOUNCE_MS,
+        2 * this.#roundTripMs + 2 * Math.min(this.#meanMs, 10 * this.#roundTripMs),
+      );
+      const cancel = mustWait ? this.#platform.after(waitMs, () => entrant.refuse()) : undefined;
+      this.#queued.set(entrant, cancel);
+    }
     this.#advance();
   }
 
@@ -105,78 +118,112 @@ export class Slots implements Gate {
 
   #note(outcome: Outcome, startMs: number): void {
     const now = this.#platform.now();
-    if (outcome === 'threw') this.#breaker.handleFailure(now);
+    if (outcome === 'failed') this.#breaker.handleFailure(now);
     if (outcome !== 'returned') return;
     this.#breaker.handleSuccess();
+    if (this.#meanMs === Infinity) this.#meanMs = now - startMs + 4 * SHORT_MS;
     this.#meanMs += (now - startMs - this.#meanMs) / 10;
   }
 
-  /** Gives free slots to queued calls, and then to the oldest calls that are asking. */
+  get #taken(): number {
+    return this.#running.size + this.#queued.size + this.#reserved;
+  }
+
   #advance(): void {
     if (this.#isStarting) return; // A synchronous handler has ended within the loop below.
     this.#isStarting = true;
-    for (const entrant of this.#queued.keys()) {
-      if (this.#running.size >= this.concurrency) break;
-      this.#dequeue(entrant);
-      this.#running.set(entrant, this.#platform.now());
-      entrant.start();
-    }
+    while (this.#giveSlot());
     this.#isStarting = false;
-    if (this.#running.size === 0) {
-      this.#onIdle?.();
-      this.#onIdle = undefined;
+    if (this.#running.size + this.queued > 0) return;
+    this.#onIdle?.();
+    this.#onIdle = undefined;
+  }
+
+  /** Calls with a turn come first, and then whichever call has waited longest. */
+  #giveSlot(): boolean {
+    const [queued] = this.#queued.keys();
+    if (queued !== undefined && this.#running.size < this.concurrency) return this.#start(queued);
+    let oldest: Question | undefined;
+    for (const each of this.#held.keys())
+      if (!oldest || each.sinceMs < oldest.sinceMs) oldest = each;
+    const [[unannounced, sinceMs = Infinity] = []] = this.#unannounced;
+    const answer = oldest !== undefined && oldest.sinceMs <= sinceMs ? this.#answer(oldest) : 0;
+    if (answer !== 0) {
+      this.#held.get(oldest!)!(answer);
+      return true;
     }
-    while (this.#held.size > 0) {
-      const oldest = [...this.#held.keys()].reduce((a, b) => (b.sinceMs < a.sinceMs ? b : a));
-      const answer = this.#answer(oldest);
-      if (answer === 0) return;
-      this.#held.get(oldest)!(answer);
-    }
+    return unannounced !== undefined && this.#taken < this.concurrency && this.#start(unannounced);
+  }
+
+  #start(entrant: Entrant): true {
+    this.#dequeue(entrant);
+    this.#running.set(entrant, this.#platform.now());
+    entrant.start();
+    return true;
   }
 
   #dequeue(entrant: Entrant): void {
     this.#queued.get(entrant)?.();
     this.#queued.delete(entrant);
+    this.#unannounced.delete(entrant);
   }
 
-  #answer({ from, isForced, wanted }: Question): TurnAnswer {
+  #answer({ from, isForced, sinceMs, wanted }: Question): TurnAnswer {
     const now = this.#platform.now();
     const restMs = Math.ceil(this.#breaker.restUntilMs - now);
     if (restMs > 0 && !isForced) return { restMs };
-    const limit = this.#breaker.isTripped && !isForced ? 1 : this.concurrency + this.#extra(now);
-    const count = Math.min(wanted, limit - this.running - this.queued - this.#reserved);
+    const isOnTrial = this.#breaker.isTripped && !isForced;
+    const limit = isOnTrial ? 1 : this.concurrency + this.#extra(now, now - sinceMs);
+    const count = Math.min(wanted, limit - this.#taken);
     if (count <= 0) return 0;
     const expire = (): void => {
       this.#reservations.delete(reservation);
       this.#reserved -= reservation.count;
       this.#advance();
     };
-    const reservation = { from, count, cancel: this.#platform.after(RESERVATION_MS, expire) };
+    const reservation = {
+      from,
+      atMs: now,
+      count,
+      cancel: this.#platform.after(RESERVATION_MS, expire),
+    };
     this.#reservations.add(reservation);
     this.#reserved += count;
     return count;
   }
 
-  /** Short calls may queue, because the round trip after each turn would leave the slot idle. */
-  #extra(now: number): number {
+  /**
+   * Turns beyond the slots, because a slot would be idle for the round trip after each turn. That
+   * matters for calls of up to ten round trips, once they have a backlog.
+   */
+  #extra(now: number, ageMs: number): number {
+    const shortMs = Math.max(SHORT_MS, this.#roundTripMs);
     const [oldestMs = now] = this.#running.values();
-    if (now - oldestMs > SHORT_MS || this.#meanMs > SHORT_MS) return 0;
-    return Math.min(EXTRA_MAX, Math.floor((this.concurrency * SHORT_MS) / this.#meanMs));
+    const isUsual = now - oldestMs <= Math.max(SHORT_MS, 2 * this.#meanMs);
+    if (!isUsual || this.#unannounced.size > 0) return 0;
+    const callsIn = (ms: number): number =>
+      Math.min(EXTRA_MAX, (this.concurrency * ms) / this.#meanMs);
+    const short = this.#meanMs <= shortMs ? Math.floor(callsIn(shortMs)) : 0;
+    const hasBacklog = ageMs > this.#meanMs && this.#meanMs < 10 * this.#roundTripMs;
+    // The turns for the next round trip are given while those of the last one are still queued.
+    return hasBacklog ? Math.max(short, Math.ceil(callsIn(2 * this.#roundTripMs))) : short;
   }
 
-  #takeTurn(from: string): boolean {
+  #takeTurn(from: string): Reservation | undefined {
     for (const reservation of this.#reservations) {
       if (reservation.from !== from) continue;
       this.#reserved--;
-      if (--reservation.count > 0) return true;
-      reservation.cancel();
-      return this.#reservations.delete(reservation);
+      if (--reservation.count === 0) {
+        reservation.cancel();
+        this.#reservations.delete(reservation);
+      }
+      return reservation;
     }
-    return false;
+    return undefined;
   }
 }
 
-/** Calls queue here only if their expected wait is shorter than this. */
+/** New calls queue here only if their expected wait is shorter than this, or a round trip. */
 const SHORT_MS = 15;
 /** Enough to hide a round trip, and small enough for one batch. */
 const EXTRA_MAX = 64;

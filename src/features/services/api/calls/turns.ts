@@ -14,11 +14,13 @@
  * | ------------------- | -------- | -------------------------------------------- |
  * | `callers.ts`        | caller   | one call, from its wait to its result        |
  * | `call-queue.ts`     | caller   | the waiting calls, and their questions       |
+ * | `supply.ts`         | caller   | the instances, and the wait if there is none |
  * | `instance-order.ts` | caller   | which instance to ask next                   |
  * | `servers.ts`        | instance | the served names, and the questions for them |
  * | `slots.ts`          | instance | the concurrency limit and the reservations   |
  * | `breaker.ts`        | instance | the rest after repeated failures             |
  */
+import type { Tags } from '../../../../membership/members/member-info.ts';
 import { OWN_PREFIX } from '../../../kit/payload.ts';
 
 /** Name of the question. A member running 0.7 has no handler for it, and counts as free. */
@@ -36,6 +38,8 @@ export type TurnQuestion = readonly [
   ageMs: number,
   /** 1 if even a resting instance should take the call. */
   isForced: 0 | 1,
+  /** Only from a draining caller, which may also use a draining instance with these tags. */
+  where?: Tags,
 ];
 
 /**

@@ -1,0 +1,66 @@
+/** The offers that have lately disappeared, which tell a restart from a misspelled name. */
+import { BoundedMap } from '../../../../core/index.ts';
+import { START_MS, type OwnerHistory } from '../../../kit/owner-history.ts';
+import { entriesIn, SERVICE_PREFIX, type ServiceEntry } from '../../instance.ts';
+import type { States } from '../catalog.ts';
+
+export interface FormerOffer {
+  readonly member: string;
+  /** True if its member has just left or failed. Otherwise it has withdrawn the offer. */
+  readonly isGone: boolean;
+}
+
+export class FormerOffers {
+  readonly #states: States;
+  readonly #history: OwnerHistory;
+  /** The last value of each deleted offer as JSON, by service and member. */
+  readonly #withdrawn = new BoundedMap<string, BoundedMap<string, string | undefined>>(
+    SERVICES_MAX,
+  );
+
+  constructor(states: States, history: OwnerHistory) {
+    this.#states = states;
+    this.#history = history;
+    states.onChange(({ json, key, name }) => {
+      if (!key.startsWith(SERVICE_PREFIX)) return;
+      const service = key.slice(SERVICE_PREFIX.length);
+      if (states.has(name, key)) return this.forget(service, name);
+      const members = this.#withdrawn.get(service) ?? new BoundedMap(MEMBERS_MAX);
+      this.#withdrawn.setNewest(service, members.setNewest(name, json()[0]));
+    });
+  }
+
+  of(service: string, matches: (entry: ServiceEntry) => boolean, now: number): FormerOffer[] {
+    const { gone } = this.#history;
+    const isGone = (member: string): boolean =>
+      now < (gone.get(member)?.atMs ?? -Infinity) + START_MS;
+    // A quick leave or a crash deletes nothing.
+    const members = [...gone.keys()].filter(
+      (member) =>
+        isGone(member) &&
+        entriesIn(this.#states.get(member, SERVICE_PREFIX + service))?.some(matches),
+    );
+    for (const [member, json] of this.#withdrawn.get(service) ?? []) {
+      // A large value isn't at hand, so it may have matched.
+      if (json === undefined || entriesIn(parsed(json))?.some(matches)) members.push(member);
+    }
+    return members.map((member) => ({ member, isGone: isGone(member) }));
+  }
+
+  forget(service: string, member: string): void {
+    this.#withdrawn.get(service)?.delete(member);
+  }
+}
+
+/** Another member has written it. */
+function parsed(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return undefined;
+  }
+}
+
+const SERVICES_MAX = 1024;
+/** Only the last instances of a service matter. */
+const MEMBERS_MAX = 16;
