@@ -62,6 +62,22 @@ describe.for([
     expect(await ring.send(key!, 'echo', 1)).toEqual(['b', 1]);
   });
 
+  test('a service can be called, whichever build has `serve` and `send`', async () => {
+    const [a, b] = await pair();
+    if (to === 'new') b.services.serve('echo', ({ payload }) => payload);
+    else {
+      b.receive('echo', ({ payload }) => payload);
+      b.services.offer('echo', { port: 0 });
+    }
+    await vi.waitFor(() => expect(a.services.list('echo')).toHaveLength(1), 30_000);
+    const call = (n: number) =>
+      from === 'new'
+        ? a.services.send('echo', n)
+        : a.send(a.services.pick('echo')!.member, 'echo', n);
+    expect(await Promise.all([1, 2, 3].map(call))).toEqual([1, 2, 3]);
+    expectNothingRejected(a, b);
+  });
+
   test('a waiting write resolves when the other member has it', async () => {
     const [a, b] = await pair();
     const options = { replicas: 1, timeoutMs: 60_000 };

@@ -71,6 +71,33 @@ test('locks, singletons and jobs are counted by result, without their names', as
   expect(text).not.toContain('mine');
 });
 
+test('service calls are counted while they run or wait, and traced once each', async () => {
+  const traced = vi.fn<() => unknown>();
+  subscribe('tracing:hearsay:send:asyncEnd', traced);
+  onTestFinished(() => void unsubscribe('tracing:hearsay:send:asyncEnd', traced));
+  const a = await start('a');
+  const b = await start('b', a);
+  let finish = (): void => {};
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  b.services.serve('work', () => finished, { concurrency: 2 });
+  await expectSoon(() => a.services.list('work')).toHaveLength(1);
+  const calls = [1, 2, 3].map(() => a.services.send('work', 0, { timeoutMs: 60_000 }));
+  await expectSoon(() => lines(createMetrics(b), 'hearsay_service_calls')).toEqual([
+    'hearsay_service_calls_running{service="work"} 2',
+    'hearsay_service_calls_waiting{service="work"} 0',
+  ]);
+  expect(await lines(createMetrics(a), 'hearsay_service_calls')).toEqual([
+    'hearsay_service_calls_waiting{service="work"} 1',
+  ]);
+  finish();
+  await Promise.all(calls);
+  expect(await lines(createMetrics(a), 'hearsay_service_wait_seconds_count')).toEqual([
+    'hearsay_service_wait_seconds_count 3',
+  ]);
+  const trace = [{ node: 'a', name: 'work', to: 'b' }, expect.any(String)];
+  expect(traced.mock.calls).toMatchObject([trace, trace, trace]);
+});
+
 test('each member of a group answers for it, and its messages are not traced', async () => {
   const traced = vi.fn<() => unknown>();
   subscribe('tracing:hearsay:send:asyncEnd', traced);

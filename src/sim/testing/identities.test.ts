@@ -25,6 +25,15 @@ async function start(identities: Record<'a' | 'b', NonNullable<StartOptions['ide
   return { world, errors, ...nodes };
 }
 
+test('a service call needs the right to send its name', async () => {
+  const { world, a, b } = await start({ a: true, b: { send: ['allowed'], adapters: [] } });
+  for (const name of ['allowed', 'other']) a.services.serve(name, () => name);
+  await world.run(1000);
+  expect(await world.until(b.services.send('allowed'))).toBe('allowed');
+  await expect(world.until(b.services.send('other'))).rejects.toThrow(withCode('NOT_PERMITTED'));
+  expect(() => b.services.serve('own', () => {})).toThrow(withCode('NOT_PERMITTED'));
+});
+
 test('calls beyond the role fail, and all others work', async () => {
   const role = { publish: ['logs'], write: ['b/*'], evict: false };
   const { world, a, b } = await start({ a: true, b: role });
