@@ -34,6 +34,16 @@ test('an unreachable seed is replaced immediately', () => {
   expect(asked()).toHaveLength(4);
 });
 
+test('a seed that discovery lists again is not asked again while its request is open', () => {
+  const { world, requests } = setUp(['s1']);
+  const seeds = [world.address('s1')];
+  world.command((node, env) => {
+    node.forgetSeeds(seeds);
+    node.replaceSeeds(env, seeds);
+  });
+  expect(requests()).toHaveLength(1);
+});
+
 test('without a prompt reply, all seeds are asked', () => {
   const { world, asked } = setUp();
   world.run(200);
