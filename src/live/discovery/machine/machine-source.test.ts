@@ -1,5 +1,5 @@
 import fs from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
@@ -13,6 +13,7 @@ import { joinCluster } from '../../join-cluster.ts';
 import { LiveCluster } from '../../live-cluster.ts';
 import type { ProcessList } from '../../../features/locks/process-list.ts';
 import { MachineSource } from './machine-source.ts';
+import { ProcessFiles } from './process-files.ts';
 import { discover } from '../discover.ts';
 import { asGuest } from '../guest.ts';
 
@@ -73,6 +74,32 @@ test('a new process greets only eight of eleven others, and all of them list it'
   await start();
   await expect.poll(() => clusters.every(({ members }) => members.size === 12), PATIENT).toBe(true);
   expect(Math.max(...greet.mock.calls.map(([, addresses]) => addresses.length))).toBe(8);
+});
+
+test('processes that start together each contact three others at a time', async () => {
+  const replaceSeeds = vi.spyOn(HearsayProtocol.prototype, 'replaceSeeds');
+  onTestFinished(() => replaceSeeds.mockRestore());
+  await Promise.all(Array.from({ length: 10 }, async () => start()));
+  await expect.poll(() => clusters.every(({ members }) => members.size === 10), PATIENT).toBe(true);
+  expect(Math.max(...replaceSeeds.mock.calls.map(([, seeds]) => seeds.length))).toBe(3);
+});
+
+test('a new process gets the data although the three oldest processes are blocked', async () => {
+  await (await start()).map.set('key', 'value');
+  const running = entries();
+  for (let i = 0; i < 3; i++) {
+    const server = createServer((socket) => socket.on('error', () => {}).resume());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const files = new ProcessFiles(folder()).add(`127.0.0.1:${port}`);
+    onTestFinished(() => {
+      files.remove();
+      server.close();
+    });
+  }
+  for (const name of entries())
+    if (!running.includes(name)) fs.utimesSync(join(folder(), name), 1, 1);
+  expect((await start()).map.get('key')).toBe('value');
 });
 
 test('checkouts and environments stay apart, and a missing NODE_ENV is reported', async () => {

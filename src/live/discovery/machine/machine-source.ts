@@ -1,6 +1,6 @@
 /** Finds the processes of one application and user on this machine, through a folder. */
 import type { DiscoveryOptions } from '../../../cluster/options/join-cluster-options.ts';
-import { HearsayError, type Address } from '../../../core/index.ts';
+import { HearsayError } from '../../../core/index.ts';
 import { locksFeature } from '../../../features/locks/index.ts';
 import { LEASE_MS } from '../../../features/locks/limits.ts';
 import type { NoProcessList, ProcessList } from '../../../features/locks/process-list.ts';
@@ -12,8 +12,9 @@ import { ClusterFolder, clusterNameOf, isApartSet, unusableError } from './clust
 import type { KnownCluster } from './cluster-folder.ts';
 import { fileReferee } from './file-referee.ts';
 import { FolderList } from './folder-list.ts';
-import { KERNEL_FILES, ProcessFiles, runningIn } from './process-files.ts';
+import { KERNEL_FILES, ProcessFiles, runningIn, type ProcessEntry } from './process-files.ts';
 import { warnOfSplits } from './split-warnings.ts';
+import { StrangerTurns } from './stranger-turns.ts';
 
 export class MachineSource implements Source {
   readonly options: DiscoveryOptions;
@@ -28,10 +29,13 @@ export class MachineSource implements Source {
   #isAmongAlike = false;
   /** Listed addresses without a member at the last check, and the checks since they changed. */
   #strangers = { key: '', checks: 0 };
+  #turns = new StrangerTurns();
   /** What the last check has seen, and the checks since that changed. */
   #same = { key: '', checks: 0 };
   /** Ids of the processes that were listed when this instance started. */
   #earlier: ReadonlySet<string> = new Set();
+  /** True until the first check if nobody else was listed. Later arrivals wait for this process. */
+  #wasFirst = false;
 
   /**
    * @param locksRefusal why locks are refused although the folder is complete
@@ -67,9 +71,11 @@ export class MachineSource implements Source {
     this.#enter(host, node);
     this.#earlier = new Set(this.#files.list().map(({ id }) => id));
     this.#strangers = { key: '', checks: 0 };
+    this.#turns = new StrangerTurns();
     // The join waits for a new folder. A first lock that waited for it would warn of a fault.
     const waitMs = Math.min(this.#list.newForMs(), node.options.joinTimeoutMs / 2);
     const startMs = performance.now() + waitMs;
+    this.#wasFirst = waitMs === 0 && this.#others(host).length === 0;
     let timer: NodeJS.Timeout | undefined;
     let hasJoined = false;
     const check = async (): Promise<void> => {
@@ -176,14 +182,18 @@ export class MachineSource implements Source {
     if (key !== this.#strangers.key) this.#strangers = { key, checks: 0 };
     const { checks } = this.#strangers;
     this.#strangers.checks++;
+    this.#turns.countCheck();
     if (checks >= EAGER_CHECKS && checks % EAGER_CHECKS !== 0) return;
-    await files.removeEnded(unknown);
+    await files.removeEnded(this.#turns.toProbe(unknown));
     if (host.isStopped) return;
     const alike = files.list().filter((entry) => !files.isUnlike(entry));
     if (alike.some((entry) => files.isOfOtherBoot(entry))) warn(this.#otherMachineText());
-    const others = this.#otherAddresses(host);
-    const isAlone = others.length === 0 && !files.hasLostProcess();
-    const strangers = others.filter((address) => !members.has(address));
+    const others = this.#others(host);
+    const isAlone = (this.#wasFirst || others.length === 0) && !files.hasLostProcess();
+    this.#wasFirst = false;
+    const strangers = this.#turns
+      .toContact(others.filter(({ address }) => !members.has(address)))
+      .map(({ address }) => address);
     // In a cleaned folder, a newcomer can write its secret before the others restore theirs.
     if (strangers.length > 0 && this.#usesOwnSecret) keys.readFileAgain();
     const listed = alike
@@ -207,19 +217,21 @@ export class MachineSource implements Source {
   /** Announces this process to a few others directly. Gossip reaches the rest a bit later. */
   #greetOthers(host: LiveHost): void {
     try {
-      const others = this.#otherAddresses(host).slice(-GREETED_MAX);
+      const others = this.#others(host)
+        .slice(-GREETED_MAX)
+        .map(({ address }) => address);
       host.call((protocol, env) => protocol.forgetSeeds(protocol.join(env, others)));
     } catch {
       // The next check reports the folder, unless the node has stopped.
     }
   }
 
-  #otherAddresses(host: LiveHost): Address[] {
+  #others(host: LiveHost): ProcessEntry[] {
     const files = this.#files;
     const entries = files
       .list()
       .filter((entry) => !files.isOfOtherBoot(entry) && files.isReachable(entry));
-    return entries.map(({ address }) => address).filter((address) => address !== host.address);
+    return entries.filter(({ address }) => address !== host.address);
   }
 
   #otherMachineText(): string {

@@ -31,6 +31,8 @@ export interface ProcessEntry {
   /** Only of a process that uses the referee of this folder, or refuses all locks. */
   readonly nodeId?: string | undefined;
   readonly isGuest?: true | undefined;
+  /** Modification time of its file, by the wall clock. */
+  readonly writtenMs: number;
 }
 
 export type OwnFacts = Pick<ProcessEntry, 'nodeId' | 'isGuest'>;
@@ -182,7 +184,7 @@ export class ProcessFiles {
     }
     const entry = parseEntry(text);
     if (entry === undefined) this.#remove(id);
-    return entry && { ...entry, id };
+    return entry && { ...entry, id, writtenMs: this.#writtenMs(id) };
   }
 
   #writtenMs(id: string): number {
@@ -222,7 +224,7 @@ export function listeningSockets(): string[] {
   return listening.map((line) => line.slice(line.indexOf(' /') + 1));
 }
 
-function parseEntry(text: string): Omit<ProcessEntry, 'id'> | undefined {
+function parseEntry(text: string): Omit<ProcessEntry, 'id' | 'writtenMs'> | undefined {
   try {
     return entrySchema.parse(JSON.parse(text));
   } catch {
