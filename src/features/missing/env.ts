@@ -6,6 +6,8 @@ export type MissingEnv = MembershipEnv<never, MissingEvent>;
 export const Timer = {
   /** Counts the time for which processes are missing. */
   MissingTick: 120,
+  /** Matches a long list of missing processes with the members that a turn has added. */
+  MissingMatch: 121,
 } as const;
 
 export type MissingEvent =

@@ -5,7 +5,14 @@
  * join, the first sync, the caches and the locks read the result in `FeatureFacts`. A process
  * counts as running until its first check has ended, so that none of them succeeds too early.
  */
-import { Alarm, ANYONE, withoutStream, type Address, type NodeId } from '../../core/index.ts';
+import {
+  Alarm,
+  ANYONE,
+  isLive,
+  withoutStream,
+  type Address,
+  type NodeId,
+} from '../../core/index.ts';
 import { BoundedMap, type Peer } from '../../core/index.ts';
 import type { Member } from '../../membership/contract/events.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
@@ -37,6 +44,7 @@ export class MissingFeature implements Feature, MissingList {
   readonly #foreignMs = new BoundedMap<Address, number>(WATCHED_MAX);
   readonly #expired = new ExpiredEntries();
   readonly #tick = new Alarm(Timer.MissingTick);
+  readonly #match = new Alarm(Timer.MissingMatch);
 
   constructor(view: FeatureView) {
     this.#view = view;
@@ -106,9 +114,14 @@ export class MissingFeature implements Feature, MissingList {
 
   handleMessage(_env: MissingEnv, _from: Peer, _message: never): void {}
 
-  handleTimer(env: MissingEnv): void {
-    this.#tick.handleTimer(env.now);
-    for (const process of this.#known) process.handleTick(TICK_MS);
+  handleTimer(env: MissingEnv, timer: number): void {
+    if (timer === Timer.MissingMatch) {
+      this.#match.handleTimer(env.now);
+      this.#findMembers(this.#known);
+    } else {
+      this.#tick.handleTimer(env.now);
+      for (const process of this.#known) process.handleTick(TICK_MS);
+    }
     this.#update(env);
   }
 
@@ -118,6 +131,9 @@ export class MissingFeature implements Feature, MissingList {
     after: Member | undefined,
     hasCrashed?: boolean,
   ): void {
+    // One page can add hundreds of members, and each update takes a pass over the whole list.
+    const isNew = before === undefined && after !== undefined && isLive(after.status);
+    if (isNew && this.all.length > LONG_LIST) return this.#match.set(env, 0);
     const place = after && withoutStream(after.address);
     const concerned = this.#known.filter(
       ({ member, nodeId, place: own }) =>
@@ -189,7 +205,9 @@ export class MissingFeature implements Feature, MissingList {
         if (missing === undefined) continue;
         if (!process.isMet && (process.isEarlier || hadUnmet)) this.metAllMs = Infinity;
         // A large list of dead addresses must not take all descriptors. Others wait their turn.
-        if (process.port !== 'closed' && watched.size < WATCHED_MAX) watched.add(missing.address);
+        const isVouchedFor = process.port === 'unchecked' && missing.sign === 'accepts';
+        const watchedMax = isVouchedFor ? VOUCHED_WATCHED_MAX : WATCHED_MAX;
+        if (process.port !== 'closed' && watched.size < watchedMax) watched.add(missing.address);
         const twin = all.get(process.place);
         const isEarlier = missing.isEarlier || twin?.isEarlier === true || this.hasEarlierLeft;
         all.set(process.place, { ...(twin?.sign === undefined ? missing : twin), isEarlier });
@@ -207,5 +225,9 @@ export class MissingFeature implements Feature, MissingList {
 const TICK_MS = 1000;
 /** The host reports rejected input from one address only this often. */
 const FOREIGN_MS = 10_000;
+/** With more missing processes, a new member stays missing until the end of the turn. */
+const LONG_LIST = 32;
 /** As many as one round of join requests has. */
 const WATCHED_MAX = 64;
+/** If the source sees that a process runs, a watch can only show that it's in another cluster. */
+const VOUCHED_WATCHED_MAX = 4;
