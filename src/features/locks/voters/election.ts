@@ -188,9 +188,11 @@ export class Election {
     for (const address of addressesOf([...record.voters, ...(before?.members ?? [])])) {
       untried.delete(address);
     }
+    // A new node may not know the members yet, and any one of them can name the leader.
+    let dials = ask.round === 1 ? FIRST_DIALS_MAX : Infinity;
     for (const address of kind === 'election' ? [] : [...listed, ...round.unlisted]) {
       if (address === withoutStream(own.address) || before?.answers.has(address)) continue;
-      if (untried.has(address)) continue;
+      if (untried.has(address) || dials-- <= 0) continue;
       env.sendReliably(node.peerOf({ address, nodeId: ANYONE }), ask, round.token);
     }
     this.#vacancies.prune(env.now);
@@ -352,5 +354,7 @@ const PRECEDENCE_MS = 1000;
 const VOTE_MS = 400;
 /** Three repetitions fit into a vote. */
 const REPEAT_MS = 100;
+/** Connections in a node's first poll. If it finds no leader, the next poll tries every address. */
+const FIRST_DIALS_MAX = 16;
 /** Older answers no longer describe the present. */
 const ROUND_MS = 1000;
