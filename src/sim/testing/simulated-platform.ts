@@ -71,7 +71,8 @@ export class SimulatedPlatform implements Platform {
     const addresses: Address[] = [];
     const unresolved: { seed: string; why: string }[] = [];
     for (const seed of seeds) {
-      const found = this.#addressesOf([seed]);
+      const isFirst = seed === DISCOVERED_SEED && this.#host?.address === undefined;
+      const found = isFirst ? await this.#firstContacts() : this.#addressesOf([seed]);
       if (found.length === 0) unresolved.push({ seed, why: 'no machine has this name' });
       else {
         addresses.push(...found);
@@ -123,6 +124,17 @@ export class SimulatedPlatform implements Platform {
 
   get #isRegistered(): boolean {
     return this.#options.seeds.includes(DISCOVERED_SEED);
+  }
+
+  /**
+   * As on a real machine, a new node asks the oldest few, and one that finds nobody is its own
+   * seed, so it starts the cluster. Later lookups return all nodes.
+   */
+  async #firstContacts(): Promise<Address[]> {
+    const earlier = this.#names.registry.addressesOf(this.#options.cluster);
+    if (earlier.length > 0) return earlier.slice(0, FIRST_CONTACTS_MAX);
+    await Promise.resolve(); // The node opens right after its first lookup has started.
+    return [this.#host?.address ?? []].flat();
   }
 
   #followEntries(host: SimulatedNodeInstance): void {
@@ -178,5 +190,7 @@ export class SimulatedPlatform implements Platform {
   }
 }
 
+/** The same as in `live/discovery/machine/stranger-turns.ts`. */
+const FIRST_CONTACTS_MAX = 3;
 /** A query in one data centre. So after a pause, the program runs before the list is current. */
 const READ_MS = 2;
