@@ -33,7 +33,7 @@ async function useSkills(expected) {
   for (const [skill, agents] of Object.entries(expected)) {
     for await (const { length } of node.services.watch(skill)) if (length === agents) break;
     await node.services.send(skill, 'news travels fast').then(
-      (answer) => console.log(`  ${skill} ${answer}`),
+      (answer) => console.log(`  ${skill}`, answer),
       (error) => console.log(`  ${skill}: ${error.code}`),
     );
   }
