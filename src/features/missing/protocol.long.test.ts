@@ -138,7 +138,7 @@ test('an invalidation after a long pause lists a process that has started', asyn
   world.start('a', async ({ joinCluster, sleep }) => {
     const cache = (await joinCluster()).cache('rows');
     await cache.get('key');
-    await sleep(3050);
+    await sleep(2050);
     ({ unconfirmed } = await cache.delete('key'));
   });
   await world.run(3020);

@@ -48,7 +48,8 @@ export function instancesIn(
 ): ServiceInstance[] | undefined {
   const entries = entriesIn(value);
   if (entries === undefined) return undefined;
-  if ((value as { nodeId: unknown }).nodeId !== member.nodeId) return [];
+  const { nodeId } = value as Record<string, unknown>;
+  if (nodeId !== member.nodeId) return [];
   return entries.map(
     ({ host = ipOf(withoutStream(member.address)), port, tags, weight, load, why }) =>
       Object.freeze({

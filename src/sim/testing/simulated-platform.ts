@@ -22,6 +22,8 @@ type FindHost = (name: string) => string | undefined;
 export interface WorldNames {
   readonly findHost: FindHost;
   readonly registry: Registry;
+  /** Number of running processes that haven't joined a cluster. */
+  readonly countStarting: () => number;
 }
 
 /** Simulated network, names and time for one `joinCluster` of one run of a program. */
@@ -72,7 +74,8 @@ export class SimulatedPlatform implements Platform {
     const unresolved: { seed: string; why: string }[] = [];
     for (const seed of seeds) {
       const isFirst = seed === DISCOVERED_SEED && this.#host?.address === undefined;
-      const found = isFirst ? await this.#firstContacts() : this.#addressesOf([seed]);
+      const isInCrowd = isFirst && this.#names.countStarting() > CROWD;
+      const found = isInCrowd ? await this.#firstContacts() : this.#addressesOf([seed]);
       if (found.length === 0) unresolved.push({ seed, why: 'no machine has this name' });
       else {
         addresses.push(...found);
@@ -127,7 +130,7 @@ export class SimulatedPlatform implements Platform {
   }
 
   /**
-   * As on a real machine, a new node asks the oldest few, and one that finds nobody is its own
+   * As on a real machine, a node in a crowd asks the oldest few, and one that finds nobody is its own
    * seed, so it starts the cluster. Later lookups return all nodes.
    */
   async #firstContacts(): Promise<Address[]> {
@@ -190,6 +193,8 @@ export class SimulatedPlatform implements Platform {
   }
 }
 
+/** Fewer nodes that start together can afford to ask each other. */
+const CROWD = 32;
 /** The same as in `live/discovery/machine/stranger-turns.ts`. */
 const FIRST_CONTACTS_MAX = 3;
 /** A query in one data centre. So after a pause, the program runs before the list is current. */

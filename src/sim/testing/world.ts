@@ -172,6 +172,7 @@ export class World extends FaultMethods {
       driver: this.#driver,
       worldLog: this.#worldLog,
       registry: this.#registry,
+      countStarting: () => [...this.#processes.values()].filter((each) => each.isStarting).length,
       findHost: (host) => this.#processes.get(host)?.ip,
       onError: (what, error) => {
         this.#failure ??= this.#worldError(`${what} threw`, error);

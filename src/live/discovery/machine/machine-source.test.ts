@@ -76,18 +76,10 @@ test('a new process greets only eight of eleven others, and all of them list it'
   expect(Math.max(...greet.mock.calls.map(([, addresses]) => addresses.length))).toBe(8);
 });
 
-test('processes that start together each contact three others at a time', async () => {
-  const replaceSeeds = vi.spyOn(HearsayProtocol.prototype, 'replaceSeeds');
-  onTestFinished(() => replaceSeeds.mockRestore());
-  await Promise.all(Array.from({ length: 10 }, async () => start()));
-  await expect.poll(() => clusters.every(({ members }) => members.size === 10), PATIENT).toBe(true);
-  expect(Math.max(...replaceSeeds.mock.calls.map(([, seeds]) => seeds.length))).toBe(3);
-});
-
-test('a new process gets the data although the three oldest processes are blocked', async () => {
+test('a new process gets the data although many older processes are blocked', async () => {
   await (await start()).map.set('key', 'value');
   const running = entries();
-  for (let i = 0; i < 3; i++) {
+  for (let i = 0; i < 9; i++) {
     const server = createServer((socket) => socket.on('error', () => {}).resume());
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const { port } = server.address() as AddressInfo;

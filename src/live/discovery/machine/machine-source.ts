@@ -192,7 +192,10 @@ export class MachineSource implements Source {
     const isAlone = (this.#wasFirst || others.length === 0) && !files.hasLostProcess();
     this.#wasFirst = false;
     const strangers = this.#turns
-      .toContact(others.filter(({ address }) => !members.has(address)))
+      .toContact(
+        others.filter(({ address }) => !members.has(address)),
+        members.size > 1,
+      )
       .map(({ address }) => address);
     // In a cleaned folder, a newcomer can write its secret before the others restore theirs.
     if (strangers.length > 0 && this.#usesOwnSecret) keys.readFileAgain();

@@ -19,13 +19,18 @@ export class StrangerTurns {
     this.#checks++;
   }
 
-  /** Returns the strangers whose turn it is. */
-  toContact(strangers: readonly ProcessEntry[]): ProcessEntry[] {
+  /** Returns the strangers whose turn it is. Without any member, each turn has twice as many. */
+  toContact(strangers: readonly ProcessEntry[], hasMembers = true): readonly ProcessEntry[] {
+    if (strangers.length <= FEW) return strangers;
     if (this.#checks >= this.#nextTurn) {
       this.#turn++;
       this.#nextTurn = this.#checks + TURN_CHECKS;
     }
-    const sorted = strangers.toSorted((a, b) => a.writtenMs - b.writtenMs);
+    const sorted = strangers.toSorted(
+      (a, b) =>
+        Number(a.isGuest ?? false) - Number(b.isGuest ?? false) || a.writtenMs - b.writtenMs,
+    );
+    if (!hasMembers) return sorted.slice(0, CONTACTS_MAX * 2 ** this.#turn);
     const first = (this.#turn * CONTACTS_MAX) % Math.max(1, sorted.length);
     return [...sorted.slice(first), ...sorted.slice(0, first)].slice(0, CONTACTS_MAX);
   }
@@ -38,6 +43,8 @@ export class StrangerTurns {
   }
 }
 
+/** So many processes can all contact each other. */
+const FEW = 8;
 /** As many as a join asks at first. One ready member among them is enough. */
 const CONTACTS_MAX = 3;
 /** A second, or longer on a busy machine, where replies take longer too. */
