@@ -23,6 +23,7 @@ export type BuiltInHandlers = Readonly<Record<string, MessageHandler<unknown>>>;
 
 export class ReceiveApi implements Gates {
   readonly #handle: FeatureHandle<SendFeature>;
+  readonly #builtIn: BuiltInHandlers;
   readonly #handlers: Handlers<MessageHandler<unknown>>;
   readonly #gates = new Map<string, Gate>();
   readonly #late: LateCalls;
@@ -39,6 +40,7 @@ export class ReceiveApi implements Gates {
 
   constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
     this.#handle = handle;
+    this.#builtIn = builtIn;
     this.#handlers = new Handlers(Object.entries(builtIn));
     this.#late = new LateCalls(handle.node);
     const { events } = handle;
@@ -181,8 +183,9 @@ export class ReceiveApi implements Gates {
   /** Returns false if nobody wants the result, or this node may stop before it has one. */
   #admit(call: ReceivedCall): boolean {
     if (call.isUnwanted || !this.#handle.isRunning) return false;
-    // Adapters keep working during a drain, because the handlers may use them.
-    if (!isTraced(call.event.name)) return true;
+    const { name } = call.event;
+    // Adapters and services keep working during a drain, because the handlers may use them.
+    if (!isTraced(name) && !Object.hasOwn(this.#builtIn, name)) return true;
     if (this.#drain?.admit(call) === false) return false;
     call.isRunning = true;
     this.#runningCount++;
