@@ -130,8 +130,8 @@ export class SimulatedPlatform implements Platform {
   }
 
   /**
-   * As on a real machine, a node in a crowd asks the oldest few, and one that finds nobody is its own
-   * seed, so it starts the cluster. Later lookups return all nodes.
+   * As on a real machine, a node in a crowd asks the oldest few, and one that finds nobody is its
+   * own seed, so it starts the cluster. Later lookups return all nodes.
    */
   async #firstContacts(): Promise<Address[]> {
     const earlier = this.#names.registry.addressesOf(this.#options.cluster);

@@ -24,9 +24,11 @@ export class FormerOffers {
     states.onChange(({ json, key, name }) => {
       if (!key.startsWith(SERVICE_PREFIX)) return;
       const service = key.slice(SERVICE_PREFIX.length);
-      if (states.has(name, key)) return this.forget(service, name);
+      const [before, after] = json();
+      // The new value is also missing if it's large.
+      if (after !== undefined || states.has(name, key)) return this.forget(service, name);
       const members = this.#withdrawn.get(service) ?? new BoundedMap(MEMBERS_MAX);
-      this.#withdrawn.setNewest(service, members.setNewest(name, json()[0]));
+      this.#withdrawn.setNewest(service, members.setNewest(name, before));
     });
   }
 
