@@ -14,10 +14,10 @@ test('the library uses workers, and their number changes no result', () => {
   const program = `import { experiment } from 'hearsay/lab';
     let workers = 0;
     process.on('worker', () => workers++);
-    const rows = await experiment('converge', { nodes: [10000, 20], runs: 8, workers: 2 });
+    const rows = await experiment('converge', { nodes: [10000, 20], runs: 32, workers: 2 });
     console.log(JSON.stringify({ workers, rows }));`;
   const out = execFileSync(process.execPath, ['--input-type=module', '-e', program]);
-  const rows = JSON.parse(run('sim converge --nodes 10000,20 --runs 8 --workers 1 --json').stdout);
+  const rows = JSON.parse(run('sim converge --nodes 10000,20 --runs 32 --workers 1 --json').stdout);
   expect(JSON.parse(String(out))).toEqual({ workers: 2, rows });
 });
 
