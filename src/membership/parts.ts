@@ -19,7 +19,9 @@ import { StreamCheck } from './fallback/stream-check.ts';
 import { UdpFallback } from './fallback/udp-fallback.ts';
 import { CrashDetector } from './crash-evidence/crash-detector.ts';
 import { ConditionMonitor } from './local-condition/condition-monitor.ts';
+import { LastSurvivor } from './mass-failure/last-survivor.ts';
 import { MassFailureDetector } from './mass-failure/mass-failure-detector.ts';
+import { LostMachineDetector } from './lost-machines/lost-machine-detector.ts';
 
 /** Creates the parts of the membership protocol, and connects them with each other. */
 export class Parts {
@@ -30,6 +32,9 @@ export class Parts {
   readonly watchedMembers: WatchedMembers;
   readonly streamCheck: StreamCheck;
   readonly absenceDetector: AbsenceDetector;
+  /** Undefined without the option `lostAfterMs`. */
+  readonly lostMachines: LostMachineDetector | undefined;
+  readonly lastSurvivor: LastSurvivor;
   readonly lifecycle: Lifecycle;
   readonly pingSender: PingSender;
   readonly udpFallback: UdpFallback;
@@ -60,6 +65,10 @@ export class Parts {
     this.crashes = new CrashDetector(view, this.prober, this.pingRequests);
     this.massFailure = new MassFailureDetector(view, this.prober);
     view.consult(this);
+    this.lastSurvivor = new LastSurvivor(view);
+    if (view.config.lostAfterMs > 0)
+      this.lostMachines = new LostMachineDetector(view, this.prober, this.pingSender);
+    view.silenceReports = this.lostMachines;
     this.watchedMembers = new WatchedMembers(view);
     view.watchers = this.watchedMembers;
     this.streamCheck = new StreamCheck(view);

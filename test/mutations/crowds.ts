@@ -3,7 +3,7 @@ import type { Complaint } from './complaints.ts';
 
 type Row = readonly [id: string, text: string, instead: string, title: string];
 
-function bugsIn(file: string, testFile: string, ...rows: Row[]): Complaint[] {
+export function bugsIn(file: string, testFile: string, ...rows: Row[]): Complaint[] {
   return rows.map(([id, text, instead, title]) => {
     const test = { file: `src/membership/${testFile}`, title };
     return { id, what: id.replaceAll('-', ' '), file: `membership/${file}`, text, instead, test };

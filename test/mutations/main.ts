@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import { root } from '../support/ensure-built.ts';
 import { COMPLAINTS } from './complaints.ts';
 import { CROWD_BUGS } from './crowds.ts';
+import { LOST_MACHINE_BUGS } from './lost-machines.ts';
 import type { Mutation } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 import { searchFor, whyStale, type Search } from './searches.ts';
@@ -10,7 +11,7 @@ import { TestRunner } from './test-runner.ts';
 
 const PROGRESS_MS = 5000;
 const RECORDED = [...MUTATIONS, ...REGRESSIONS];
-const TESTED = [...COMPLAINTS, ...CROWD_BUGS];
+const TESTED = [...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS];
 const BUGS = [...RECORDED, ...TESTED];
 
 const command: Command = new Command('npm run mutations --')
@@ -58,6 +59,7 @@ function named(word: string): Mutation[] {
   if (word === 'regressions') return [...REGRESSIONS];
   if (word === 'complaints') return [...COMPLAINTS];
   if (word === 'crowds') return [...CROWD_BUGS];
+  if (word === 'lost-machines') return [...LOST_MACHINE_BUGS];
   const found = BUGS.filter(
     ({ file, id }) => id === word || (word.includes('/') && file.startsWith(word)),
   );

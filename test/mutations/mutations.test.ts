@@ -5,10 +5,11 @@ import { expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
 import { COMPLAINTS } from './complaints.ts';
 import { CROWD_BUGS } from './crowds.ts';
+import { LOST_MACHINE_BUGS } from './lost-machines.ts';
 import { occurrences } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 
-const TESTED = [...COMPLAINTS, ...CROWD_BUGS];
+const TESTED = [...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS];
 const BUGS = [...MUTATIONS, ...REGRESSIONS, ...TESTED];
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 

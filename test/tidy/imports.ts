@@ -51,7 +51,14 @@ const MEMBERSHIP_LAYERS: readonly (readonly string[])[] = [
   ['broadcasts', 'identity', 'zones'],
   ['list'],
   ['swim'],
-  ['local-condition', 'crash-evidence', 'mass-failure', 'dissemination', 'fallback'],
+  [
+    'local-condition',
+    'crash-evidence',
+    'mass-failure',
+    'lost-machines',
+    'dissemination',
+    'fallback',
+  ],
   ['joining'],
   ['.', 'api'],
 ];

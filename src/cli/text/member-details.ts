@@ -1,7 +1,7 @@
 import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 import type { MemberDetails } from '../../agent/client/messages.ts';
 import { shownSince, shownStatus } from '../../agent/client/shown-status.ts';
-import { accusersText, probeText } from '../../cluster/events/log-event.ts';
+import { accusersText, failureText, probeText } from '../../cluster/events/log-event.ts';
 import type { ProbeRecord } from '../../membership/swim/probe-records.ts';
 import { durationText } from './quantities.ts';
 import { span, type StyledLine } from './paint.ts';
@@ -78,7 +78,7 @@ function historyText(entry: HistoryEntry): string {
       return `refuted the suspicion after ${durationText(entry.afterMs)}`;
     case 'failed': {
       const by = entry.own ? 'this node' : 'another member';
-      return `declared dead by ${by}: ${accusersText(entry.accusers)}`;
+      return `declared dead by ${by}: ${failureText(entry)}`;
     }
     case 'unsound':
       return 'became unsound';

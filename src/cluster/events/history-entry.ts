@@ -42,7 +42,7 @@ export type HistoryEvent =
       readonly expired?: Expiry;
     })
   | (EventFields<'member-refuted', 'afterMs'> & { readonly type: 'refuted' })
-  | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs'> & {
+  | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs' | 'lost'> & {
       readonly type: 'failed';
       /**
        * True if the recording node had just rejected the member's packets for using the wrong key.

@@ -61,7 +61,7 @@ function memberEventText(
       return `${memberText(event.member)} refuted the suspicion after ${after}`;
     }
     case 'member-failed':
-      return `${memberText(event.member)} failed: ${accusersText(event.accusers)}`;
+      return `${memberText(event.member)} failed: ${failureText(event)}`;
     case 'member-left':
       return `${memberText(event.member)} left`;
     case 'member-evicted':
@@ -146,6 +146,18 @@ function eventText(event: ClusterEvent, local?: LocalNode): string {
 
 function memberText({ name, nodeId }: Member): string {
   return `member ${name} (instance ${nodeId.slice(0, INSTANCE_DIGITS)})`;
+}
+
+/** Why a member was declared dead. */
+export function failureText({
+  accusers,
+  lost,
+}: {
+  readonly accusers: readonly Accusation[];
+  readonly lost?: boolean;
+}): string {
+  const text = accusersText(accusers);
+  return lost === true ? `${text}; its machine was silent for tuning.lostAfterMs` : text;
 }
 
 /** Example: `no reply to a, b; refused a connection from c`. */

@@ -48,6 +48,11 @@ export interface Env<M, E> {
    */
   watch?(peer: Peer): void;
   unwatch?(peer: Peer): void;
+  /**
+   * Opens a new connection and closes it. Calls `wake(timer, arg)` unless the peer's machine stays
+   * silent: if it accepts or refuses, or if the dial fails locally. Undefined if not supported.
+   */
+  dial?(peer: Peer, timer: number, arg: number): void;
   /** Retains a route past this handler (reference-counted). False if the address table is full. */
   keep(peer: Peer): boolean;
   /** Undoes one `keep`. */

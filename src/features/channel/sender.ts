@@ -261,6 +261,7 @@ export class Sender {
     if (info === undefined) return this.flush(env, remote);
     const silentMs = remote.silentMs(env.now);
     remote.askedMs = env.now;
+    if (silentMs >= remote.patienceMs) this.#node.view.reportSilence(env, info.peer);
     const mayHaveChannels = this.#mayHaveChannels(remote);
     if (mayHaveChannels) env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });
     if (remote.format === 'unknown' && silentMs > 0) this.#node.view.checkUdp(env, info.peer);

@@ -74,6 +74,10 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     helpers: COMMON.helpers,
     suspicionAlpha: COMMON.suspicionMin,
     suspicionBeta: COMMON.suspicionMax,
+    lostAfterMs: {
+      en: 'Silence of a whole machine after which its member is declared dead (0 = off).',
+      zh: '整台机器沉默多久后判定其成员失效。0：关闭。',
+    },
     gossipIntervalMs: COMMON.round,
     gossipFanout: COMMON.fanout,
     transmitLambda: COMMON.transmissions,

@@ -176,9 +176,9 @@ export class MemberHistory {
       case 'member-refuted':
         return { type: 'refuted', afterMs: event.afterMs };
       case 'member-failed': {
-        const { accusers, own, afterMs } = event;
+        const { accusers, own, afterMs, lost } = event;
         const signs = { ...this.#keyProblem(event.member), ...this.#expiry(event.member) };
-        return { type: 'failed', accusers, own, afterMs, ...signs };
+        return { type: 'failed', accusers, own, afterMs, ...(lost && { lost }), ...signs };
       }
       case 'member-left':
         return { type: 'left' };

@@ -27,6 +27,7 @@ import type { InstanceContext } from './instance-context.ts';
 import type { RetainedRoutes } from './retained-routes.ts';
 import type { MessageSender, PacketSend, ReliableSend } from './message-sender.ts';
 import type { PacketListener } from './packet-transport.ts';
+import type { StreamTransport } from './stream-transport.ts';
 
 export interface ProtocolRunnerOptions<P, M, E> {
   readonly protocol: P;
@@ -40,7 +41,7 @@ export interface ProtocolRunnerOptions<P, M, E> {
   readonly log: ((record: LogRecord, durable: boolean) => void) | undefined;
   readonly sender: () => Pick<MessageSender<M>, 'sendPackets' | 'sendReliably' | 'afterSent'>;
   /** Undefined if the protocol never watches. */
-  readonly watches?: () => Required<Pick<Env<M, E>, 'watch' | 'unwatch'>>;
+  readonly watches?: () => Pick<StreamTransport, 'watch' | 'unwatch' | 'trialDial'>;
   readonly onStop: (reason: string) => void;
   readonly onFailed: (error: unknown) => void;
 }
@@ -199,6 +200,8 @@ export class ProtocolRunner<P extends Protocol<M, E>, M, E> implements PacketLis
     for (const { lane, onSent, to } of afterSends)
       this.#options.sender().afterSent(to, lane, onSent);
     for (const [change, peer] of this.#env.watches) this.#options.watches?.()[change](peer);
+    for (const { onAnswer, to } of this.#env.dials)
+      this.#options.watches?.().trialDial(to, onAnswer);
     for (const event of this.#env.events) events.push(event);
   }
 }
@@ -216,6 +219,7 @@ class LiveEnv<M, E> implements Env<M, E> {
   afterSends: { readonly to: Peer; readonly lane: Lane; readonly onSent: () => void }[] = [];
   records: { readonly record: LogRecord; readonly durable: boolean }[] = [];
   watches: ['watch' | 'unwatch', Peer][] = [];
+  dials: { readonly to: Peer; readonly onAnswer: () => void }[] = [];
   events: E[] = [];
   stopReason: string | undefined;
   readonly #context: RunnerContext;
@@ -259,6 +263,7 @@ class LiveEnv<M, E> implements Env<M, E> {
     if (this.afterSends.length > 0) this.afterSends = [];
     if (this.records.length > 0) this.records = [];
     if (this.watches.length > 0) this.watches = [];
+    if (this.dials.length > 0) this.dials = [];
     if (this.events.length > 0) this.events = [];
   }
 
@@ -293,6 +298,11 @@ class LiveEnv<M, E> implements Env<M, E> {
   unwatch(peer: Peer): void {
     assert(this.#isInHandler, KEPT_ENV);
     this.watches.push(['unwatch', peer]);
+  }
+
+  dial(to: Peer, timer: number, arg: number): void {
+    this.#checkPeer(to);
+    this.dials.push({ to, onAnswer: () => this.#onWake(timer, arg) });
   }
 
   keep(peer: Peer): boolean {

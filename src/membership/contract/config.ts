@@ -54,6 +54,11 @@ const OPTIONS = {
    * Confirmations from other members that cut a suspicion timeout to its minimum (Lifeguard's K).
    */
   confirmations: { lan: 3, range: [0, 16] },
+  /**
+   * Declares a member dead once its machine, not just its process, has been silent for this long. A
+   * network outage of that length then counts as a failure. 0 turns this off.
+   */
+  lostAfterMs: { lan: 0, range: [0, HOUR_MS] },
 
   /** Interval between gossip rounds while there are updates to broadcast. */
   gossipIntervalMs: { lan: 200, wan: 500, local: 100, range: [1, HOUR_MS] },
@@ -204,10 +209,18 @@ export function hearsayConfig(
   checkText('name', config.name);
   checkTags(config.tags);
   checkZone(config, config.tags);
-  const { probeIntervalMs, probeTimeoutMs } = config;
+  const { lostAfterMs, probeIntervalMs, probeTimeoutMs } = config;
   if (probeTimeoutMs >= probeIntervalMs) {
     const text = `${probeTimeoutMs} must be less than probeIntervalMs (${probeIntervalMs})`;
     throw new UsageError('BAD_OPTION', `probeTimeoutMs: ${text}`);
+  }
+  if (lostAfterMs > 0 && lostAfterMs < probeTimeoutMs) {
+    const text = `${lostAfterMs} ms is less than probeTimeoutMs (${probeTimeoutMs})`;
+    throw new UsageError('BAD_OPTION', `lostAfterMs: ${text}: raise it, or set 0 to turn it off`);
+  }
+  if (lostAfterMs > 0 && !config.streamProbe) {
+    const text = 'needs streamProbe, because only TCP tells a lost machine from a paused process';
+    throw new UsageError('BAD_OPTION', `lostAfterMs: ${text}`);
   }
   // Copies share one hidden class in V8. Without that, each simulated node takes 1.2 kB more.
   return { ...config };

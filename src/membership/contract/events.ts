@@ -77,6 +77,8 @@ export type CommonEvent<M> =
       readonly own: boolean;
       /** How long this node suspected the member, in ms; 0 if it didn't. */
       readonly afterMs: number;
+      /** True if it was declared dead early: its machine was silent for `tuning.lostAfterMs`. */
+      readonly lost?: boolean;
     }
   /** A member has left with `leave()`. */
   | { readonly type: 'member-left'; readonly member: M }

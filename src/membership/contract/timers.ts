@@ -53,4 +53,10 @@ export const Timer = {
   UdpCheck: 79,
   /** Sends the next round of a roll call, or ends it. */
   RollCall: 90,
+  /** Pings again or reports a member that hasn't replied [slot]. */
+  ReplyTimeout: 91,
+  /** Starts the next round in the check of a silent member's machine [slot]. */
+  MachineCheck: 92,
+  /** That machine has answered a dial [slot]. */
+  DialAnswer: 93,
 } as const;

@@ -103,7 +103,7 @@ function pagesOf(
   return new ListPages(slots, {
     bytesMax,
     read: (slot, now) =>
-      slot === LOCAL_MEMBER ? list.self.currentUpdate : list.updateFor(slot, now),
+      slot === LOCAL_MEMBER ? list.self.currentUpdate : list.updateToSend(slot, now),
     bytesOf: updateBytes,
     toMessage: (updates, last): PushPullState => {
       return { type: 'page', updates, last, wantsReply: wantsReply && last };

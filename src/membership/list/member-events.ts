@@ -16,6 +16,8 @@ interface MemberChange {
   readonly own: boolean;
   /** Duration of the suspicion at this node. */
   readonly afterMs: number;
+  /** True if its machine was found to be lost. */
+  readonly isLost?: boolean | undefined;
 }
 
 export function eventsForChange(change: MemberChange): MembershipEvent[] {
@@ -35,6 +37,7 @@ export function eventsForChange(change: MemberChange): MembershipEvent[] {
   if (after.status === 'dead') {
     if (!isLive(before.status)) return [];
     const failed = { type: 'member-failed', member: after, accusers, own, afterMs } as const;
+    if (change.isLost === true) return [{ ...failed, lost: true }];
     if (before.status === 'suspect' || !isCrash({ status: 'dead', accusers })) return [failed];
     // The death has overtaken its suspicion.
     const member = { ...after, status: 'suspect' } as const;

@@ -17,6 +17,7 @@ import type {
   FeatureHooks,
   MembershipEnv,
   PacketChecks,
+  SilenceReports,
 } from '../contract/env.ts';
 import type { Member } from '../contract/events.ts';
 import type { PacketMessage } from '../wire/messages.ts';
@@ -67,10 +68,11 @@ export abstract class MemberList {
   /** Undefined as long as no feature is used. */
   features: (FeatureHooks & FeatureFacts) | undefined;
   readonly phases: Phases = new Phases(this);
-  /** These two are set by the protocol. */
+  /** These are set by the protocol. */
   packetChecks: PacketChecks | undefined;
   bursts: Bursts | undefined;
   watchers: Watchers | undefined;
+  silenceReports: SilenceReports | undefined;
   /**
    * Routes of instances that a newer one has replaced, by slot. An old instance that still sends a
    * ping gets the newer one in the reply.
@@ -82,7 +84,7 @@ export abstract class MemberList {
   futureSender: { readonly peer: Peer; readonly ownInfo?: MemberInfo } | undefined;
   /** Updates rejected because the address book was full. */
   rejectedByAddressBook = 0;
-  /** Tombstones dropped because they were too old or too many. */
+  /** Tombstones dropped because they were too old, too many, or wrongly presumed. */
   expiredTombstones = 0;
   #counters: RareCounters | undefined;
   #refusals: Refusals | undefined;
@@ -168,10 +170,10 @@ export abstract class MemberList {
     for (const slot of this.roster.liveSlots()) yield this.roster.info(slot) as MemberInfo;
   }
 
-  /** Slots of the live members after (1) or before (−1) this node in the ring of names. */
-  *ringNeighbors(direction: 1 | -1): Generator<number> {
-    let slot = this.selfSlot;
-    while ((slot = this.interner.ring.neighborOf(slot, direction)) !== this.selfSlot) {
+  /** Slots of the live members after (1) or before (−1) a member in the ring of names. */
+  *ringNeighbors(direction: 1 | -1, start = this.selfSlot): Generator<number> {
+    let slot = start;
+    while ((slot = this.interner.ring.neighborOf(slot, direction)) !== start) {
       if (this.roster.isLive(slot)) yield slot;
     }
   }
@@ -201,6 +203,11 @@ export abstract class MemberList {
     const status = this.roster.status(slot);
     if (status === 'suspect') return this.suspicions.get(slot)?.update;
     return { info, status, accusers: NO_ACCUSERS, ageMs: this.tombstones.ageMs(slot, now) };
+  }
+
+  /** Like `updateFor`, but undefined for a death that is only presumed. */
+  updateToSend(slot: number, now: number): MemberUpdate | undefined {
+    return this.tombstones.isPresumed(slot) ? undefined : this.updateFor(slot, now);
   }
 
   /** True if this is the current instance of a live member, and not this node. */
@@ -251,6 +258,11 @@ export abstract class MemberList {
 
   checkUdp(env: MembershipEnv, peer: Peer): void {
     this.packetChecks?.check(env, peer);
+  }
+
+  reportSilence(env: MembershipEnv, peer: Peer): void {
+    // Regular probes keep reporting a suspect, so its callers needn't add to the observers' load.
+    if (!this.isSuspected(peer)) this.silenceReports?.expectReply(env, peer);
   }
 
   finishInitialSync(): void {

@@ -8,6 +8,8 @@ export class Tombstones extends Map<number, number> {
   readonly #config: SharedConfig;
   /** Tombstones that left the member list early, by name. Their `peer` has lapsed. */
   #displaced: BoundedMap<string, DisplacedTombstone> | undefined;
+  /** Slots of the deaths that this node only presumes. Created on first use. */
+  #presumed: Set<number> | undefined;
   /** End of the youngest tombstone that was dropped because of the limit. */
   #droppedUntilMs = -Infinity;
 
@@ -58,8 +60,23 @@ export class Tombstones extends Map<number, number> {
     return compareUpdates(info, status, end.info, end.status) < 0;
   }
 
+  /** A presumed death is never sent to others, and doesn't outrank their entries. */
+  markPresumed(slot: number): void {
+    (this.#presumed ??= new Set()).add(slot);
+  }
+
+  isPresumed(slot: number): boolean {
+    return this.#presumed?.has(slot) === true;
+  }
+
+  override delete(slot: number): boolean {
+    this.#presumed?.delete(slot);
+    return super.delete(slot);
+  }
+
   override clear(): void {
     super.clear();
+    this.#presumed = undefined;
     this.#displaced = undefined;
   }
 

@@ -36,6 +36,8 @@ export interface UpdateSource {
    * dead; without this check, members would accept that for their own neighbours.
    */
   readonly verifyDeaths?: boolean;
+  /** True for a death that needs no verification, because its machine is known to be lost. */
+  readonly isLost?: boolean;
 }
 
 /** True for a short verdict about a newer version than the known one, whose tags may differ. */

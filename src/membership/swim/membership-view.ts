@@ -144,7 +144,8 @@ export class MembershipView extends MemberList implements FeatureView {
       if (source.broadcast) this.bursts?.noteBurst(env);
       return false;
     }
-    const isReportedDeath = received.status === 'dead' && source.from !== env.self;
+    const isReportedDeath =
+      received.status === 'dead' && source.from !== env.self && source.isLost !== true;
     if (
       isReportedDeath &&
       this.massFailure.merge.ignoresDeath(env.now, slot, received, source.from)
@@ -162,6 +163,11 @@ export class MembershipView extends MemberList implements FeatureView {
       );
     }
     const before = this.roster.status(slot);
+    if (status === 'alive' && this.tombstones.isPresumed(slot) && isSameVersion(known, info)) {
+      coverageMark('presumed-death-dropped');
+      this.expiredTombstones++;
+      return this.#setMember(env, slot, changedUpdate(update, { info: known }), source);
+    }
     if (known === info && before === status && status !== 'suspect') {
       if (update.ageMs > 0) this.tombstones.backdate(slot, env.now - update.ageMs);
       return isFinal; // The most frequent case.
@@ -200,10 +206,15 @@ export class MembershipView extends MemberList implements FeatureView {
     this.applyUpdate(env, update, { from: env.self, broadcast: true, path });
   }
 
-  /** Turns a suspicion into a death after its timeout at this node. */
-  declareDead(env: MembershipEnv, suspect: MemberUpdate): void {
+  /** Turns a suspicion into a death, by default after its timeout at this node. */
+  declareDead(
+    env: MembershipEnv,
+    suspect: MemberUpdate,
+    source: UpdateSource = { from: env.self, broadcast: true },
+  ): void {
     const update = this.#intern(changedUpdate(suspect, { status: 'dead', ageMs: 0 }));
-    this.applyUpdate(env, update, { from: env.self, broadcast: true });
+    this.#recentUpdates[update.info.slot & RECENT_MASK] = undefined; // It may end a presumed death.
+    this.applyUpdate(env, update, source);
   }
 
   evict(env: MembershipEnv, slot: number): void {
@@ -294,11 +305,11 @@ export class MembershipView extends MemberList implements FeatureView {
       this.#saveAddress(env, after.address);
     }
     this.features?.handleMemberChange(env, before, after, isCrash(update));
-    const { from, path } = source;
+    const { from, isLost, path } = source;
     const afterMs = suspectedAt === undefined ? 0 : env.now - suspectedAt;
     const own = from === env.self;
     if (!own) this.counters.updatesApplied++;
-    for (const event of eventsForChange({ before, after, accusers, path, own, afterMs })) {
+    for (const event of eventsForChange({ before, after, accusers, path, own, afterMs, isLost })) {
       countEvent(this.counters, event);
       env.emit(event);
     }

@@ -88,7 +88,7 @@ export class PingSender {
       // An ack does not end a suspicion, so a final probe without it would be in vain.
       suspicions.get(slot)?.state === 'probed' ||
       (config.tellSuspect && (status === 'suspect' || status === 'dead'));
-    const update = isUrgent ? this.#view.updateFor(slot, env.now) : undefined;
+    const update = isUrgent ? this.#view.updateToSend(slot, env.now) : undefined;
     if (update === undefined) return NO_UPDATES;
     const short = broadcasts.verdicts.shorten(env.now, slot, update);
     return [trimAccusers(short, config.packetBytesMax - MESSAGE_BYTES.ping)];

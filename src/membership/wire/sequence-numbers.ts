@@ -3,6 +3,10 @@ import { announcementIn, ANNOUNCEMENT_SEQ } from './announcement.ts';
 
 /** Asks if the receiver supports channels. */
 export const HELLO_SEQ = 0;
+/** These three acks are about the member in their first update, see `lost-machines/`. */
+export const SILENCE_REPORT_SEQ = 0xfffffffa;
+export const LOST_VOTE_SEQ = 0xfffffffb;
+export const LOST_VERDICT_SEQ = 0xfffffffc;
 /** This ping and its ack carry no updates, because copies to a faulty member would be wasted. */
 export const ROLL_CALL_SEQ = 0xfffffffd;
 /** This ping and its ack always use UDP. */

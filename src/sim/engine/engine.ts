@@ -130,6 +130,14 @@ export class Engine<P extends Protocol<M, E>, M, E> implements Effects<P, M, E> 
     this.#streams.watches.unwatch(node, peer);
   }
 
+  dial(node: SimNode<P, E>, peer: Peer, timer: number, arg: number): void {
+    const { instance } = node;
+    this.#checkedBook?.checkRoute(peer);
+    this.#streams.trialDial(node, peer, () => {
+      if (node.instance === instance) this.after(node, 0, timer, arg);
+    });
+  }
+
   keep(node: SimNode<P, E>, peer: Peer): boolean {
     if (node.hasFault('book')) return false;
     this.#checkedBook?.keep(peer);

@@ -10,6 +10,7 @@ export interface Effects<P, M, E> {
   afterSent(node: SimNode<P, E>, to: Peer, lane: Lane, timer: number, arg: number): void;
   watch(node: SimNode<P, E>, peer: Peer): void;
   unwatch(node: SimNode<P, E>, peer: Peer): void;
+  dial(node: SimNode<P, E>, peer: Peer, timer: number, arg: number): void;
   keep(node: SimNode<P, E>, peer: Peer): boolean;
   forget(node: SimNode<P, E>, peer: Peer): void;
   save(node: SimNode<P, E>, record: LogRecord, durable: boolean): void;
@@ -96,6 +97,10 @@ export class SimEnv<P, M, E> implements Env<M, E> {
 
   unwatch(peer: Peer): void {
     this.#effects.unwatch(this.#node ?? throwDetached(), peer);
+  }
+
+  dial(peer: Peer, timer: number, arg: number): void {
+    this.#effects.dial(this.#node ?? throwDetached(), peer, timer, arg);
   }
 
   keep(peer: Peer): boolean {

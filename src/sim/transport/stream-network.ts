@@ -106,6 +106,12 @@ export class StreamNetwork<P extends Protocol<M, E>, M, E> {
     else connection.afterSent(onSent);
   }
 
+  /** See `Env.dial`. */
+  trialDial(node: SimNode<P, E>, to: Peer, onAnswer: () => void): void {
+    if (node.outbox === undefined) this.#opener.trialDial(node, to, onAnswer);
+    else node.outbox.push(() => this.trialDial(node, to, onAnswer));
+  }
+
   /** Sends a packet on a stream, because one of the two nodes has no UDP. */
   sendPacket(node: SimNode<P, E>, to: Peer, message: M): void {
     this.send(node, to, message, 0, 'packets');

@@ -3,6 +3,7 @@ import { beforeAll, test } from 'vitest';
 import { root } from '../../support/ensure-built.ts';
 import { COMPLAINTS } from '../complaints.ts';
 import { CROWD_BUGS } from '../crowds.ts';
+import { LOST_MACHINE_BUGS } from '../lost-machines.ts';
 import { TestRunner } from '../test-runner.ts';
 
 let runner: TestRunner;
@@ -12,7 +13,10 @@ beforeAll(async () => {
   return async () => runner.close();
 });
 
-test.for([...COMPLAINTS, ...CROWD_BUGS])('$id is caught by its test', async (bug, { skip }) => {
-  const skipReason = await runner.verify(bug);
-  if (skipReason !== undefined) skip(skipReason);
-});
+test.for([...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS])(
+  '$id is caught by its test',
+  async (bug, { skip }) => {
+    const skipReason = await runner.verify(bug);
+    if (skipReason !== undefined) skip(skipReason);
+  },
+);

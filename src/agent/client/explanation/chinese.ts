@@ -119,6 +119,12 @@ export const chinese: ExplanationTexts = {
         `它的密钥或签发机构已于 ${time} 超过信任文件中的 \`until\`，因此它被隔离。` +
         '请推迟 `until`，或换用其他密钥或签发机构。',
     },
+    lost: (address) =>
+      `它被提前判定为死亡，因为 ${address} 在 \`tuning.lostAfterMs\` 内没有回应多个成员的 ping 和 TCP 连接。` +
+      '暂停的进程仍会接受连接，所以请检查它的机器是否断电或断网。',
+    lostAndBack:
+      '它并未故障，但它的机器在 `tuning.lostAfterMs` 内没有回应 ping 和 TCP 连接：网络中断过，或虚拟机被冻结过。' +
+      '如果这种情况很常见，请调大 `tuning.lostAfterMs`。',
     hangs: (name, answered) =>
       `${name} 在任何路径上都没有回应，而 ${answered} 有回应。它的进程挂起了，` +
       '或者它的机器或网络停止了工作。',

@@ -153,6 +153,14 @@ export const english = {
         `Its key or authority expired at ${time} (\`until\` in the trust file), so it is cut ` +
         'off. Extend `until`, or use another key or authority.',
     },
+    lost: (address: string) =>
+      `It was declared dead early, because ${address} answered neither pings nor TCP connection ` +
+      'attempts from several members for `tuning.lostAfterMs`. A paused process would still ' +
+      'accept connections, so check whether its machine has lost power or its network.',
+    lostAndBack:
+      'It had not failed, but its machine answered neither pings nor TCP connection attempts for ' +
+      '`tuning.lostAfterMs`. Its network was down or its VM was frozen. If that is normal here, ' +
+      'raise `tuning.lostAfterMs`.',
     hangs: (name: string, answered: string) =>
       `${name} did not reply to any probe, while ${answered} replied. Its process is hung, or ` +
       'its machine or network is down.',

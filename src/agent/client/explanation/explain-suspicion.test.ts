@@ -50,6 +50,13 @@ function failed(own = true): HistoryEntry {
 const explain = (...history: HistoryEntry[]) =>
   explainSuspicion({ member, history: [joined, ...history] }, 10_000);
 
+test('an early verdict names the option, and says what to do if the member came back', () => {
+  const lost = { ...failed(false), lost: true } as HistoryEntry;
+  const back = { ...joined, at: 6000, type: 'rejoined', why: 'returned' } as HistoryEntry;
+  expect(explain(suspected(), lost).at(-1)).toMatch(/dead early, because 10.0.0.2:1 .*lostAfterMs/);
+  expect(explain(suspected(), lost, back).at(-1)).toMatch(/had not failed.*raise `tuning/);
+});
+
 test('a member that replies on no path while helpers do: it hangs, or its network is down', () => {
   expect(explain(suspected(), failed())).toEqual([
     'At 1970-01-01T00:00:01.000Z x was suspected by me, b and c; 4.0 s later this node declared ' +

@@ -235,6 +235,8 @@ function conclusion(episode: Episode, texts: ExplanationTexts): string | undefin
   if (end?.type === 'left' || end?.type === 'evicted') return undefined;
   const isAlive = end?.type === 'refuted' || back !== undefined;
   if (episode.hasOtherKey && !isAlive) return causes.otherKey(address);
+  if (end?.type === 'failed' && end.lost === true)
+    return isAlive ? causes.lostAndBack : causes.lost(address);
   if (accusers.length === 0) return isAlive ? causes.reportedDead : undefined;
   if (accusers.every(({ met }) => met === 'silence')) return timeoutConclusion(episode, texts);
   if (back !== undefined) return causes.rejected(address);

@@ -109,8 +109,10 @@ function generalScenario(options: RandomScenarioOptions, target: SearchTarget): 
   const data = { type: 'data', boundMs: BOUND_MS, rememberedMs, errorMs } as ScenarioCheck;
   const forged = design === 'hearsay' ? forgedData(seed, place) : [];
   if (forged.length > 0) config['identities'] = true;
-  const packets =
-    design === 'hearsay' ? packetFaults(seed, place, config['streamProbe'] !== false) : [];
+  const hasStreams = config['streamProbe'] !== false;
+  if (design === 'hearsay' && hasStreams && new Xoshiro128(seed, 'lost').float() < LOST_SHARE)
+    config['lostAfterMs'] = LOST_AFTER_MS;
+  const packets = design === 'hearsay' ? packetFaults(seed, place, hasStreams) : [];
   const allNodes = [...initialNodes(choices, nodes), ...choices.extraNodes];
   return {
     version: 1,
@@ -383,3 +385,6 @@ const SPARSE = 0.2;
 /** Minimum number of nodes besides the seeds, which then have no faults. */
 const SPARSE_MIN = 2;
 const FEW = 3;
+/** Share of the scenarios that turn `lostAfterMs` on. */
+const LOST_SHARE = 0.25;
+const LOST_AFTER_MS = 2000;

@@ -1,0 +1,66 @@
+import { expect, test } from 'vitest';
+import type { LargeCluster } from '../../../test/membership/large-cluster.ts';
+import { settledCluster } from '../../../test/membership/lost-machine.ts';
+
+const node = 'n0';
+
+/** Twice the maximum suspicion timeout. */
+function boundMs(size: number): number {
+  return 2 * 6 * 4000 * Math.max(1, Math.log10(size));
+}
+
+function liveCounts({ running }: LargeCluster): number[] {
+  return [...new Set(running.map(({ protocol }) => protocol.live))];
+}
+
+test.each([4, 10, 30, 100])('the last of %i members reports all others as failed', (size) => {
+  const cluster = settledCluster(size, {}, 1);
+  const suspected = new Set<string>();
+  cluster.simulation.on((_host, event) => {
+    if (event.type === 'member-suspected') suspected.add(event.member.name);
+  });
+  expect(cluster.fail(cluster.names.slice(1), 'power-off')).toBeLessThan(boundMs(size));
+  expect(suspected.size).toBe(size - 1);
+});
+
+test.each([30, 100])(
+  'one of %i that was only cut off returns, and nobody has to refute',
+  (size) => {
+    const cluster = settledCluster(size, {}, 1);
+    const { simulation } = cluster;
+    simulation.apply({ type: 'partition', groups: [[node]] });
+    simulation.run(boundMs(size));
+    expect(simulation.host(node).protocol.live).toBe(1);
+    const events: string[] = [];
+    simulation.on(({ name }, { type }) => void (name !== node && events.push(type)));
+    simulation.apply({ type: 'heal' });
+    simulation.run(15_000);
+    expect(liveCounts(cluster)).toEqual([size]);
+    expect(events.filter((type) => /accused|suspected|failed/.test(type))).toEqual([]);
+  },
+);
+
+test('members that failed during the cut stay dead when it ends', () => {
+  const cluster = settledCluster(30, {}, 1);
+  cluster.simulation.apply({ type: 'partition', groups: [[node]] });
+  for (const name of cluster.names.slice(2))
+    cluster.simulation.apply({ type: 'power-off', node: name });
+  cluster.simulation.run(boundMs(30));
+  const returned: string[] = [];
+  cluster.simulation.on((_host, event) => {
+    if (event.type === 'member-rejoined') returned.push(event.member.name);
+  });
+  cluster.simulation.apply({ type: 'heal' });
+  cluster.simulation.run(60_000);
+  expect([returned.sort(), liveCounts(cluster)]).toEqual([['n0', 'n1'], [2]]);
+});
+
+test('a long pause does not count as silence', () => {
+  const { simulation } = settledCluster(30, {}, 1);
+  simulation.apply({ type: 'partition', groups: [[node]] });
+  simulation.apply({ type: 'pause', node });
+  simulation.run(boundMs(30));
+  simulation.apply({ type: 'resume', node });
+  simulation.run(10_000);
+  expect(simulation.host(node).protocol.live).toBe(30);
+});
