@@ -4,8 +4,6 @@ import { bugsIn } from './crowds.ts';
 
 const TESTS = 'lost-machines/lost-machines.test.ts';
 const SURVIVOR_TESTS = 'mass-failure/last-survivor.test.ts';
-const NO_OBSERVER_REACHES =
-  'is not suspected, and rarely dialled, if no observer reaches it but others do';
 const SPARED = 'is spared for the rest of a pause, even if its accept queue fills up';
 const RETURNS = 'one of 30 that was only cut off returns, and nobody has to refute';
 
@@ -44,12 +42,17 @@ export const LOST_MACHINE_BUGS: readonly Complaint[] = [
       'false',
       'still needs as many accusers as the option asks for',
     ],
-    ['indirect-ack-ignored', "check.probe?.state === 'acked'", 'false', NO_OBSERVER_REACHES],
+    [
+      'indirect-ack-ignored',
+      "check.probe?.state === 'acked'",
+      'false',
+      'is not suspected, and rarely dialled, if no observer reaches it but others do',
+    ],
     [
       'checks-restart-each-other',
       "check.state = 'resting';",
       'return void this.#checks.delete(slot);',
-      NO_OBSERVER_REACHES,
+      'rests between checks, however many reports arrive',
     ],
   ),
   ...bugsIn('lost-machines/machine-check.ts', TESTS, [

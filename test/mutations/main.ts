@@ -17,7 +17,8 @@ const BUGS = [...RECORDED, ...TESTED];
 const command: Command = new Command('npm run mutations --')
   .argument(
     '[ids...]',
-    'bug ids, folders like features/topics/, regressions, complaints or crowds (default: all)',
+    'bug ids, folders like features/topics/, regressions, complaints, crowds or lost-machines ' +
+      '(default: all)',
   )
   .option('--check', 'only name the stale recordings')
   .option('--seconds <n>', 'time after which no further run is tried for a bug', Number, 300)

@@ -184,11 +184,11 @@ describe('one node', () => {
   const NAMES = ['a', 'b', 'c', 'd', 'x'];
   const YES = { streams: 'yes' } as const;
 
-  function started(config = ON) {
-    const world = new IsolatedNode({ ...config, ...YES }).startAmong(...NAMES);
+  function started(config = ON, names = NAMES) {
+    const world = new IsolatedNode({ ...config, ...YES }).startAmong(...names);
     world.gossip(
       'a',
-      ...NAMES.map((name) => world.update(name, 'alive', { ...YES, incarnation: 1 })),
+      ...names.map((name) => world.update(name, 'alive', { ...YES, incarnation: 1 })),
     );
     return world;
   }
@@ -226,6 +226,17 @@ describe('one node', () => {
     const world = started({ lostAfterMs: 0 });
     suspect(world, 'x');
     expect(sendVerdict(world)).toBe('suspect');
+  });
+
+  test('rests between checks, however many reports arrive', () => {
+    const world = started(ON, ['a', 'b', 'x']);
+    const updates = [world.update('x', 'alive', { ...YES, incarnation: 1 })];
+    for (let i = 0; i < 300; i++) {
+      world.receive('a', { type: 'ack', seq: SILENCE_REPORT_SEQ, updates });
+      world.run(10);
+    }
+    expect(world.sentOf('ping', 'x').length).toBeGreaterThan(3);
+    expect(world.sentOf('ping', 'x').length).toBeLessThan(10);
   });
 
   test.for([
