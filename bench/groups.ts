@@ -26,6 +26,7 @@ import { falseAlarms } from './membership/false-alarms.ts';
 import { growth } from './membership/growth.ts';
 import { identities } from './membership/identities.ts';
 import { joinCosts, joins } from './membership/joins.ts';
+import { lostMachines } from './membership/lost-machines.ts';
 import { restarts } from './membership/mass-restart.ts';
 import { scale } from './membership/scale.ts';
 import { starvation } from './membership/starvation.ts';
@@ -59,6 +60,7 @@ export const PUBLISHED: Groups = {
   'lock-recovery': lockRecovery,
   // Simulations, whose results are the same on every machine.
   detect: detection,
+  'lost-machines': lostMachines,
   quiet: falseAlarms,
   starve: starvation,
   bursts,

@@ -18,6 +18,8 @@ export const BENCH_TABLES = {
   fleet: () => fleet('fleet'),
   'fleet-packed': () => fleet('fleet-packed'),
   detection,
+  'lost-machines': () =>
+    columnTable('simulated', linesOf('lost-machines', /^(?!.*always survived)/)),
   'false-failures': falseFailures,
   bursts: () => columnTable('change', linesOf('bursts')),
   joins: () => columnTable('case', linesOf('joins')),

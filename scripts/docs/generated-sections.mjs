@@ -15,6 +15,7 @@ import { mergeOrder, mergeTable, suspicionPresets, suspicionTable } from './memb
 import { metricTable } from './monitoring.mjs';
 import { realSerfTable } from './real-serf.mjs';
 import { realityTable } from './reality.mjs';
+import { lostMachinesPicture } from './lost-machines.mjs';
 import { recipe, RECIPES } from './recipes.mjs';
 import { scenarioFields, scenarioNetworkFields, scenarioNodeFields } from './scenario-format.mjs';
 import { designOptions, scenarioSchemaFile } from './scenario-format.mjs';
@@ -113,6 +114,7 @@ export const charts = {
     slow: true,
     group: 'start',
   },
+  'docs/charts/lost-machines.svg': { make: lostMachinesPicture },
   'examples/monitoring/grafana.json': { make: grafanaDashboard },
   'docs/scenario.schema.json': { make: scenarioSchemaFile },
   ...ofSystems('', systemsPicture),

@@ -1,10 +1,10 @@
 /** Silent failures and absences in a simulated cluster, for tests and benchmarks. */
-import type { HearsayConfig } from '../../src/entries/designs/hearsay.ts';
+import type { DiscoveryOptions } from '../../src/cluster/options/join-cluster-options.ts';
 import { SILENT } from '../../src/core/logger.ts';
 import { LargeCluster } from './large-cluster.ts';
 import { worldCluster } from '../support/world-cluster.ts';
 
-export type Tuning = Partial<Pick<HearsayConfig, 'lostAfterMs' | 'suspicionAlpha' | 'accusers'>>;
+export type Tuning = NonNullable<DiscoveryOptions['tuning']>;
 
 /** A settled cluster, stopped at a moment of the probe period that depends on the seed. */
 export function settledCluster(size: number, config: Tuning, seed: number, loss = 0): LargeCluster {
