@@ -1,4 +1,4 @@
-/** `lostAfterMs` beside the default and a plain shorter timeout: what it gains, and what it costs. */
+/** What `lostAfterMs` gains and costs, beside the default and plain shorter timeouts. */
 import { median, sorted } from '../../src/entries/lab.ts';
 import {
   causeRefutation,

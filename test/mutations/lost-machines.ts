@@ -5,7 +5,7 @@ import { bugsIn } from './crowds.ts';
 const TESTS = 'lost-machines/lost-machines.test.ts';
 const SURVIVOR_TESTS = 'mass-failure/last-survivor.test.ts';
 const SPARED = 'is spared for the rest of a pause, even if its accept queue fills up';
-const RETURNS = 'one of 30 that was only cut off returns, and nobody has to refute';
+const RETURNS = 'a member that was only cut off returns, and nobody has to refute';
 
 export const LOST_MACHINE_BUGS: readonly Complaint[] = [
   ...bugsIn(
@@ -28,13 +28,13 @@ export const LOST_MACHINE_BUGS: readonly Complaint[] = [
       'vote-too-early',
       'leftMs <= ROUNDING_MS',
       'true',
-      'is dead for all of 4 members before a suspicion could end',
+      'is dead for all after lostAfterMs, and no sooner',
     ],
     [
       'one-vote-suffices',
       'others.every((one) => check.hasVoted(one))',
       'true',
-      'gets no early verdict if one observer has the setting 60000',
+      'gets no early verdict if one observer lacks the option or waits longer',
     ],
     [
       'accusers-option-ignored',
@@ -109,7 +109,7 @@ export const LOST_MACHINE_BUGS: readonly Complaint[] = [
     'one-lost-ping-reported',
     "state === 'asked')",
     'false)',
-    'reports a member after 50 ms of silence: false',
+    'reports a member after two unanswered pings, but not after one',
   ]),
   ...bugsIn('list/member-list.ts', TESTS, [
     'calls-start-no-check',
@@ -133,6 +133,6 @@ export const LOST_MACHINE_BUGS: readonly Complaint[] = [
     'last-survivor-never-gives-up',
     'this.#giveUp(env);',
     '',
-    'the last of 30 members reports all others as failed',
+    'the last survivor reports all others as failed',
   ]),
 ];

@@ -123,7 +123,7 @@ const OPTIONS = {
   lastQuestion: { lan: true },
   /** Probes again instead of declaring a member dead if this node was paused. */
   pauseGuard: { lan: true },
-  /** Verifies an unreliable report that a member is dead, by treating it as a suspicion first. */
+  /** Verifies unreliable reports of deaths. Also lets an isolated node presume all others dead. */
   doubt: { lan: true },
   /**
    * Ignores refused connections while over 10% of members refuse them, which suggests a firewall.

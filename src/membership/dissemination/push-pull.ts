@@ -113,6 +113,7 @@ export class PushPull {
       from,
       broadcast,
       verifyDeaths: broadcast,
+      isPushPull: true,
     });
     if (roster.version !== version) this.repairedAtMs = env.now;
     for (const update of page.updates) {

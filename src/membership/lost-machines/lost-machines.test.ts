@@ -36,15 +36,17 @@ function untilMark({ simulation }: LargeCluster, mark: string): void {
 }
 
 describe('a lost machine', () => {
-  test.each([3, 4, 100])('is dead for all of %i members before a suspicion could end', (size) => {
-    const cluster = settledCluster(size, ON, 1);
-    const verdicts = verdictsIn(cluster);
-    cluster.simulation.apply({ type: 'power-off', node });
-    untilMark(cluster, 'machine-check');
-    cluster.simulation.run(1950);
-    expect(verdicts).toEqual([]);
-    cluster.simulation.run(350);
-    expect(verdicts).toHaveLength(size - 1);
+  test('is dead for all after lostAfterMs, and no sooner', () => {
+    for (const size of [3, 4, 100]) {
+      const cluster = settledCluster(size, ON, 1);
+      const verdicts = verdictsIn(cluster);
+      cluster.simulation.apply({ type: 'power-off', node });
+      untilMark(cluster, 'machine-check');
+      cluster.simulation.run(1950);
+      expect(verdicts).toEqual([]);
+      cluster.simulation.run(350);
+      expect(verdicts).toHaveLength(size - 1);
+    }
   });
 
   test('needs no verification after a recent refutation', () => {
@@ -74,9 +76,8 @@ describe('a lost machine', () => {
     expect(verdicts).toEqual([]);
   });
 
-  test.each([0, 60_000])(
-    'gets no early verdict if one observer has the setting %i',
-    (lostAfterMs) => {
+  test('gets no early verdict if one observer lacks the option or waits longer', () => {
+    for (const lostAfterMs of [0, 60_000]) {
       const [other] = observersIn(settledCluster(8, ON, 1));
       const cluster = new LargeCluster(0);
       for (let i = 0; i < 8; i++) {
@@ -87,8 +88,8 @@ describe('a lost machine', () => {
       const verdicts = verdictsIn(cluster);
       expect(cluster.fail([node], 'power-off')).toBeLessThan(Infinity);
       expect(verdicts).toEqual([]);
-    },
-  );
+    }
+  });
 
   test('is checked again from the start after an observer was paused', () => {
     const cluster = settledCluster(30, ON, 1);
@@ -212,13 +213,20 @@ describe('one node', () => {
     expect(copies).toHaveLength(4);
   });
 
-  test.for<[string, (world: IsolatedNode) => void]>([
-    ['about a member that nobody has suspected', (world) => void sendVerdict(world)],
-    ['about an earlier incarnation', (world) => suspect(world, 'x', 2)],
-    ['from a suspect', (world) => ['x', 'a'].forEach((name) => suspect(world, name))],
-  ])('does not accept a verdict %s', ([, prepare]) => {
+  test('does not accept a verdict about a member that nobody has suspected', () => {
     const world = started();
-    prepare(world);
+    expect([sendVerdict(world), sendVerdict(world)]).toEqual(['suspect', 'suspect']);
+  });
+
+  test('does not accept a verdict about an earlier incarnation', () => {
+    const world = started();
+    suspect(world, 'x', 2);
+    expect(sendVerdict(world)).toBe('suspect');
+  });
+
+  test('does not accept a verdict from a suspect', () => {
+    const world = started();
+    for (const name of ['x', 'a']) suspect(world, name);
     expect(sendVerdict(world)).toBe('suspect');
   });
 
@@ -239,20 +247,17 @@ describe('one node', () => {
     expect(world.sentOf('ping', 'x').length).toBeLessThan(10);
   });
 
-  test.for([
-    [50, false],
-    [250, true],
-  ] as const)('reports a member after %i ms of silence: %s', ([ms, expected]) => {
-    const world = started();
-    world.responsive.delete('x');
-    world.untilPinged('x');
-    world.run(ms);
-    world.responsive.add('x');
-    world.run(300);
-    const isReported = world
-      .sentOf('ack')
-      .some(({ message }) => message.seq === SILENCE_REPORT_SEQ);
-    expect(isReported).toBe(expected);
+  test('reports a member after two unanswered pings, but not after one', () => {
+    const areReported = [50, 250].map((silentMs) => {
+      const world = started();
+      world.responsive.delete('x');
+      world.untilPinged('x');
+      world.run(silentMs);
+      world.responsive.add('x');
+      world.run(300);
+      return world.sentOf('ack').some(({ message }) => message.seq === SILENCE_REPORT_SEQ);
+    });
+    expect(areReported).toEqual([false, true]);
   });
 });
 

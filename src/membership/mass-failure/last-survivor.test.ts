@@ -13,19 +13,20 @@ function liveCounts({ running }: LargeCluster): number[] {
   return [...new Set(running.map(({ protocol }) => protocol.live))];
 }
 
-test.each([4, 10, 30, 100])('the last of %i members reports all others as failed', (size) => {
-  const cluster = settledCluster(size, {}, 1);
-  const suspected = new Set<string>();
-  cluster.simulation.on((_host, event) => {
-    if (event.type === 'member-suspected') suspected.add(event.member.name);
-  });
-  expect(cluster.fail(cluster.names.slice(1), 'power-off')).toBeLessThan(boundMs(size));
-  expect(suspected.size).toBe(size - 1);
+test('the last survivor reports all others as failed', () => {
+  for (const size of [4, 10, 30, 100]) {
+    const cluster = settledCluster(size, {}, 1);
+    const suspected = new Set<string>();
+    cluster.simulation.on((_host, event) => {
+      if (event.type === 'member-suspected') suspected.add(event.member.name);
+    });
+    expect(cluster.fail(cluster.names.slice(1), 'power-off')).toBeLessThan(boundMs(size));
+    expect(suspected.size).toBe(size - 1);
+  }
 });
 
-test.each([30, 100])(
-  'one of %i that was only cut off returns, and nobody has to refute',
-  (size) => {
+test('a member that was only cut off returns, and nobody has to refute', () => {
+  for (const size of [30, 100]) {
     const cluster = settledCluster(size, {}, 1);
     const { simulation } = cluster;
     simulation.apply({ type: 'partition', groups: [[node]] });
@@ -37,8 +38,8 @@ test.each([30, 100])(
     simulation.run(15_000);
     expect(liveCounts(cluster)).toEqual([size]);
     expect(events.filter((type) => /accused|suspected|failed/.test(type))).toEqual([]);
-  },
-);
+  }
+});
 
 test('members that failed during the cut stay dead when it ends', () => {
   const cluster = settledCluster(30, {}, 1);
@@ -63,4 +64,10 @@ test('a long pause does not count as silence', () => {
   simulation.apply({ type: 'resume', node });
   simulation.run(10_000);
   expect(simulation.host(node).protocol.live).toBe(30);
+});
+
+test('refusals from dead members do not keep the survivor waiting', () => {
+  const cluster = settledCluster(30, {}, 1);
+  cluster.fail(['n1', 'n2']);
+  expect(cluster.fail(cluster.names.slice(3), 'power-off')).toBeLessThan(boundMs(30));
 });

@@ -5,36 +5,43 @@
  * in nine periods. The last of 100 members would need 15 minutes to find the others dead.
  *
  * More likely, this node is the one that is cut off. So these deaths are only presumed: it tells
- * nobody, and drops them when a member lists the same version as live. Otherwise its return would
- * make the whole cluster refute.
+ * nobody, and drops them when a push-pull lists the same version as alive. Otherwise its return
+ * would make the whole cluster refute.
  */
-import { coverageMark } from '../../core/index.ts';
+import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 
 export class LastSurvivor {
   readonly #view: MembershipView;
   #messagesSeen = 0;
-  /** Probe periods since the last message, in units of the probe interval. A pause adds nothing. */
-  #silentIntervals = 0;
+  /** Planned length of the probe periods since the last message, so a pause adds nothing. */
+  #silentMs = 0;
 
   constructor(view: MembershipView) {
     this.#view = view;
   }
 
-  /** @param intervals planned length of the period that begins now, in probe intervals */
-  handlePeriod(env: MembershipEnv, intervals: number): void {
-    const { config, messagesReceived, roster, suspicions } = this.#view;
+  /** A member's machine has answered, so this node isn't alone. */
+  handleRefusal(peer: Peer): void {
+    if (this.#view.isOtherMember(peer)) this.#silentMs = 0;
+  }
+
+  /** @param periodMs planned length of the period that begins now */
+  handlePeriod(env: MembershipEnv, periodMs: number): void {
+    const { messagesReceived, roster } = this.#view;
     if (messagesReceived !== this.#messagesSeen || roster.live <= 1) {
       this.#messagesSeen = messagesReceived;
-      this.#silentIntervals = 0;
-    } else if (
-      this.#silentIntervals * config.probeIntervalMs >=
-      config.suspicionBeta * suspicions.minMs
-    ) {
-      this.#giveUp(env);
-    }
-    this.#silentIntervals += intervals;
+      this.#silentMs = 0;
+    } else if (this.#isDue) this.#giveUp(env);
+    this.#silentMs += periodMs;
+  }
+
+  get #isDue(): boolean {
+    const { config, suspicions } = this.#view;
+    const maxMs = config.suspicionBeta * suspicions.minMs;
+    // With such short-lived tombstones, the absence detector is about to clear the list anyway.
+    return config.doubt && this.#silentMs >= maxMs && config.tombstoneMs > 2 * maxMs;
   }
 
   #giveUp(env: MembershipEnv): void {

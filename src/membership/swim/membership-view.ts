@@ -163,11 +163,8 @@ export class MembershipView extends MemberList implements FeatureView {
       );
     }
     const before = this.roster.status(slot);
-    if (status === 'alive' && this.tombstones.isPresumed(slot) && isSameVersion(known, info)) {
-      coverageMark('presumed-death-dropped');
-      this.expiredTombstones++;
-      return this.#setMember(env, slot, changedUpdate(update, { info: known }), source);
-    }
+    if (status === 'alive' && this.tombstones.isPresumed(slot) && isSameVersion(known, info))
+      return this.#dropPresumedDeath(env, slot, changedUpdate(update, { info: known }), source);
     if (known === info && before === status && status !== 'suspect') {
       if (update.ageMs > 0) this.tombstones.backdate(slot, env.now - update.ageMs);
       return isFinal; // The most frequent case.
@@ -316,6 +313,19 @@ export class MembershipView extends MemberList implements FeatureView {
     if (isLive(status) && isRenewal(known, info)) env.emit({ type: 'roles-changed' });
     if (wasLive && !wasGuest && this.liveWithoutGuests === 1) env.emit({ type: 'isolated' });
     return true;
+  }
+
+  /** Ignores gossip, which may have waited in a queue since before the member stopped. */
+  #dropPresumedDeath(
+    env: MembershipEnv,
+    slot: number,
+    update: MemberUpdate,
+    source: UpdateSource,
+  ): boolean {
+    if (source.isPushPull !== true) return false;
+    coverageMark('presumed-death-dropped');
+    this.expiredTombstones++;
+    return this.#setMember(env, slot, update, source);
   }
 
   /** If the address book is full, a live member takes the place of the oldest tombstone. */

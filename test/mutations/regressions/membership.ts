@@ -11,6 +11,14 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     instead: 'return;',
   },
   {
+    id: 'presumed-death-dropped-by-old-gossip',
+    what: 'gossip that waited during starvation brings back a member that has stopped since',
+    checker: 'no-resurrection',
+    file: 'membership/swim/membership-view.ts',
+    text: 'if (source.isPushPull !== true) return false;',
+    instead: '',
+  },
+  {
     id: 'application-timeout-in-own-pause',
     what: 'a pause of the joining process counts as silence of its seeds',
     checker: 'no-exception',
