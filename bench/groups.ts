@@ -11,6 +11,7 @@ import { STORMS } from './cluster/storms.ts';
 import { crowdCosts } from './crowd/crowd.ts';
 import { fleetEvents } from './fleet/events.ts';
 import { fleet, packedFleet } from './fleet/fleet.ts';
+import { lostMachinesReal } from './fleet/lost-machines.ts';
 import { flagship } from './lab/flagship.ts';
 import { reality } from './lab/reality.ts';
 import { crashes } from './live/crash.ts';
@@ -86,6 +87,7 @@ export const CHECKS: Groups = {
   live,
   crowd: crowdCosts,
   'fleet-events': fleetEvents,
+  'lost-machines-real': lostMachinesReal,
   soak,
   released,
   speed,

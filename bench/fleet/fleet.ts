@@ -2,9 +2,9 @@
 import { canCreateNamespaces } from '../../test/kernel/namespace.ts';
 import { inTurn, rounded, usableSystems } from '../load/rounds.ts';
 import type { SystemName } from '../load/systems/client.ts';
-import { fullTitleOf, packageFolderOf, SYSTEMS } from '../load/systems/systems.ts';
+import { fullTitleOf, SYSTEMS } from '../load/systems/systems.ts';
 import { seconds, type BenchOptions, type Measurement } from '../support/measurement.ts';
-import { HearsayFleet, SerfFleet } from './agent-fleets.ts';
+import { agentFleetOf } from './agent-fleets.ts';
 import { PACKED_PROCESSES, PackedFleet } from './packed-fleet.ts';
 import { EVENTS, runPhases } from './phases.ts';
 import type { Phase, PhaseName, Phases, Schedule } from './phases.ts';
@@ -22,11 +22,11 @@ interface Group {
   readonly schedule: Schedule;
 }
 
-/** One process per member: hearsay, the last release and Serf. */
+/** One process per member: hearsay without and with `lostAfterMs`, the last release and Serf. */
 export function fleet(options: BenchOptions): AsyncIterable<Measurement> {
   const { quick, members, rounds = quick ? 1 : 3, seconds: limit = 120 } = options;
   return compare(options, {
-    systems: ['hearsay', 'released', 'serf'],
+    systems: ['hearsay', 'hearsay-lost', 'released', 'serf'],
     size: members?.[0] ?? (quick ? 8 : 40),
     rounds,
     seeds: quick ? 1 : 9,
@@ -57,6 +57,8 @@ function scheduleOf(quick: boolean, limitSeconds: number): Schedule {
     : { warmUpMs: 60_000, idleMs: 60_000, limitMs };
 }
 
+const SIMULATED: ReadonlySet<SystemName> = new Set(['hearsay', 'hearsay-lost', 'serf']);
+
 interface Column {
   readonly title: string;
   readonly isSimulated: boolean;
@@ -74,7 +76,7 @@ async function* compare(options: BenchOptions, group: Group): AsyncIterable<Meas
   const columns: Column[] = [];
   for (const [system, runs] of results) {
     columns.push({ title: fullTitleOf(system), isSimulated: false, runs });
-    if (system === 'hearsay' || system === 'serf') columns.push(await simulate(system, group));
+    if (SIMULATED.has(system)) columns.push(await simulate(system, group));
   }
   const members = hasAgents
     ? `${size} agents`
@@ -90,12 +92,7 @@ async function* compare(options: BenchOptions, group: Group): AsyncIterable<Meas
 
 async function run(system: SystemName, { size, hasAgents, schedule }: Group): Promise<Phases> {
   process.stderr.write(`  running ${fullTitleOf(system)} …\n`);
-  const real: ProcessFleet =
-    system === 'serf'
-      ? new SerfFleet(size)
-      : hasAgents
-        ? new HearsayFleet(size, packageFolderOf(system))
-        : new PackedFleet(size, system);
+  const real: ProcessFleet = hasAgents ? agentFleetOf(system, size) : new PackedFleet(size, system);
   try {
     await real.open();
     return await runPhases(real, schedule, (name, { ms, cpuMs, unfinished }) => {
@@ -107,13 +104,13 @@ async function run(system: SystemName, { size, hasAgents, schedule }: Group): Pr
   }
 }
 
-async function simulate(design: 'hearsay' | 'serf', group: Group): Promise<Column> {
+async function simulate(system: SystemName, group: Group): Promise<Column> {
   const { size, seeds, hasAgents, schedule } = group;
-  process.stderr.write(`  simulating ${SYSTEMS[design].title} …\n`);
+  process.stderr.write(`  simulating ${SYSTEMS[system].title} …\n`);
   const runs: Phases[] = [];
   for (let seed = 1; seed <= seeds; seed++)
-    runs.push(await runPhases(new SimulatedFleet(design, size, seed, hasAgents), schedule));
-  return { title: `${SYSTEMS[design].title}, predicted`, isSimulated: true, runs };
+    runs.push(await runPhases(new SimulatedFleet(system, size, seed, hasAgents), schedule));
+  return { title: `${SYSTEMS[system].title}, predicted`, isSimulated: true, runs };
 }
 
 interface Row {
@@ -150,6 +147,7 @@ const ROWS: readonly Row[] = [
   { phase: 'event', title: 'traffic per member, kB', figureOf: (p) => p.bytes / EVENTS / 1000 },
   ...changeRows('crash', 'until all know'),
   ...changeRows('freeze', 'until all know'),
+  ...changeRows('lost machine', 'until all know'),
   ...changeRows('partition', 'until all list only their side'),
   ...changeRows('merge', 'until all list each other'),
   ...changeRows('tag change', 'until all have every new tag'),

@@ -1,6 +1,6 @@
 /** The phases that a fleet goes through. Real and simulated fleets run this same script. */
 import { median, sorted } from '../../src/lab/basics/statistics.ts';
-import { sideOf, type Views } from './views.ts';
+import { LONE_MEMBER, sideOf, type Views } from './views.ts';
 
 export interface Fleet {
   readonly size: number;
@@ -26,6 +26,8 @@ export interface Agents {
   publish(event: string): Promise<number>;
   crash(member: number): void;
   freeze(member: number): void;
+  /** The machine of `LONE_MEMBER` stops sending and answering, without closing any connection. */
+  loseMachine(): Promise<void>;
 }
 
 export interface Schedule {
@@ -43,6 +45,7 @@ export type PhaseName =
   | 'event'
   | 'crash'
   | 'freeze'
+  | 'lost machine'
   | 'partition'
   | 'merge';
 
@@ -119,6 +122,8 @@ export async function runPhases(
       const victim = running.pop()!;
       record(fault, await change([running], () => agents[fault](victim)));
     }
+    running.splice(LONE_MEMBER, 1);
+    record('lost machine', await change([running], () => agents.loseMachine()));
   }
   const halves = [0, 1].map((side) => running.filter((member) => sideOf(member) === side));
   record('partition', await change(halves, () => fleet.partition()));
@@ -144,7 +149,7 @@ async function publishAll(fleet: Fleet, agents: Agents, limitMs: number): Promis
   return { ms: median(sorted(times)), unfinished: 0 };
 }
 
-async function waitForAll(
+export async function waitForAll(
   fleet: Fleet,
   remaining: () => number,
   fromMs: number,

@@ -13,23 +13,26 @@ export const SECRET = Buffer.alloc(32, 'hearsay').toString('base64');
 /** Below the ports that the kernel picks for connections. */
 const FIRST_PORT = 20_000;
 
-export function addressOf(member: number): string {
-  return `${ipOf(sideOf(member))}:${FIRST_PORT + member}`;
+export function addressOf(member: number, host = sideOf(member)): string {
+  return `${ipOf(host)}:${FIRST_PORT + member}`;
 }
 
-/** Real processes in two network namespaces, with a link between them that can drop everything. */
+/** Real processes on hosts that are network namespaces. A bridge on host 0 acts as their switch. */
 export abstract class ProcessFleet implements Fleet {
   readonly size: number;
   readonly views: Views;
-  protected readonly sides = [new Namespace(), new Namespace()] as const;
+  /** The first two are the sides of a partition. The switch port of host 1 is `to1`. */
+  protected readonly hosts: readonly [Namespace, ...Namespace[]];
   readonly #processes: AppProcess[] = [];
   /** Running processes. */
   readonly #measured = new Set<AppProcess>();
   #cpuMsOfKilled = 0;
 
-  constructor(size: number) {
+  constructor(size: number, hostCount = 2) {
     this.size = size;
     this.views = new Views(size);
+    const others = Array.from({ length: hostCount - 1 }, () => new Namespace());
+    this.hosts = [new Namespace(), ...others];
   }
 
   abstract start(): Promise<void>;
@@ -39,15 +42,20 @@ export abstract class ProcessFleet implements Fleet {
   }
 
   async open(): Promise<void> {
-    await Promise.all(this.sides.map((side) => side.created()));
-    await this.sides[0].sh(`ip link add wire type veth peer name wire netns ${this.sides[1].pid}`);
-    for (const [i, side] of this.sides.entries())
-      await side.sh(`ip addr add ${ipOf(i)}/24 dev wire; ip link set wire up; ip link set lo up`);
+    const [first] = this.hosts;
+    await Promise.all(this.hosts.map((host) => host.created()));
+    // Without a MAC address of its own, the bridge would change it when a port is removed.
+    await first.sh('ip link add wire address 02:00:00:00:00:01 type bridge');
+    for (const [i, host] of this.hosts.entries()) {
+      const cable = `type veth peer name wire netns ${host.pid}`;
+      if (i > 0) await first.sh(`ip link add to${i} up master wire ${cable}`);
+      await host.sh(`ip addr add ${ipOf(i)}/24 dev wire; ip link set wire up; ip link set lo up`);
+    }
   }
 
   async close(): Promise<void> {
     await Promise.all(this.#processes.map((one) => one.kill()));
-    await Promise.all(this.sides.map((side) => side.close()));
+    await Promise.all(this.hosts.map((host) => host.close()));
   }
 
   /** @throws Error with its last lines if a process has ended by itself */
@@ -61,7 +69,7 @@ export abstract class ProcessFleet implements Fleet {
       privateBytes += rssBytesOf(child, 'RssAnon');
     }
     const total = (table: string, name: string): number =>
-      this.sides.reduce((sum, side) => sum + counterOf(side, table, name), 0);
+      this.hosts.reduce((sum, host) => sum + counterOf(host, table, name), 0);
     return {
       cpuMs,
       rssBytes,
@@ -77,15 +85,15 @@ export abstract class ProcessFleet implements Fleet {
 
   /** Drops packets on arrival, so that the sender gets no error. */
   async partition(): Promise<void> {
-    await Promise.all(this.sides.map((side) => side.filter(['iif wire drop'], 'input priority 0')));
+    await Promise.all(this.hosts.map((host) => host.filter(['iif wire drop'], 'input priority 0')));
   }
 
   async heal(): Promise<void> {
-    await Promise.all(this.sides.map((side) => side.filter([])));
+    await Promise.all(this.hosts.map((host) => host.filter([])));
   }
 
-  protected spawn(side: number, command: string[], onLine: (line: string) => void): AppProcess {
-    const started = this.sides[side]!.start(command);
+  protected spawn(host: number, command: string[], onLine: (line: string) => void): AppProcess {
+    const started = this.hosts[host]!.start(command);
     for (const input of [started.child.stdout, started.child.stderr])
       createInterface({ input }).on('line', onLine);
     this.#processes.push(started);
@@ -100,8 +108,8 @@ export abstract class ProcessFleet implements Fleet {
   }
 }
 
-function ipOf(side: number): string {
-  return `10.0.0.${side + 1}`;
+function ipOf(host: number): string {
+  return `10.0.0.${host + 1}`;
 }
 
 /** A network counter of the kernel for this namespace. It includes loopback. */

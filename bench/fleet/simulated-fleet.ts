@@ -5,8 +5,10 @@ import { withAgentConditions } from '../../src/lab/cli/live/agent-conditions.ts'
 import { deliveredKey, type NodeEvent } from '../../src/lab/designs/event-keys.ts';
 import type { Member } from '../../src/membership/contract/events.ts';
 import type { ObservedRun, SteeredRun } from '../../src/sim/scenario/scenario-design.ts';
+import type { SystemName } from '../load/systems/client.ts';
+import { SYSTEMS } from '../load/systems/systems.ts';
 import type { Agents, Fleet } from './phases.ts';
-import { memberOf, nameOf, sideOf, tagOf, versionOf, Views } from './views.ts';
+import { LONE_MEMBER, memberOf, nameOf, sideOf, tagOf, versionOf, Views } from './views.ts';
 
 /** IPv4 and UDP. The simulator doesn't model TCP's headers, so it only predicts idle traffic. */
 const HEADER_BYTES = 28;
@@ -26,14 +28,16 @@ export class SimulatedFleet implements Fleet {
   /** The next event is only published when all members have this one. */
   #event = '';
 
-  constructor(design: 'hearsay' | 'serf', size: number, seed: number, hasAgents: boolean) {
+  constructor(system: SystemName, size: number, seed: number, hasAgents: boolean) {
+    const design = system === 'serf' ? 'serf' : 'hearsay';
+    const config = SYSTEMS[system].tuning ?? {};
     this.size = size;
     this.views = new Views(size);
     this.#names = Array.from({ length: size }, (_, member) => nameOf(member));
     const nodes = this.#names.map((name, member) =>
       hasAgents ? { name } : { name, config: { tags: { text: tagOf(member, 0) } } },
     );
-    const given = { design, seed, nodes, network: LOOPBACK, untilMs: DAY_MS };
+    const given = { design, config, seed, nodes, network: LOOPBACK, untilMs: DAY_MS };
     const scenario = parseScenario(given, SCENARIO_DESIGNS);
     this.#run = SCENARIO_DESIGNS[design]!.open(
       design === 'hearsay' ? withAgentConditions(scenario) : scenario,
@@ -104,6 +108,8 @@ export class SimulatedFleet implements Fleet {
       crash: (member) => this.#run.add({ atMs: this.#soonMs, type: 'crash', node: nameOf(member) }),
       freeze: (member) =>
         this.#run.add({ atMs: this.#soonMs, type: 'pause', node: nameOf(member) }),
+      loseMachine: async () =>
+        this.#run.add({ atMs: this.#soonMs, type: 'power-off', node: nameOf(LONE_MEMBER) }),
     };
   }
 

@@ -102,6 +102,9 @@ export function sideOf(member: number): number {
   return member % 2;
 }
 
+/** The agent that has a machine to itself, so that it can lose it. */
+export const LONE_MEMBER = 1;
+
 /** The events that change a member list, and whether their member is listed afterwards. */
 export const IS_LISTED_AFTER: Readonly<Record<string, boolean | undefined>> = {
   'member-joined': true,

@@ -16,13 +16,16 @@ export const LOAD_FLAGS = {
 
 export const LOAD_USAGE = `With one of these options, only --save writes the results:
   --works NAME,…    brokers: ${Object.keys(WORKS).join(', ')}
-  --systems NAME,…  fleet, fleet-packed, application, rest, import, brokers, joins:
+  --systems NAME,…  fleet, fleet-packed, application, rest, import, brokers, joins,
+                    lost-machines-real:
                     ${Object.keys(SYSTEMS).join(', ')}
                     (default: all but released and bare)
   --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
-  --members N,…     locks: numbers of processes; fleet (40), fleet-packed (100): one number
+  --members N,…     locks: numbers of processes; fleet (40), fleet-packed (100),
+                    lost-machines-real (5): one number
   --rounds N        brokers, locks, cache, work-queue: rounds after the warm-up (6, 7, 9, 5);
                     fleet, application, rest (3); fleet-packed, application-12 (1);
+                    lost-machines-real (3);
                     import (15); reality (6); joins, join-costs: seeds (5);
                     fleet-events: starts (5); lock-recovery: trials (3); released, calls: pairs
   --seconds N       length of a round (application 180, rest 30, brokers 0.5, locks 0.25),

@@ -4,6 +4,7 @@ import type { Work } from '../works.ts';
 
 export type SystemName =
   | 'hearsay'
+  | 'hearsay-lost'
   | 'released'
   | 'redis'
   | 'nats'

@@ -19,6 +19,8 @@ interface System {
   readonly server?: Server;
   /** Program of a system that has no server. */
   readonly command?: string;
+  /** Options of hearsay that differ from the defaults. */
+  readonly tuning?: Readonly<Record<string, number>>;
 }
 
 interface Server {
@@ -31,6 +33,7 @@ interface Server {
 
 export const SYSTEMS: Readonly<Record<SystemName, System>> = {
   hearsay: { title: 'hearsay' },
+  'hearsay-lost': { title: 'hearsay, lostAfterMs 2 s', tuning: { lostAfterMs: 2000 } },
   released: { title: 'v0.7.0' },
   bare: { title: 'bare TCP', lacks: ['topics', 'writes', 'emits'] },
   serf: { title: 'Serf', command: 'serf' },
