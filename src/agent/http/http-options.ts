@@ -1,6 +1,6 @@
-import { isIP } from 'node:net';
 import { readOption } from '../../live/files/text-file.ts';
-import { UsageError, isLoopback, parseHostPort } from '../../core/index.ts';
+import { UsageError, isLoopback } from '../../core/index.ts';
+import { parseListenAddress, type ListenAddress } from '../options/listen-address.ts';
 import { Tokens } from './tokens.ts';
 import { contentOf } from '../../live/identity/pem-file.ts';
 
@@ -23,10 +23,7 @@ export interface HttpOptions {
 }
 
 /** Checked options of an HTTP server. */
-export interface HttpSettings {
-  readonly host: string;
-  /** 0 selects any free port. */
-  readonly port: number;
+export interface HttpSettings extends ListenAddress {
   readonly hosts: readonly string[];
   readonly tokens: Tokens;
   /** Undefined without TLS. */
@@ -47,7 +44,7 @@ export function httpSettings(
     checkUnused(options);
     return undefined;
   }
-  const address = parseHttpAddress(http);
+  const address = parseListenAddress('http', http, 8080);
   const tokens = new Tokens(httpTokens ?? []);
   if (httpTokens !== undefined && tokens.size === 0) {
     throw new UsageError(
@@ -98,17 +95,3 @@ export function exposureOf({ host, tls, tokens }: HttpSettings): string | undefi
   if (tls !== undefined) return undefined;
   return 'HTTP API tokens are sent unencrypted, because no TLS certificate is configured';
 }
-
-/** Parses `IP:PORT`, or `PORT` for this machine only. */
-function parseHttpAddress(text: string): { readonly host: string; readonly port: number } {
-  const given = /^[0-9]+$/.test(text) ? `${LOOPBACK}:${text}` : text;
-  const { host, port } = parseHostPort(given.replace(/^localhost(?=:)/, LOOPBACK)) ?? {};
-  if (host !== undefined && port !== undefined && isIP(host) !== 0) return { host, port };
-  throw new UsageError(
-    'BAD_OPTION',
-    'http: expected a port such as 8080, or an IP address and port such as ' +
-      `127.0.0.1:8080, not ${text}`,
-  );
-}
-
-const LOOPBACK = '127.0.0.1';

@@ -1,10 +1,11 @@
 import type { Server } from 'node:http';
 import type { Server as TlsServer } from 'node:https';
 import { isIPv6, type AddressInfo } from 'node:net';
-import { HearsayError, UsageError } from '../../core/index.ts';
+import { UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import { loadHono } from '../api/load-http.ts';
+import { listenError } from '../options/listen-address.ts';
 import type { HttpSettings } from './http-options.ts';
 import { CertificateChain } from '../../live/net/certificate-chain.ts';
 
@@ -23,7 +24,7 @@ export class HttpServer {
     const server = createServer(settings, fetch);
     server.maxConnections = CONNECTIONS_MAX;
     await new Promise<void>((resolve, reject) => {
-      server.once('error', (error) => reject(listenError(error, settings)));
+      server.once('error', (error) => reject(listenError('http', error, settings)));
       server.listen({ host, port, exclusive: true }, resolve);
     });
     // Concerns single connections, for example without a free file descriptor.
@@ -82,13 +83,6 @@ export function checkCertificate({ tls }: HttpSettings): void {
     const text = `httpCert: cannot use this certificate and key: ${(error as Error).message}`;
     throw new UsageError('BAD_OPTION', text, { cause: error });
   }
-}
-
-function listenError(error: NodeJS.ErrnoException, { host, port }: HttpSettings): HearsayError {
-  const code = error.code === 'EADDRINUSE' ? 'PORT_IN_USE' : 'ADDRESS_UNAVAILABLE';
-  const why = code === 'PORT_IN_USE' ? 'another process is using it' : error.message;
-  const text = `http: cannot listen on ${host}, port ${port}: ${why}: choose another address`;
-  return new HearsayError(code, text, { cause: error });
 }
 
 /** Closes the connections of clients that send slowly. */
