@@ -1,12 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
+import { HearsayError } from '../../core/index.ts';
 import { parseTags } from '../../core/setting-text.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
 import * as answers from '../api/answers.ts';
 import { flag } from '../api/fields.ts';
 import { route } from '../api/route.ts';
+import { errorResponse } from '../api/send-error.ts';
 import { sendEvents } from '../api/send-events.ts';
+import { viewDoubt } from '../services/view-doubt.ts';
 
 export const serviceRoutes = [
   route('GET', '/v1/services', {
@@ -35,12 +38,18 @@ export const serviceRoutes = [
     answer: z.array(
       z.object({ targets: z.array(z.string()), labels: z.record(z.string(), z.string()) }),
     ),
-    handle: ({ agent, query }) =>
-      agent.cluster.services
+    handle: ({ agent: { cluster, history }, query }) => {
+      const targets = cluster.services
         .all()
         .filter(({ service }) => query.service === '' || service === query.service)
         .filter(({ isHealthy }) => isHealthy || query.all)
-        .map((instance) => ({ targets: [instance.address], labels: labelsOf(instance) })),
+        .map((instance) => ({ targets: [instance.address], labels: labelsOf(instance) }));
+      const doubt = targets.length === 0 ? viewDoubt(cluster, history) : undefined;
+      if (doubt === undefined) return targets;
+      // Prometheus keeps its targets after an error, but drops them after an empty list.
+      const text = `the targets are unknown, because this agent ${doubt}`;
+      return errorResponse(new HearsayError('NO_SUCH_MEMBER', text), 503);
+    },
   }),
 ];
 

@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import type { ClusterEvent } from '../../cluster/events/events.ts';
+import { LostMajority } from './lost-majority.ts';
+
+/** A member list of `live` members, including the observer. */
+function fleetOf(live: number) {
+  const counts = { live, suspects: 0 };
+  const majority = new LostMajority(() => counts);
+  const emitter =
+    (type: string, change: number, fields = {}) =>
+    (...names: string[]) => {
+      for (const name of names) {
+        counts.live += change;
+        majority.handleEvent({ type, member: { name }, ...fields } as ClusterEvent);
+      }
+    };
+  return {
+    counts,
+    majority,
+    timeOut: emitter('member-failed', -1, { accusers: [{ met: 'silence' }] }),
+    crash: emitter('member-failed', -1, { accusers: [{ met: 'refusal' }] }),
+    leave: emitter('member-left', -1),
+    evict: emitter('member-evicted', 0),
+    join: emitter('member-joined', 1),
+    rejoin: emitter('member-rejoined', 1),
+  };
+}
+
+test('timeouts of half the members count, but crashes and leaves do not', () => {
+  for (const [end, isLost] of [
+    ['timeOut', true],
+    ['crash', false],
+    ['leave', false],
+  ] as const) {
+    const fleet = fleetOf(4);
+    fleet[end]('a');
+    expect(fleet.majority.isLost).toBe(false);
+    fleet[end]('b');
+    expect([end, fleet.majority.isLost]).toEqual([end, isLost]);
+  }
+});
+
+test('it holds from the first death on if the others are suspected', () => {
+  const { counts, majority, timeOut } = fleetOf(10);
+  counts.suspects = 8;
+  timeOut('a');
+  expect(majority.isLost).toBe(true);
+});
+
+test.for(['rejoin', 'evict', 'join'] as const)('it ends when the members %s', (change) => {
+  const fleet = fleetOf(4);
+  fleet.timeOut('a', 'b', 'c');
+  fleet[change]('a', 'b', 'c');
+  expect(fleet.majority.isLost).toBe(false);
+});
+
+test('processes that come and go on the small side do not end it', () => {
+  const { join, leave, majority, timeOut } = fleetOf(4);
+  timeOut('a', 'b', 'c');
+  for (let i = 0; i < 100; i++) {
+    join(`local-${i}`);
+    leave(`local-${i}`);
+  }
+  expect(majority.isLost).toBe(true);
+});
+
+test('machines that are replaced one by one never add up to a majority', () => {
+  const { join, majority, timeOut } = fleetOf(3);
+  for (let i = 0; i < 100; i++) {
+    timeOut(`spot-${i}`);
+    expect(majority.isLost).toBe(false);
+    join(`spot-${i + 1}`);
+  }
+});
