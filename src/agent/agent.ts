@@ -18,6 +18,8 @@ import { controlServer } from './control/control-server.ts';
 import { ControlSocket } from './control/control-socket.ts';
 import type { AgentInfo } from './client/agent-info.ts';
 import { joinOptionsOf, type AgentOptions } from './options/agent-options.ts';
+import { dnsSettings } from './dns/dns-options.ts';
+import type { DnsServer } from './dns/dns-server.ts';
 import { EventHooks } from './hooks/event-hooks.ts';
 import { ClientLimits } from './http/client-limits.ts';
 import { exposureOf, httpSettings, type HttpSettings } from './http/http-options.ts';
@@ -28,10 +30,12 @@ import { Reloader, type ReloadedOptions } from './options/reload.ts';
 import type { AgentParts, ApiEnv } from './api/route.ts';
 import { socketPaths } from './control/socket-path.ts';
 import { ConfiguredServices } from './services/configured-services.ts';
+import { RegisteredServices } from './services/registered-services.ts';
+import { viewDoubt } from './services/view-doubt.ts';
 import { isGuest } from '../membership/members/guest.ts';
 import { version } from '../live/version.ts';
 
-/** Node with a control socket and an HTTP API. They already answer while the node joins. */
+/** Node with a control socket, an HTTP API and a DNS server. They answer even while it joins. */
 export class Agent {
   readonly cluster: Cluster;
   readonly #liveCluster: LiveCluster;
@@ -43,6 +47,7 @@ export class Agent {
   #socket: ControlSocket | undefined;
   #http: HttpServer | undefined;
   #httpSettings: HttpSettings | undefined;
+  #dns: DnsServer | undefined;
   readonly #isGuest: boolean;
   readonly #startedMs = performance.now();
 
@@ -73,6 +78,7 @@ export class Agent {
     try {
       if (!agent.#isGuest) await agent.#openSocket(options);
       await agent.#openHttp(options);
+      await agent.#openDns(options);
     } catch (error) {
       await agent.close();
       throw error;
@@ -95,7 +101,8 @@ export class Agent {
       socket: () => this.socket,
       summary: () => this.summary(),
     });
-    const services = new ConfiguredServices(this.cluster);
+    const registered = new RegisteredServices(this.cluster, logger);
+    const services = new ConfiguredServices(this.cluster, registered);
     services.prepare(options.services)();
     this.#reloader = new Reloader({
       cluster: this.cluster,
@@ -116,6 +123,7 @@ export class Agent {
       impairments: this.#liveCluster.impairments,
       keys: this.#liveCluster.keys,
       locks: new ClientLocks(this.cluster),
+      registered,
       logger,
       info: () => this.info(),
     };
@@ -192,6 +200,7 @@ export class Agent {
       tls: tls === undefined ? null : { expires: tls.expiresMs },
       compress: options.compress ?? false,
       https: httpsEndMs === undefined ? null : { expires: httpsEndMs },
+      dns: this.#dns?.info ?? null,
       impairments: impairments.settings ?? null,
       handlers: this.#eventCommands.counts,
       protocol: self === undefined ? null : cluster.counters().protocol,
@@ -212,9 +221,9 @@ export class Agent {
     return memoryClient(this.#controlServer());
   }
 
-  /** Closes the control socket and the HTTP API. */
+  /** Closes the control socket, the HTTP API and the DNS server. */
   async close(): Promise<void> {
-    await Promise.all([this.#socket?.close(), this.#http?.close()]);
+    await Promise.all([this.#socket?.close(), this.#http?.close(), this.#dns?.close()]);
   }
 
   /** The routes and their schemas take long to build, and many agents never get a request. */
@@ -236,7 +245,9 @@ export class Agent {
 
   async #openSocket(options: AgentOptions): Promise<void> {
     const { name, socket } = options;
-    httpSettings(options); // Wrong options come before a taken socket.
+    // Wrong options come before a taken socket.
+    httpSettings(options);
+    dnsSettings(options);
     const { logger = SILENT } = this.#liveCluster.options;
     const paths = socket === undefined ? socketPaths(name) : [socket];
     this.#socket = await ControlSocket.open({ server: this.#controlServer(), paths, logger });
@@ -255,6 +266,15 @@ export class Agent {
     this.#httpSettings = settings;
     const exposure = exposureOf(settings);
     if (exposure !== undefined) this.#liveCluster.options.logger?.warn(exposure);
+  }
+
+  async #openDns(options: AgentOptions): Promise<void> {
+    const settings = dnsSettings(options);
+    if (settings === undefined) return;
+    const { DnsServer } = await import('./dns/dns-server.ts');
+    const { cluster, history, logger } = this.#parts;
+    const isViewDoubtful = (): boolean => viewDoubt(cluster, history) !== undefined;
+    this.#dns = await DnsServer.open(settings, { cluster, logger, isViewDoubtful });
   }
 
   #useHttpSettings(settings: HttpSettings): void {

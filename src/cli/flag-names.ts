@@ -25,6 +25,7 @@ const FLAG_BY_OPTION: Readonly<Record<string, string>> = {
   httpTokenFile: '--http-token-file',
   httpCert: '--http-cert',
   httpKey: '--http-key',
+  serveDns: '--serve-dns',
   on: '--on',
   seed: '--seed',
   // Only of `observeCluster`:

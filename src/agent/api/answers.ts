@@ -143,6 +143,15 @@ export const agentInfo = z
     identity: z.looseObject({ publicKey: z.string(), expires: milliseconds.nullable() }).nullable(),
     tls: z.object({ expires: milliseconds }).nullable(),
     https: z.object({ expires: milliseconds }).nullable(),
+    dns: z
+      .object({
+        address: z.string(),
+        domain: z.string(),
+        answered: z.int(),
+        malformed: z.int(),
+        rateLimited: z.int(),
+      })
+      .nullable(),
     compress: z.boolean(),
     impairments: z.record(z.string(), z.unknown()).nullable(),
     dataDir: z.record(z.string(), z.unknown()).nullable(),

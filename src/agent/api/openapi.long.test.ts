@@ -48,7 +48,8 @@ class CheckedClient {
     named = 'a',
   ): Promise<{ status: number; json?: unknown }> {
     const [name = '', query] = request.split('?');
-    const [method = '', path = ''] = request.replaceAll(/\{\w+\}/g, named).split(' ');
+    const filled = request.replace('{port}', '8080').replaceAll(/\{\w+\}/g, named);
+    const [method = '', path = ''] = filled.split(' ');
     const { parameters, requestBody, responses } = this.operations.get(name)!;
     const names = parameters.map((each) => each.name);
     ok(query === undefined || names.includes(query), `${request} is not documented`);
@@ -116,6 +117,7 @@ test('the agent gives each documented answer, and no other', async () => {
   await send('POST /v1/join', { seeds: [other.address] });
   agent.cluster.services.offer('a', { port: 80, tags: { v: '1' } });
   agent.cluster.services.offer('a', { port: 81, check: () => false });
+  await send('PUT /v1/services/{name}/{port}', { ttlMs: 60_000, tags: { v: '2' }, weight: 2 });
   await send('POST /v1/tags', { tags: { role: 'db' } });
   await send('PATCH /v1/tags', { tags: { zone: 'b' }, remove: ['role'] });
   await send('POST /v1/topics/{topic}', { value: 1, trace: true });

@@ -9,6 +9,7 @@ import type { Keys } from '../../live/keys/keys.ts';
 import type { Impairments } from '../../live/net/impairments.ts';
 import type { EventLogs } from '../events/event-logs.ts';
 import type { ClientLocks } from '../locks/client-locks.ts';
+import type { RegisteredServices } from '../services/registered-services.ts';
 import type { MemberHistory } from '../../live/history/member-history.ts';
 
 /** Rights of a caller. Each role includes the ones before it. Without a token it is `none`. */
@@ -41,6 +42,7 @@ export interface AgentParts {
   readonly impairments: Impairments;
   readonly keys: Keys;
   readonly locks: ClientLocks;
+  readonly registered: RegisteredServices;
   readonly logger: Logger;
   readonly info: () => AgentInfo;
 }

@@ -61,6 +61,14 @@ export interface AgentInfo {
   readonly tls: { readonly expires: number } | null;
   /** Like `tls`, but for the HTTP API's certificate. */
   readonly https?: { readonly expires: number } | null;
+  /** The DNS server and its query counts; null without `--serve-dns`. Older agents omit it. */
+  readonly dns?: {
+    readonly address: string;
+    readonly domain: string;
+    readonly answered: number;
+    readonly malformed: number;
+    readonly rateLimited: number;
+  } | null;
   /** Whether the `compress` option is enabled. Older agents omit it. */
   readonly compress?: boolean;
   /** Simulated network faults; null if there are none. */

@@ -1,10 +1,11 @@
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { optionsSchema } from '../../cluster/options/options-schema.ts';
+import type { DnsOptions } from '../dns/dns-options.ts';
 import type { CommandsByEvent } from '../hooks/event-hooks.ts';
 import type { HttpOptions } from '../http/http-options.ts';
 import type { ServiceConfig } from '../services/configured-services.ts';
 
-export interface AgentOptions extends JoinClusterOptions, HttpOptions {
+export interface AgentOptions extends JoinClusterOptions, HttpOptions, DnsOptions {
   /** Path of the control socket. Default: derived from the name. */
   readonly socket?: string | undefined;
   /** Shell commands by the query or event that they handle. */

@@ -37,6 +37,8 @@ const schema = settingsObject({
   httpCert: textSetting,
   httpKey: textSetting,
   allowImpairments: switchSetting,
+  serveDns: textSetting,
+  serveDnsDomain: textSetting,
   on: groupSetting(
     z.record(z.string(), z.string('expected a command'), 'expected `name: command`'),
   ),

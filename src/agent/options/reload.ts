@@ -6,6 +6,7 @@ import type { Credentials } from '../../live/identity/credentials.ts';
 import type { Keys } from '../../live/keys/keys.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
+import { dnsSettings } from '../dns/dns-options.ts';
 import type { EventHooks } from '../hooks/event-hooks.ts';
 import { httpSettings, type HttpSettings } from '../http/http-options.ts';
 import { checkCertificate } from '../http/http-server.ts';
@@ -59,6 +60,7 @@ export class Reloader {
     const { secret } = checkOptions(joinOptionsOf(next));
     const secrets = secret === undefined ? undefined : [secret].flat();
     httpSettings(next);
+    dnsSettings(next);
     // The new keys and tokens must also suit the addresses of this process.
     const checked = checkOptions(joinOptionsOf(options));
     const settings = httpSettings(options);

@@ -9,6 +9,7 @@ import { nodeRoutes } from './node.ts';
 import { queryRoutes } from './queries.ts';
 import { openApi } from '../api/openapi.ts';
 import { route, type Route } from '../api/route.ts';
+import { registrationRoutes } from './registrations.ts';
 import { serviceRoutes } from './services.ts';
 import { stateRoutes } from './state.ts';
 import { topicRoutes } from './topics.ts';
@@ -30,6 +31,7 @@ export const ROUTES: readonly Route[] = [
   ...queryRoutes,
   ...lockRoutes,
   ...serviceRoutes,
+  ...registrationRoutes,
   ...keyRoutes,
   ...impairmentRoutes,
   ...monitoringRoutes,

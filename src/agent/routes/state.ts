@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
 import type { SharedMap } from '../../features/state/api/shared-map.ts';
 import type { MemberState } from '../../features/state/api/state.ts';
+import { SERVICE_PREFIX } from '../../features/services/instance.ts';
 import type { Overflow } from '../../features/kit/event-stream.ts';
 import { BYTES_TYPE } from '../client/media-types.ts';
 import type { WatchNotice } from '../client/messages.ts';
@@ -38,7 +39,8 @@ export const stateRoutes = [
     summary: "Set a key in this node's state",
     body: content,
     answer: answers.nothing,
-    handle: ({ agent, body, path }) => {
+    handle: ({ agent, body, context, path }) => {
+      checkWritable(path.key, context);
       agent.cluster.state.set(path.key, body);
       return {};
     },
@@ -47,7 +49,10 @@ export const stateRoutes = [
     role: 'write',
     summary: "Delete a key from this node's state",
     answer: deleted,
-    handle: ({ agent, path }) => ({ deleted: agent.cluster.state.delete(path.key) }),
+    handle: ({ agent, context, path }) => {
+      checkWritable(path.key, context);
+      return { deleted: agent.cluster.state.delete(path.key) };
+    },
   }),
   route('PUT', '/v1/map/{key}', {
     role: 'write',
@@ -70,6 +75,13 @@ export const stateRoutes = [
     },
   }),
 ];
+
+/** Writing a service's key could name any host, or change a configured service. */
+function checkWritable(key: string, { env }: ApiContext): void {
+  if (!key.startsWith(SERVICE_PREFIX) || env.caller.role === 'admin') return;
+  const text = `keys under ${SERVICE_PREFIX} require the admin role: use /v1/services/NAME/PORT`;
+  throw new HearsayError('NO_ACCESS', text);
+}
 
 function readRoutes(
   path: string,

@@ -21,6 +21,7 @@ import { checkOffer, type Offer, type OfferOptions } from '../../features/servic
 import { SERVICE_PREFIX, type ServiceEntry } from '../../features/services/instance.ts';
 import { checkRole } from '../../membership/trust/rights.ts';
 import { CHECKS } from './checks.ts';
+import type { RegisteredServices } from './registered-services.ts';
 
 type CheckKind = keyof typeof CHECKS;
 
@@ -66,11 +67,13 @@ export const servicesSetting = groupSetting(
 
 export class ConfiguredServices {
   readonly #cluster: Cluster;
+  readonly #registered: RegisteredServices;
   /** By {@link keyOf}, so that a reload does not interrupt those that stay. */
   readonly #offers = new Map<string, Offer>();
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, registered: RegisteredServices) {
     this.#cluster = cluster;
+    this.#registered = registered;
   }
 
   /**
@@ -98,6 +101,7 @@ export class ConfiguredServices {
   }
 
   #replace(next: ReadonlyMap<string, ServiceConfig>): void {
+    this.#registered.makeRoomFor(Array.from(next.values(), ({ name }) => name));
     for (const [key, offer] of this.#offers) {
       if (next.has(key)) continue;
       offer.withdraw();

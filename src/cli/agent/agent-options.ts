@@ -38,6 +38,8 @@ export interface AgentFlags extends Pick<
   readonly httpCert?: string;
   readonly httpKey?: string;
   readonly allowImpairments?: boolean;
+  readonly serveDns?: string;
+  readonly serveDnsDomain?: string;
   readonly on: Readonly<Record<string, string>>;
   readonly secret?: readonly string[];
   readonly secretFile?: string;
@@ -128,6 +130,8 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
     httpCert: given('httpCert'),
     httpKey: given('httpKey'),
     allowImpairments: given('allowImpairments'),
+    serveDns: given('serveDns'),
+    serveDnsDomain: given('serveDnsDomain'),
     on: given('on'),
   };
   const logger = new StderrLog(

@@ -33,6 +33,8 @@ const ONLY_OF_AGENTS = [
   'httpCert',
   'httpKey',
   'allowImpairments',
+  'serveDns',
+  'serveDnsDomain',
   'on',
 ];
 
@@ -69,6 +71,8 @@ const VALUES: Required<
   httpCert: join(folder, 'cert.pem'),
   httpKey: join(folder, 'key.pem'),
   allowImpairments: true,
+  serveDns: '127.0.0.1:8600',
+  serveDnsDomain: 'consul',
   services: [{ name: 'web', port: 80, check: { tcp: '127.0.0.1:80' }, intervalMs: 500 }],
   on: { uptime: 'uptime', 'member-failed': 'page "$HEARSAY_MEMBER"' },
 };

@@ -96,6 +96,11 @@ const OPTIONS: readonly Option[] = [
   variableOption('--http-key <path>', 'private key for --http-cert'),
   new Option('--allow-impairments', 'let HTTP clients simulate network faults on this node'),
   variableOption(
+    '--serve-dns <ip:port>',
+    'answer DNS queries for NAME.service.hearsay; a bare port binds to localhost',
+  ),
+  variableOption('--serve-dns-domain <domain>', 'domain to use instead of hearsay, such as consul'),
+  variableOption(
     '--secret <base64...>',
     'encryption keys; the first encrypts, and any can decrypt',
   ),
@@ -136,7 +141,8 @@ Environment variables for the options:
   HEARSAY_IDENTITY_CERT HEARSAY_IDENTITY_KEY HEARSAY_IDENTITY_TRUST
   HEARSAY_INSECURE=1 HEARSAY_JOIN_TIMEOUT HEARSAY_LEAVE_TIMEOUT
   HEARSAY_JOIN_STALE HEARSAY_LOG_FORMAT HEARSAY_NAME
-  HEARSAY_PRESET HEARSAY_RETRY=1 HEARSAY_SECRET_FILE HEARSAY_SOCKET
+  HEARSAY_PRESET HEARSAY_RETRY=1 HEARSAY_SECRET_FILE HEARSAY_SERVE_DNS
+  HEARSAY_SERVE_DNS_DOMAIN HEARSAY_SOCKET
   HEARSAY_START_ALONE_AFTER HEARSAY_TLS_CA HEARSAY_TLS_CERT HEARSAY_TLS_KEY
   HEARSAY_TRANSPORT HEARSAY_ZONE
 These accept comma-separated lists:

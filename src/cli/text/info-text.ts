@@ -39,6 +39,14 @@ export function applicationLines({ cluster, members }: AgentInfo, columns: numbe
   ];
 }
 
+function dnsFields({ address, domain, ...counts }: NonNullable<AgentInfo['dns']>): Field[] {
+  const { answered, malformed, rateLimited } = counts;
+  return [
+    ['DNS server', `${address}, domain ${domain}`],
+    ['DNS queries', `${answered} answered, ${malformed} malformed, ${rateLimited} rate-limited`],
+  ];
+}
+
 function nodeFields(info: AgentInfo): Field[] {
   const { dataDir, impairments, load, nodeId, start } = info;
   const commands = countsText(info.handlers);
@@ -60,6 +68,7 @@ function nodeFields(info: AgentInfo): Field[] {
     ...(info.locks && USED_STATES.includes(info.locks.state) ? lockFields(info.locks) : []),
     ['process', `${info.pid}, ${Math.round(info.rssBytes / 2 ** 20)} MB, version ${info.version}`],
     ...(info.http ? [['dashboard', info.http] as const] : []), // Missing in older agents.
+    ...(info.dns ? dnsFields(info.dns) : []),
     ...(info.identity ? identityFields(info.identity) : []),
     ...(info.tls ? [['TLS certificate', expiryText(info.tls.expires)] as const] : []),
     ...(info.https ? [['HTTPS certificate', expiryText(info.https.expires)] as const] : []),

@@ -148,7 +148,7 @@ export function readAddress(from: Reader): Address {
 }
 
 /** Returns 4 or 16 bytes, or undefined. */
-function parseIp(ip: string): Uint8Array | undefined {
+export function parseIp(ip: string): Uint8Array | undefined {
   if (!ip.includes(':')) return parseIpv4(ip);
   const bytes = parseIpv6(ip);
   return bytes && unmapped(bytes);

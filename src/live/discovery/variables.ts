@@ -47,6 +47,7 @@ const OTHERS: readonly string[] = Object.values({
   discovery: ['APART', 'BUILD', 'HOME', 'ONE_MACHINE'],
   agent: ['CONFIG', 'LOG_FORMAT'],
   http: ['HTTP', 'HTTP_CERT', 'HTTP_HOST', 'HTTP_KEY', 'HTTP_TOKENS', 'HTTP_TOKEN_FILE'],
+  dns: ['SERVE_DNS', 'SERVE_DNS_DOMAIN'],
   commands: ['AGENT', 'CA', 'KEY', 'LANG', 'NAME', 'SOCKET', 'TOKEN', 'TOKEN_FILE'],
   setByAgent: [
     'AGENT_PID',

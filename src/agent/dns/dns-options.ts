@@ -1,0 +1,48 @@
+import { UsageError } from '../../core/index.ts';
+import { parseListenAddress, type ListenAddress } from '../options/listen-address.ts';
+
+/** Options of an agent for its DNS server. */
+export interface DnsOptions {
+  /**
+   * Address of the DNS server, for example `127.0.0.1:8600`, or only a port. Port 0 picks a free
+   * port. Default: none.
+   */
+  readonly serveDns?: string | undefined;
+  /** Services are named `NAME.service.DOMAIN`. Default: `hearsay`. */
+  readonly serveDnsDomain?: string | undefined;
+}
+
+export interface DnsSettings extends ListenAddress {
+  /** In lower case, without a final dot. */
+  readonly domain: string;
+}
+
+/**
+ * Returns undefined without the option `serveDns`.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export function dnsSettings({ serveDns, serveDnsDomain }: DnsOptions): DnsSettings | undefined {
+  if (serveDns === undefined) {
+    if (serveDnsDomain === undefined) return undefined;
+    const text = 'has no effect without a DNS server: set `serveDns`, or remove this option';
+    throw new UsageError('BAD_OPTION', `serveDnsDomain: ${text}`);
+  }
+  const domain = (serveDnsDomain ?? 'hearsay').toLowerCase().replace(/\.$/, '');
+  if (domain.length > DOMAIN_LENGTH_MAX || !domain.split('.').every(isLabel)) {
+    throw new UsageError(
+      'BAD_OPTION',
+      `serveDnsDomain: expected a domain of up to ${DOMAIN_LENGTH_MAX} characters, such as ` +
+        `consul or cluster.internal, not ${JSON.stringify(serveDnsDomain)}`,
+    );
+  }
+  return { ...parseListenAddress('serveDns', serveDns, 8600), domain };
+}
+
+/** True for a lower-case label of a host name (RFC 1123). */
+export function isLabel(text: string): boolean {
+  return /^(?!-)[a-z\d-]{1,63}(?<!-)$/.test(text);
+}
+
+/** Leaves room for the longest service name within the 253 characters of a DNS name. */
+const DOMAIN_LENGTH_MAX = 128;

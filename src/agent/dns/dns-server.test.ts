@@ -1,0 +1,167 @@
+/** What DNS clients see of the services of real agents. */
+import { Resolver } from 'node:dns/promises';
+import type { RecordType } from 'dns-packet';
+import { expect, test, vi } from 'vitest';
+import { Agents } from '../../../test/agent/agents.ts';
+import { askUdp, queryFor } from '../../../test/agent/dns-client.ts';
+import { silentAddress } from '../../../test/support/silent-address.ts';
+import { SILENT } from '../../core/logger.ts';
+import { ControlClient } from '../control/control-client.ts';
+import type { AgentOptions } from '../options/agent-options.ts';
+
+const agents = new Agents();
+const WEB = 'web.service.hearsay';
+
+async function start(options: Partial<AgentOptions> = {}) {
+  const started = await agents.start({ name: 'a', serveDns: '0', http: '0', ...options });
+  const server = started.agent.info().dns!.address;
+  const resolver = new Resolver();
+  resolver.setServers([server]);
+  const ask = async (name: string, type: RecordType = 'A', udpPayloadSize?: number) =>
+    askUdp(server, queryFor(name, type, udpPayloadSize));
+  return { ...started, services: started.agent.cluster.services, server, resolver, ask };
+}
+
+test('it lists the healthy instances of other members as A, AAAA and SRV records', async () => {
+  const { address, resolver, server } = await start();
+  const { services } = (await agents.start({ name: 'b', seeds: [address] })).agent.cluster;
+  services.offer('web', { port: 80, weight: 4 });
+  services.offer('web', { port: 81 });
+  services.offer('web', { port: 82, host: '2001:DB8:0::1', weight: 0.000_01 });
+  services.offer('web', { port: 83, host: 'web.example.com', weight: 2 });
+  services.offer('web', { port: 84, host: '10.0.0.4', weight: 0 });
+  services.offer('web', { port: 85, host: '10.0.0.5', check: () => false });
+  services.offer('web', { port: 86, host: 'empty..label' });
+  services.offer('web', { port: 0 });
+  const v6 = '20010db8000000000000000000000001.addr.hearsay';
+
+  const srv = async (name: string) =>
+    (await resolver.resolveSrv(name)).map((each) => `${each.port} ${each.name} ${each.weight}`);
+  await expect
+    .poll(async () => (await srv(WEB)).sort())
+    .toEqual([
+      '80 7f000001.addr.hearsay 65535',
+      '81 7f000001.addr.hearsay 16384',
+      `82 ${v6} 1`,
+      '83 web.example.com 32768',
+    ]);
+  expect(await srv('_web._tcp.service.hearsay')).toHaveLength(4);
+  expect(await resolver.resolve4(WEB, { ttl: true })).toEqual([{ address: '127.0.0.1', ttl: 0 }]);
+  expect(await resolver.resolve6(WEB)).toEqual(['2001:db8::1']);
+  expect(await resolver.resolve6(v6)).toEqual(['2001:db8::1']);
+  expect(server).toMatch(/^127\.0\.0\.1:/);
+});
+
+test.for([
+  ['WeB.SERVICE.hearsay', 'A', 'NOERROR', 1],
+  ['7F000001.addr.hearsay', 'A', 'NOERROR', 1],
+  [WEB, 'AAAA', 'NOERROR', 0],
+  [WEB, 'TXT', 'NOERROR', 0],
+  ['service.hearsay', 'A', 'NOERROR', 0],
+  ['hearsay', 'SOA', 'NOERROR', 0],
+  ['db.service.hearsay', 'A', 'NXDOMAIN', 0],
+  ['x.web.service.hearsay', 'A', 'NXDOMAIN', 0],
+  ['sick.service.hearsay', 'A', 'NXDOMAIN', 0],
+  ['0a000005.addr.hearsay', 'A', 'NXDOMAIN', 0],
+  ['0a000009.addr.hearsay', 'A', 'NXDOMAIN', 0],
+  ['example.com', 'A', 'REFUSED', 0],
+  ['web.service.nothearsay', 'A', 'REFUSED', 0],
+  ['hearsay', 'AXFR', 'REFUSED', 0],
+] as const)('%s %s gives %s', async ([name, type, rcode, count]) => {
+  const { ask, services } = await start();
+  services.offer('web', { port: 80 });
+  services.offer('sick', { port: 80, host: '10.0.0.5', check: () => false });
+  const response = await ask(name, type);
+  expect(response).toMatchObject({ id: 7, rcode, flag_ra: false, questions: [{ name, type }] });
+  expect(response.answers!.map((each) => each.name)).toEqual(Array(count).fill(name));
+});
+
+test('a domain replaces the default', async () => {
+  const { ask, services } = await start({ serveDnsDomain: 'Consul.' });
+  services.offer('web', { port: 80 });
+  const { additionals } = await ask('web.service.consul', 'SRV');
+  expect(additionals).toMatchObject([{ name: '7f000001.addr.consul', data: '127.0.0.1' }]);
+  expect((await ask(WEB)).rcode).toBe('REFUSED');
+});
+
+test('a name that is not a label is absent, with one warning', async () => {
+  const warn = vi.fn<(text: string) => void>();
+  const { ask, services } = await start({ logger: { ...SILENT, warn } });
+  for (const port of [80, 81]) {
+    services.offer('Search', { port, host: '10.0.0.9' });
+    expect((await ask('Search.service.hearsay')).rcode).toBe('NXDOMAIN');
+  }
+  services.serve('text.summarize', () => 1);
+  expect((await ask('0a000009.addr.hearsay')).rcode).toBe('NXDOMAIN');
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('"Search" is not in DNS')]]);
+});
+
+test('100 instances arrive over TCP, and as many as fit over UDP', async () => {
+  const { ask, resolver, services } = await start();
+  for (let i = 0; i < 100; i++) services.offer('web', { port: 80, host: `10.0.0.${i}` });
+  expect(new Set(await resolver.resolve4(WEB)).size).toBe(100);
+  expect(await resolver.resolveSrv(WEB)).toHaveLength(100);
+
+  const plain = await ask(WEB, 'SRV');
+  expect(plain).toMatchObject({ flag_tc: true, answers: { length: 7 }, additionals: [] });
+  expect(plain.bytes).toBeLessThanOrEqual(512);
+  const large = await ask('_web._tcp.service.hearsay', 'SRV', 8192);
+  expect(large).toMatchObject({ flag_tc: false, answers: { length: 100 } });
+  expect(large.bytes).toBeLessThanOrEqual(8192);
+  const firsts = new Set<unknown>();
+  for (let i = 0; i < 20; i++) firsts.add(JSON.stringify((await ask(WEB)).answers![0]));
+  expect(firsts.size).toBeGreaterThan(5);
+});
+
+test("an agent that hasn't joined says that it doesn't know", async () => {
+  const client = new ControlClient(agents.socketOf('a'));
+  const starting = start({ seeds: [await silentAddress()], retry: true }).catch(() => {});
+  await expect.poll(async () => (await client.info()).dns).toBeTruthy();
+  const { dns, http } = await client.info();
+  expect((await askUdp(dns!.address, queryFor(WEB, 'A'))).rcode).toBe('SERVFAIL');
+  const response = await fetch(`${http}/v1/prometheus/targets`);
+  expect([response.status, await response.text()]).toEqual([503, expect.stringMatching(/joined/)]);
+  await client.leave();
+  await starting;
+});
+
+test("an agent that started without its seeds says that it doesn't know", async () => {
+  const { ask } = await start({ seeds: [await silentAddress()], startAloneAfterMs: 100 });
+  expect((await ask(WEB)).rcode).toBe('SERVFAIL');
+});
+
+test('a cut-off agent serves only what it knows, until the others are back', async () => {
+  const tuning = { probeIntervalMs: 100, probeTimeoutMs: 50 };
+  const { address, agent, ask, client, services } = await start({ tuning });
+  const other = await agents.start({ name: 'b', seeds: [address], tuning });
+  other.agent.cluster.services.offer('web', { port: 80 });
+  services.offer('own', { port: 80 });
+  const outcome = async (service: string) => {
+    const { status } = await fetch(`${agent.url}/v1/prometheus/targets?service=${service}`);
+    return `${(await ask(`${service}.service.hearsay`)).rcode} ${status}`;
+  };
+  await expect.poll(async () => outcome('web')).toBe('NOERROR 200');
+  expect(await outcome('none')).toBe('NXDOMAIN 200');
+
+  await client.impair({ cut: [other.address] });
+  await expect.poll(async () => outcome('web'), { timeout: 60_000 }).toBe('SERVFAIL 503');
+  expect(await outcome('own')).toBe('NOERROR 200');
+
+  await client.impair({});
+  await expect.poll(async () => outcome('web'), { timeout: 60_000 }).toBe('NOERROR 200');
+  expect(await outcome('none')).toBe('NXDOMAIN 200');
+});
+
+test.for([
+  [{ serveDns: 'example.com:53' }, /^serveDns: expected a port such as 8600/],
+  [{ serveDnsDomain: 'a..b' }, /^serveDnsDomain: expected a domain/],
+  [{ serveDns: undefined, serveDnsDomain: 'consul' }, /^serveDnsDomain: has no effect/],
+] as const)('it refuses %j', async ([options, message]) => {
+  await expect(start(options)).rejects.toThrow(message);
+});
+
+test('a taken port stops the start, and frees the control socket', async () => {
+  const { server } = await start();
+  await expect(start({ name: 'b', serveDns: server })).rejects.toThrow(/^serveDns: .* is using it/);
+  await start({ name: 'b' });
+});

@@ -1,0 +1,127 @@
+/** Answers DNS queries about services, over UDP and TCP. It never forwards or recurses. */
+import type { RemoteInfo } from 'node:dgram';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Logger } from '../../cluster/events/logger.ts';
+import { HearsayError, isLoopback, ReportLimit } from '../../core/index.ts';
+import { printable } from '../../core/printable.ts';
+import type { ServiceInstance } from '../../features/services/instance.ts';
+import { closeSockets, openSockets, type Sockets } from '../../live/net/sockets.ts';
+import type { AgentInfo } from '../client/agent-info.ts';
+import { listenError } from '../options/listen-address.ts';
+import { readQuery, redirectToTcp, respond, udpBytesMaxOf, type Query } from './dns-messages.ts';
+import { isLabel, type DnsSettings } from './dns-options.ts';
+import { ServiceZone } from './service-zone.ts';
+import { TCP_BYTES_MAX, TcpClients } from './tcp-clients.ts';
+import { ANSWERS_PER_SECOND, CLIENT_ANSWERS_PER_SECOND } from './udp-limits.ts';
+import { REMOTE_UDP_BYTES_MAX, UdpLimits } from './udp-limits.ts';
+
+interface DnsParts {
+  readonly cluster: Cluster;
+  readonly logger: Logger;
+  /** True if there may be instances that this agent doesn't know of. */
+  readonly isViewDoubtful: () => boolean;
+}
+
+export class DnsServer {
+  readonly #sockets: Sockets;
+  readonly #domain: string;
+  readonly #logger: Logger;
+  readonly #zone: ServiceZone;
+  readonly #tcp = new TcpClients((message) => this.#handleTcp(message));
+  readonly #limits = new UdpLimits();
+  readonly #limitWarnings = new ReportLimit(WARNING_MS);
+  /** Services with a warning about their name. */
+  readonly #misnamed = new Set<string>();
+  readonly #counts = { answered: 0, malformed: 0, rateLimited: 0 };
+  #closed: Promise<void> | undefined;
+
+  /** @throws HearsayError PORT_IN_USE or ADDRESS_UNAVAILABLE */
+  static async open(settings: DnsSettings, parts: DnsParts): Promise<DnsServer> {
+    const { domain, host, port } = settings;
+    const sockets = await openSockets([{ ip: host, port }]).catch((error: unknown) => {
+      throw error instanceof HearsayError
+        ? listenError('serveDns', error.cause as Error, settings)
+        : error;
+    });
+    if (!isLoopback(host))
+      parts.logger.warn('anyone on the network can look up services, because DNS has no tokens');
+    return new DnsServer(sockets, domain, parts);
+  }
+
+  private constructor(sockets: Sockets, domain: string, parts: DnsParts) {
+    this.#sockets = sockets;
+    this.#domain = domain;
+    this.#logger = parts.logger;
+    this.#zone = new ServiceZone(parts.cluster, domain, parts.isViewDoubtful);
+    // Their errors concern single packets and connections.
+    sockets.udp[0]!.on('error', () => {}).on('message', (...args) => this.#handleUdp(...args));
+    sockets.tcp[0]!.on('error', () => {}).on('connection', (socket) => this.#tcp.accept(socket));
+    parts.cluster.services.on('service-healthy', ({ instance }) => this.#checkName(instance));
+  }
+
+  get info(): NonNullable<AgentInfo['dns']> {
+    return { address: this.#sockets.places[0]!, domain: this.#domain, ...this.#counts };
+  }
+
+  async close(): Promise<void> {
+    this.#tcp.closeAll();
+    await (this.#closed ??= closeSockets(this.#sockets));
+  }
+
+  #handleUdp(message: Buffer, { address, port }: RemoteInfo): void {
+    const query = this.#read(message);
+    // Only a forged packet has port 0, and sending to it would throw.
+    const response = query && port !== 0 && this.#udpResponse(query, address);
+    if (response) this.#sockets.udp[0]!.send(response, port, address);
+  }
+
+  #udpResponse(query: Query, ip: string): Buffer | undefined {
+    const bytesMax = udpBytesMaxOf(query);
+    if (isLoopback(ip)) return this.#respond(query, Math.min(bytesMax, LOCAL_UDP_BYTES_MAX));
+    const now = performance.now();
+    const decision = this.#limits.decide(now, ip);
+    if (decision === 'answer')
+      return this.#respond(query, Math.min(bytesMax, REMOTE_UDP_BYTES_MAX));
+    this.#counts.rateLimited++;
+    if (this.#limitWarnings.add(now) > 0) {
+      this.#logger.warn(
+        `DNS queries from ${ip} exceed the UDP rate limit (${CLIENT_ANSWERS_PER_SECOND} a ` +
+          `second per client, ${ANSWERS_PER_SECOND} in total): use TCP, or an agent on that machine`,
+      );
+    }
+    return decision === 'redirect' ? redirectToTcp(query) : undefined;
+  }
+
+  #handleTcp(message: Buffer): Buffer | undefined {
+    const query = this.#read(message);
+    return query && this.#respond(query, TCP_BYTES_MAX);
+  }
+
+  #read(message: Buffer): Query | undefined {
+    const query = readQuery(message);
+    if (query?.question === undefined) this.#counts.malformed++;
+    return query;
+  }
+
+  #respond(query: Query, bytesMax: number): Buffer {
+    if (query.question !== undefined) this.#counts.answered++;
+    return respond(query, (name, type) => this.#zone.lookUp(name, type), bytesMax);
+  }
+
+  #checkName(instance: ServiceInstance): void {
+    const { service } = instance;
+    if (isLabel(service) || this.#misnamed.has(service) || !this.#zone.hasServer(instance)) return;
+    if (this.#misnamed.size >= NAME_WARNINGS_MAX) return;
+    this.#misnamed.add(service);
+    this.#logger.warn(
+      `the service ${printable(JSON.stringify(service))} is not in DNS: use a name of up to 63 ` +
+        'lower-case letters, digits and inner hyphens',
+    );
+  }
+}
+
+/** HAProxy's limit. macOS can't send much more in one datagram. */
+const LOCAL_UDP_BYTES_MAX = 8192;
+const WARNING_MS = 3_600_000;
+/** A program that generates names would otherwise fill the log. */
+const NAME_WARNINGS_MAX = 10;

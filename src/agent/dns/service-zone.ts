@@ -1,0 +1,128 @@
+/**
+ * The DNS records of the healthy service instances. The names follow Consul's, so that existing
+ * proxy configurations keep working:
+ *
+ * | name                        | records                                         |
+ * | --------------------------- | ----------------------------------------------- |
+ * | `NAME.service.DOMAIN`       | A, AAAA and SRV                                 |
+ * | `_NAME._tcp.service.DOMAIN` | the same, in the form that HAProxy needs for SRV |
+ * | `7f000001.addr.DOMAIN`      | A or AAAA, for the target of an SRV record      |
+ */
+import type { Answer, StringAnswer } from 'dns-packet';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { parseIp } from '../../core/bytes/address.ts';
+import { formatAddress, ipOf, withoutStream } from '../../core/index.ts';
+import type { ServiceInstance } from '../../features/services/instance.ts';
+import { isLabel } from './dns-options.ts';
+
+export interface Lookup {
+  readonly rcode: 'NOERROR' | 'SERVFAIL' | 'NXDOMAIN' | 'REFUSED';
+  readonly answers?: readonly Answer[];
+  /** Addresses of the SRV targets. */
+  readonly additionals?: readonly Answer[];
+}
+
+/** Where an SRV record points. */
+interface Target {
+  readonly name: string;
+  /** Undefined for a host name, because this server resolves nothing. */
+  readonly record?: StringAnswer;
+}
+
+export class ServiceZone {
+  readonly #cluster: Cluster;
+  readonly #domain: string;
+  readonly #isViewDoubtful: () => boolean;
+  /** Instances are immutable. Null for those that DNS doesn't list. */
+  readonly #targets = new WeakMap<ServiceInstance, Target | null>();
+
+  /** @param isViewDoubtful true if there may be instances that this agent doesn't know of */
+  constructor(cluster: Cluster, domain: string, isViewDoubtful: () => boolean) {
+    this.#cluster = cluster;
+    this.#domain = domain;
+    this.#isViewDoubtful = isViewDoubtful;
+  }
+
+  /** The records repeat `name` as it was asked, because some resolvers randomize its case. */
+  lookUp(name: string, type: string): Lookup {
+    // `toLowerCase` alone would also map the Kelvin sign to k.
+    const lowerCase = name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
+    if (!`.${lowerCase}`.endsWith(`.${this.#domain}`)) return { rcode: 'REFUSED' };
+    const relative = lowerCase.slice(0, -this.#domain.length);
+    if (PARENT_NAME.test(relative)) return { rcode: 'NOERROR' };
+    if (ADDRESS_NAME.test(relative)) return this.#lookUpAddress(name, type, lowerCase);
+    const [, plain, prefixed] = SERVICE_NAME.exec(relative) ?? [];
+    const service = plain ?? prefixed ?? '';
+    return isLabel(service) ? this.#lookUpService(name, type, service) : { rcode: 'NXDOMAIN' };
+  }
+
+  /** False if the instance takes no connections, so that its absence from DNS is no surprise. */
+  hasServer({ address, member }: ServiceInstance): boolean {
+    // An offer with port 0 is listed with its member's own address.
+    return address !== withoutStream(this.#cluster.members.get(member)?.address ?? '');
+  }
+
+  #lookUpService(name: string, type: string, service: string): Lookup {
+    const listed = this.#cluster.services.list(service).filter((each) => this.#targetOf(each));
+    if (listed.length === 0) return this.#notFound();
+    // Many clients use only the first record, and a truncated answer has only the first few.
+    const instances = [...listed.splice(Math.floor(Math.random() * listed.length)), ...listed];
+    const targets = instances.map((each) => this.#targetOf(each)!);
+    const byName = new Map(targets.map((target) => [target.name, target.record]));
+    const addresses = [...byName.values()].filter((record) => record !== undefined);
+    if (type !== 'SRV') return { rcode: 'NOERROR', answers: renamed(addresses, name, type) };
+    const heaviest = instances.reduce((most, { weight }) => Math.max(most, weight), 0);
+    const answers = instances.map(({ port, weight }, i): Answer => {
+      const scaled = Math.ceil((weight / heaviest) * WEIGHT_MAX);
+      const data = { priority: 1, weight: scaled, port, target: targets[i]!.name };
+      return { name, type, data };
+    });
+    return { rcode: 'NOERROR', answers, additionals: addresses };
+  }
+
+  /** Decoding the label instead would let anyone point a name in this domain at any address. */
+  #lookUpAddress(name: string, type: string, lowerCase: string): Lookup {
+    const instance = this.#cluster.services
+      .all()
+      .find((each) => this.#targetOf(each)?.name === lowerCase && this.#targetOf(each)?.record);
+    if (instance === undefined) return this.#notFound();
+    return { rcode: 'NOERROR', answers: renamed([this.#targetOf(instance)!.record!], name, type) };
+  }
+
+  /** Proxies drop their servers after NXDOMAIN, but can keep them after SERVFAIL. */
+  #notFound(): Lookup {
+    return { rcode: this.#isViewDoubtful() ? 'SERVFAIL' : 'NXDOMAIN' };
+  }
+
+  #targetOf(instance: ServiceInstance): Target | null {
+    let target = this.#targets.get(instance);
+    if (target === undefined) {
+      const { host, isHealthy, service, weight } = instance;
+      const isListed = isHealthy && weight > 0 && isLabel(service) && this.hasServer(instance);
+      this.#targets.set(instance, (target = isListed ? targetOf(host, this.#domain) : null));
+    }
+    return target;
+  }
+}
+
+function targetOf(host: string, domain: string): Target | null {
+  const bytes = parseIp(host);
+  if (bytes === undefined) return HOST_NAME.test(host) ? { name: host } : null;
+  const name = `${Buffer.from(bytes).toString('hex')}.addr.${domain}`;
+  const data = ipOf(formatAddress(host, 1)!);
+  return { name, record: { name, type: bytes.length === 4 ? 'A' : 'AAAA', data } };
+}
+
+/** Without records of this type, the answer is an empty NOERROR, which nginx requires. */
+function renamed(records: readonly StringAnswer[], name: string, type: string): Answer[] {
+  return records.filter((record) => record.type === type).map((record) => ({ ...record, name }));
+}
+
+/** These have no records but must exist, because resolvers ask for each level (RFC 9156). */
+const PARENT_NAME = /^(?:addr\.|(?:_tcp\.)?service\.)?$/;
+const ADDRESS_NAME = /^(?:[\da-f]{8}|[\da-f]{32})\.addr\.$/;
+const SERVICE_NAME = /^(?:([^.]+)|_([^.]+)\._tcp)\.service\.$/;
+/** An offer's host may have empty or long labels, which DNS can't encode. */
+const HOST_NAME = /^(?:[\w-]{1,63}(?:\.|$))+$/;
+/** The largest SRV weight. HAProxy reads only the upper byte, so small weights would all be equal. */
+const WEIGHT_MAX = 65_535;
