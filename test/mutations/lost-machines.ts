@@ -123,16 +123,27 @@ export const LOST_MACHINE_BUGS: readonly Complaint[] = [
     'false',
     RETURNS,
   ]),
-  ...bugsIn('swim/membership-view.ts', SURVIVOR_TESTS, [
-    'presumed-deaths-outrank',
-    'this.tombstones.isPresumed(slot)',
-    'false',
-    RETURNS,
-  ]),
-  ...bugsIn('mass-failure/last-survivor.ts', SURVIVOR_TESTS, [
-    'last-survivor-never-gives-up',
-    'this.#giveUp(env);',
-    '',
-    'the last survivor reports all others as failed',
-  ]),
+  ...bugsIn(
+    'mass-failure/last-survivor.ts',
+    SURVIVOR_TESTS,
+    ['presumed-deaths-outrank', 'isPresumed && isAnswer', 'false', RETURNS],
+    [
+      'presumed-deaths-never-confirmed',
+      'tombstones.confirmPresumed();',
+      '',
+      'a stale list revives nobody, and its owner learns of the deaths',
+    ],
+    [
+      'presumed-deaths-confirmed-by-silence',
+      'messagesReceived === messagesSeen',
+      'false',
+      'a member that is cut off again during its return confirms no deaths',
+    ],
+    [
+      'last-survivor-never-gives-up',
+      'this.#giveUp(env);',
+      '',
+      'the last survivor reports all others as failed',
+    ],
+  ),
 ];

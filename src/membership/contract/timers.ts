@@ -59,4 +59,6 @@ export const Timer = {
   MachineCheck: 92,
   /** That machine has answered a dial [slot]. */
   DialAnswer: 93,
+  /** Pings the next members whose deaths are only presumed. */
+  PresumedDeaths: 94,
 } as const;

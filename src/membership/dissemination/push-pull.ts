@@ -113,7 +113,6 @@ export class PushPull {
       from,
       broadcast,
       verifyDeaths: broadcast,
-      isPushPull: true,
     });
     if (roster.version !== version) this.repairedAtMs = env.now;
     for (const update of page.updates) {

@@ -60,13 +60,22 @@ export class Tombstones extends Map<number, number> {
     return compareUpdates(info, status, end.info, end.status) < 0;
   }
 
-  /** A presumed death is never sent to others, and doesn't outrank their entries. */
+  /** A presumed death isn't sent to others. */
   markPresumed(slot: number): void {
     (this.#presumed ??= new Set()).add(slot);
   }
 
   isPresumed(slot: number): boolean {
     return this.#presumed?.has(slot) === true;
+  }
+
+  get presumed(): number[] {
+    return [...(this.#presumed ?? [])];
+  }
+
+  /** Turns all presumed deaths into ordinary ones. */
+  confirmPresumed(): void {
+    this.#presumed = undefined;
   }
 
   override delete(slot: number): boolean {

@@ -71,3 +71,45 @@ test('refusals from dead members do not keep the survivor waiting', () => {
   cluster.fail(['n1', 'n2']);
   expect(cluster.fail(cluster.names.slice(3), 'power-off')).toBeLessThan(boundMs(30));
 });
+
+test('members that were all cut off from each other find each other at once', () => {
+  for (const seed of [1, 2, 3]) {
+    const cluster = settledCluster(30, {}, seed);
+    const { names, simulation } = cluster;
+    simulation.apply({ type: 'partition', groups: names.map((name) => [name]) });
+    simulation.run(boundMs(30));
+    expect(liveCounts(cluster)).toEqual([1]);
+    simulation.apply({ type: 'heal' });
+    simulation.run(3000);
+    expect(liveCounts(cluster)).toEqual([30]);
+  }
+});
+
+test('a stale list revives nobody, and its owner learns of the deaths', () => {
+  const cluster = settledCluster(30, {}, 1);
+  const { names, simulation } = cluster;
+  simulation.apply({ type: 'pause', node: 'n1' });
+  for (const name of names.slice(2)) simulation.apply({ type: 'power-off', node: name });
+  simulation.run(boundMs(30));
+  const returned: string[] = [];
+  simulation.on(({ name }, event) => {
+    if (name === node && event.type === 'member-rejoined') returned.push(event.member.name);
+  });
+  simulation.apply({ type: 'resume', node: 'n1' });
+  simulation.run(60_000);
+  expect([returned, liveCounts(cluster)]).toEqual([['n1'], [2]]);
+  expect(simulation.host(node).protocol.view.tombstones.presumed).toEqual([]);
+});
+
+test('a member that is cut off again during its return confirms no deaths', () => {
+  const { simulation } = settledCluster(300, {}, 1);
+  const { protocol } = simulation.host(node);
+  simulation.apply({ type: 'partition', groups: [[node]] });
+  simulation.run(boundMs(300));
+  simulation.apply({ type: 'heal' });
+  for (let ms = 0; protocol.live === 1 && ms < 60_000; ms += 10) simulation.run(10);
+  simulation.apply({ type: 'partition', groups: [[node]] });
+  simulation.run(5000);
+  const { presumed } = protocol.view.tombstones;
+  expect([presumed.length > 0, presumed.length]).toEqual([true, 300 - protocol.live]);
+});

@@ -36,8 +36,6 @@ export interface UpdateSource {
    * dead; without this check, members would accept that for their own neighbours.
    */
   readonly verifyDeaths?: boolean;
-  /** True if the update is an entry of the sender's current list. */
-  readonly isPushPull?: boolean;
   /** True for a death that needs no verification, because its machine is known to be lost. */
   readonly isLost?: boolean;
 }

@@ -163,8 +163,6 @@ export class MembershipView extends MemberList implements FeatureView {
       );
     }
     const before = this.roster.status(slot);
-    if (status === 'alive' && this.tombstones.isPresumed(slot) && isSameVersion(known, info))
-      return this.#dropPresumedDeath(env, slot, changedUpdate(update, { info: known }), source);
     if (known === info && before === status && status !== 'suspect') {
       if (update.ageMs > 0) this.tombstones.backdate(slot, env.now - update.ageMs);
       return isFinal; // The most frequent case.
@@ -210,8 +208,17 @@ export class MembershipView extends MemberList implements FeatureView {
     source: UpdateSource = { from: env.self, broadcast: true },
   ): void {
     const update = this.#intern(changedUpdate(suspect, { status: 'dead', ageMs: 0 }));
-    this.#recentUpdates[update.info.slot & RECENT_MASK] = undefined; // It may end a presumed death.
     this.applyUpdate(env, update, source);
+  }
+
+  /** Lists a member as alive again without a refutation, because only this node had it as dead. */
+  dropPresumedDeath(env: MembershipEnv, slot: number): void {
+    coverageMark('presumed-death-dropped');
+    this.expiredTombstones++;
+    const info = this.roster.info(slot)!;
+    const update: MemberUpdate = { info, status: 'alive', accusers: NO_ACCUSERS, ageMs: 0 };
+    this.#recentUpdates[info.slot & RECENT_MASK] = undefined; // The tombstone may have absorbed it.
+    this.#setMember(env, slot, this.#intern(update), { from: info.peer, broadcast: false });
   }
 
   evict(env: MembershipEnv, slot: number): void {
@@ -313,19 +320,6 @@ export class MembershipView extends MemberList implements FeatureView {
     if (isLive(status) && isRenewal(known, info)) env.emit({ type: 'roles-changed' });
     if (wasLive && !wasGuest && this.liveWithoutGuests === 1) env.emit({ type: 'isolated' });
     return true;
-  }
-
-  /** Ignores gossip, which may have waited in a queue since before the member stopped. */
-  #dropPresumedDeath(
-    env: MembershipEnv,
-    slot: number,
-    update: MemberUpdate,
-    source: UpdateSource,
-  ): boolean {
-    if (source.isPushPull !== true) return false;
-    coverageMark('presumed-death-dropped');
-    this.expiredTombstones++;
-    return this.#setMember(env, slot, update, source);
   }
 
   /** If the address book is full, a live member takes the place of the oldest tombstone. */

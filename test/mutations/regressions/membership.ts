@@ -14,9 +14,9 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     id: 'presumed-death-dropped-by-old-gossip',
     what: 'gossip that waited during starvation brings back a member that has stopped since',
     checker: 'no-resurrection',
-    file: 'membership/swim/membership-view.ts',
-    text: 'if (source.isPushPull !== true) return false;',
-    instead: '',
+    file: 'membership/mass-failure/last-survivor.ts',
+    text: 'isPresumed && isAnswer',
+    instead: 'isPresumed',
   },
   {
     id: 'application-timeout-in-own-pause',
