@@ -23,6 +23,7 @@ test.each([
   ],
   ['a crash', { timeline: [CRASH] }, AFTER_CRASH],
   ['a power failure', { timeline: [SILENT] }, AFTER_CRASH],
+  ['lostAfterMs', { timeline: [SILENT], config: { lostAfterMs: 2000 } }, ['crashDetectedMs']],
   ['another interval', { timeline: [SILENT], config: SLOW }, AFTER_CRASH],
   [
     'textbook push',

@@ -117,7 +117,8 @@ function expectedOfHearsay(
     deviation: intervalMs,
     formula: 'suspicion',
   };
-  return { crashDetectedMs: detected, ...(options.accusers === 1 && { crashKnown100Ms: known }) };
+  const endsByTimeout = options.accusers === 1 && (isRefused || options.lostAfterMs === 0);
+  return { crashDetectedMs: detected, ...(endsByTimeout && { crashKnown100Ms: known }) };
 }
 
 function expectedHops(nodes: number): Expectation {
