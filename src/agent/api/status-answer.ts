@@ -27,6 +27,7 @@ export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
   members: z.object(counts),
   failed: group,
   lost: group,
+  stillDown: count,
   repeating: group,
   repeatingNames: z.array(z.string()),
   replaced: count,

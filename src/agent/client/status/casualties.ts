@@ -2,8 +2,9 @@
 import { isLive } from '../../../membership/api/member.ts';
 import type { Facts, KnownMember } from './facts.ts';
 import { countRecent, FAILURES_MIN } from './flapping.ts';
+import { isGenerated, patternOf } from './generated-names.ts';
 import type { Subject } from './past-fleet.ts';
-import { findPredecessors, isGenerated, patternOf, type Predecessors } from './replacements.ts';
+import { findShortfall, type Shortfall } from './shortfall.ts';
 import { isSameRelease } from './tag-kinds.ts';
 
 /** A member's last failure, with the tags that it had then, so that the fix isn't blamed. */
@@ -19,19 +20,16 @@ export interface Casualties {
   readonly recovered: Casualty[];
   /** Keep failing, whether they are dead or back right now. */
   readonly repeating: Casualty[];
-  /** Dead for longer, and nobody has taken their place. */
+  /** Dead for longer, and their role is still short of them. */
   readonly unreplaced: Casualty[];
   /** Dead members with generated names that live on under a new one. */
   readonly replaced: ReadonlySet<KnownMember>;
 }
 
-export function findCasualties(facts: Facts, keys: readonly string[]): Casualties {
-  const predecessors = findPredecessors(facts, keys);
-  const succeeded = new Set(predecessors.values());
+export function findCasualties(facts: Facts): Casualties {
+  const { down, extra, predecessors } = findShortfall(facts);
   const replaced = new Set(
-    [...predecessors]
-      .filter((pair) => pair.every(({ name }) => isGenerated(name)))
-      .map(([, dead]) => dead),
+    facts.members.filter((one) => one.status === 'dead' && isGenerated(one.name) && !down.has(one)),
   );
   const all: Casualties = { failed: [], recovered: [], repeating: [], unreplaced: [], replaced };
   for (const member of facts.members) {
@@ -41,7 +39,7 @@ export function findCasualties(facts: Facts, keys: readonly string[]): Casualtie
     if (failures.length === 0) continue;
     const last = { ...failures[0]!, names: lives.map(({ name }) => name) };
     if (facts.now - (last.at ?? facts.now) > facts.recentMs) {
-      if (!isLive(member) && !succeeded.has(member)) all.unreplaced.push(last);
+      if (down.has(member) && !extra.has(member)) all.unreplaced.push(last);
       continue;
     }
     all[isLive(member) ? 'recovered' : 'failed'].push(last);
@@ -63,7 +61,7 @@ export function findCasualties(facts: Facts, keys: readonly string[]): Casualtie
 /** Latest first. */
 function livesOf(
   member: KnownMember,
-  predecessors: Predecessors,
+  predecessors: Shortfall['predecessors'],
   replaced: ReadonlySet<KnownMember>,
 ): KnownMember[] {
   const lives = [member];

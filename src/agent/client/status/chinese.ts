@@ -8,6 +8,7 @@ export const chinese: StatusTexts = {
   retrying: (seeds) => `还没有种子节点接受它（${addressesText(seeds)}），它仍在重试。`,
   cutOff: '本代理可能已与集群失联：大多数成员没有回应它。请检查它的网络，或查看另一个代理。',
   ok: (alive, dead) => `${members(alive)}${dead === 0 && alive > 1 ? '全部' : ''}在线。`,
+  stillDown: (alive, down) => `${members(alive)}在线；另有 ${countText(down)} 个早先发生故障，至今未恢复。`,
   failed: (group, total) => `${share(group, total)}${when(group)}发生故障${which(group)}。`,
   lost: (group) => `${members(group.count)}${when(group)}发生故障，至今未恢复${which(group)}。`,
   repeating: (group) => `${members(group.count)}反复故障${which(group)}。`,

@@ -1,6 +1,6 @@
 /**
- * A summary of the cluster's health, as one agent sees it. Its size is bounded. An agent running
- * 0.6 omits the optional fields.
+ * A summary of the cluster's health, as one agent sees it. Its size is bounded. Older agents omit
+ * the optional fields.
  */
 export interface ClusterStatus {
   /**
@@ -25,8 +25,10 @@ export interface ClusterStatus {
   readonly failed: MemberGroup;
   /** Members that failed recently and are back, or were replaced. */
   readonly recovered: MemberGroup;
-  /** Members that failed earlier, weren't replaced, and were most of those with some tag. */
+  /** Those of `stillDown` that were a third of their role, or most of the members with some tag. */
   readonly lost?: MemberGroup;
+  /** Number of members that failed earlier, and that their role is still short of. */
+  readonly stillDown?: number;
   /** Members that keep failing, and last did so recently. */
   readonly repeating?: MemberGroup;
   /** The current names of all members in `repeating`. */

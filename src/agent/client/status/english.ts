@@ -1,5 +1,5 @@
 import type { FlappingMember, MemberGroup, ServiceCounts } from './cluster-status.ts';
-import { isPattern } from './flapping.ts';
+import { isPattern } from './generated-names.ts';
 import { countText, isExact, isOneEvent, nameText, timeText } from './phrases.ts';
 import { addressesText, commonText, reasonText, type Addresses } from './phrases.ts';
 
@@ -14,10 +14,14 @@ export const english = {
     'Check its network, or ask another agent.',
   ok: (alive: number, dead: number): string =>
     `${dead === 0 && alive > 1 ? 'All ' : ''}${counted(alive, 'member')} ${is(alive)} alive.`,
+  stillDown: (alive: number, down: number): string =>
+    `${counted(alive, 'member')} ${is(alive)} alive; ` +
+    `${countText(down)} failed earlier and ${is(down)} still down.`,
   failed: (group: MemberGroup, total: number): string =>
     `${share(group, total)} failed${when(group)}${which(group)}.`,
   lost: (group: MemberGroup): string =>
-    `${counted(group.count, 'member')} failed${when(group)} and are still down${which(group)}.`,
+    `${counted(group.count, 'member')} failed${when(group)} ` +
+    `and ${is(group.count)} still down${which(group)}.`,
   repeating: (group: MemberGroup): string =>
     `${counted(group.count, 'member')} keep${group.count === 1 ? 's' : ''} failing${which(group)}.`,
   locksBlocked: (why: string): string => `Locks are blocked: ${reasonText(why)}.`,

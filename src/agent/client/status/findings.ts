@@ -3,7 +3,8 @@ import { chinese } from './chinese.ts';
 import type { ClusterStatus, MemberGroup } from './cluster-status.ts';
 import { serviceLevel } from './counts.ts';
 import { english, type StatusTexts } from './english.ts';
-import { FLAPPING_MS, isPattern } from './flapping.ts';
+import { FLAPPING_MS } from './flapping.ts';
+import { isPattern } from './generated-names.ts';
 
 export interface Finding {
   readonly level: (typeof LEVELS)[number];
@@ -38,11 +39,14 @@ export function findings(
 }
 
 function* aboutMembers(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
-  const { failed, lost, members, suspect, unsound, verdict } = status;
+  const { failed, lost, members, replaced = 0, stillDown, suspect, unsound, verdict } = status;
   const total = members.alive + members.suspect + failed.count;
   if (verdict === 'cut-off') yield { level: 'failing', text: texts.cutOff };
-  if (verdict === 'ok')
-    yield { level: 'ok', text: texts.ok(total, members.dead - (status.replaced ?? 0)) };
+  if (verdict === 'ok') {
+    const dead = members.dead - replaced;
+    const text = stillDown ? texts.stillDown(total, stillDown) : texts.ok(total, dead);
+    yield { level: 'ok', text };
+  }
   yield* about(failed, isOneCrashLoop(status) ? 'info' : 'failing', texts.failed(failed, total));
   if (lost?.count) yield { level: 'warning', text: texts.lost(lost) };
   yield* about(suspect, 'warning', texts.suspect(suspect, total));
@@ -109,7 +113,8 @@ function* background(status: ClusterStatus, texts: StatusTexts): Generator<Findi
   yield* about(left, 'info', texts.left(left));
   if (replaced > 0) yield { level: 'info', text: texts.replaced(replaced) };
   const earlier = members.dead - failed.count - replaced - (lost?.count ?? 0);
-  if (earlier > 0) yield { level: 'info', text: texts.earlier(earlier, recentMs) };
+  const isInHeadline = status.verdict === 'ok' && earlier === status.stillDown;
+  if (earlier > 0 && !isInHeadline) yield { level: 'info', text: texts.earlier(earlier, recentMs) };
   if (!status.isComplete) yield { level: 'info', text: texts.oldAgent };
   else if (status.missing === undefined) yield { level: 'info', text: texts.noObstacles };
   if (historyMs < FLAPPING_MS) yield { level: 'info', text: texts.shortHistory(historyMs) };

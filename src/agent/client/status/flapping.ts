@@ -2,7 +2,8 @@
 import { groupBy } from '../../../core/group-by.ts';
 import type { FlappingMember } from './cluster-status.ts';
 import type { Facts, KnownMember } from './facts.ts';
-import { DETECTION_MS, isGenerated, patternOf } from './replacements.ts';
+import { isGenerated, patternOf } from './generated-names.ts';
+import { DETECTION_MS } from './shortfall.ts';
 import { isRelease, isSameRelease, signatureOf } from './tag-kinds.ts';
 
 /** Most failures first. Those of a release that has been rolled back don't count. */
@@ -23,11 +24,6 @@ export function flappingMembers(
 /** Counts the times within the last hour. */
 export function countRecent({ now }: Facts, times: readonly number[]): number {
   return times.filter((at) => now - at <= FLAPPING_MS).length;
-}
-
-/** True for `HOST-*`, which stands for a series of generated names. */
-export function isPattern(name: string): boolean {
-  return name.endsWith('-*');
 }
 
 type FailureTimes = readonly [name: string, times: readonly number[]];

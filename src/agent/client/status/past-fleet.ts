@@ -2,7 +2,7 @@
 import { groupBy } from '../../../core/group-by.ts';
 import { isLive } from '../../../membership/api/member.ts';
 import type { Facts, KnownMember } from './facts.ts';
-import { isGenerated } from './replacements.ts';
+import { isGenerated } from './generated-names.ts';
 
 export interface Subject extends Pick<KnownMember, 'name' | 'tags' | 'address'> {
   /** When it failed, left or started. Undefined if that is unknown, or doesn't apply. */

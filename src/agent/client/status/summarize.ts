@@ -2,9 +2,9 @@
 import { isLive } from '../../../membership/api/member.ts';
 import type { ClusterStatus, CommonTag, MemberGroup } from './cluster-status.ts';
 import { findCasualties, type Casualties, type Casualty } from './casualties.ts';
-import { groupingKeys, has } from './common-tags.ts';
+import { groupingKeys } from './common-tags.ts';
 import { describeGroup } from './describe-group.ts';
-import { lostTags } from './lost-tags.ts';
+import { lostGroups } from './lost-groups.ts';
 import { bystandersOf, type Subject } from './past-fleet.ts';
 import { serviceCounts, serviceLevel, statusCounts, tagCounts } from './counts.ts';
 import type { Facts } from './facts.ts';
@@ -17,7 +17,7 @@ export function summarize(facts: Facts): ClusterStatus {
     0,
     KEYS_MAX,
   );
-  const casualties = findCasualties(facts, keys);
+  const casualties = findCasualties(facts);
   const { failed, repeating, replaced } = casualties;
   const groups = memberGroups(facts, casualties, keys);
   const common = Object.values(groups).flatMap((group) => group.common);
@@ -31,6 +31,7 @@ export function summarize(facts: Facts): ClusterStatus {
     ...groups,
     ...obstaclesIn(facts),
     replaced: replaced.size,
+    stillDown: casualties.unreplaced.length,
     ownOutages: countRecent(facts, facts.ownOutages ?? []),
     repeatingNames: repeating.map(({ names }) => names[0]!),
     flapping: flapping.slice(0, FLAPPING_MAX),
@@ -124,7 +125,7 @@ function memberGroups(
     });
   };
   const { failed, recovered, repeating, unreplaced } = casualties;
-  const lost = facts.keepsLostGroups === true ? lostTags(facts, unreplaced, keys) : [];
+  const lost = lostGroups(facts, facts.keepsLostGroups === true ? unreplaced : [], keys);
   const back = new Set(recovered.map(({ names }) => names[0]));
   const started = live.filter(({ name, start }) => isRecent(facts, start) && !back.has(name));
   const left = members.filter(
@@ -132,10 +133,7 @@ function memberGroups(
   );
   return {
     failed: asOfThen(failed),
-    lost: asOfThen(
-      unreplaced.filter((member) => lost.some((tag) => has(tag)(member))),
-      lost,
-    ),
+    lost: asOfThen(lost.members, lost.tags.length > 0 ? lost.tags : undefined),
     repeating: asOfThen(repeating),
     suspect: asOfNow(live.filter(({ status }) => status === 'suspect')),
     unsound: asOfNow(live.filter(({ quality }) => quality === 'unsound')),

@@ -3,10 +3,15 @@ import type { Tags } from '../../../membership/members/member-info.ts';
 
 /** A deploy or a rollback changes it. */
 export const isRelease = endsWith('version|release|revision|build|commit|sha|image');
-/** A replacement may run elsewhere. */
-export const isMachine = endsWith('host|hostname|node|machine|rack');
+/** Only a member with the same value can do its work. */
+const isRole = endsWith('role|app|service|component|tier');
 /** A member keeps it for good. */
 export const isZone = endsWith('zone|region|az|dc|datacenter');
+
+/** Equal for members that can replace each other. */
+export function roleOf(tags: Tags): string {
+  return signatureOf(tags, (key) => isRole(key) || key === 'app.kubernetes.io/name');
+}
 
 /** True unless `later` has another value for one of the release tags in `tags`. */
 export function isSameRelease(tags: Tags, later: Tags): boolean {

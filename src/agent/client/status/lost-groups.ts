@@ -1,13 +1,39 @@
-/** Finds the tags whose members have mostly failed, and haven't been replaced. */
+/** Finds the old failures that stay a warning: a third of a role, or most members with a tag. */
+import { groupBy } from '../../../core/group-by.ts';
 import { isLive } from '../../../membership/api/member.ts';
+import type { Casualty } from './casualties.ts';
 import type { CommonTag } from './cluster-status.ts';
 import { COMMON_MAX, has, tally } from './common-tags.ts';
 import type { Facts } from './facts.ts';
 import { bystandersOf, type Subject } from './past-fleet.ts';
-import { isZone } from './tag-kinds.ts';
+import { isZone, roleOf } from './tag-kinds.ts';
+
+export function lostGroups(
+  facts: Facts,
+  unreplaced: readonly Casualty[],
+  keys: readonly string[],
+): { readonly members: Casualty[]; readonly tags: CommonTag[] } {
+  const roles = shortRoles(facts, unreplaced);
+  const tags = lostTags(facts, unreplaced, keys);
+  const members = unreplaced.filter(
+    (member) => roles.has(roleOf(member.tags)) || tags.some((tag) => has(tag)(member)),
+  );
+  return { members, tags };
+}
+
+/** The roles that lack at least a third of their members. */
+function shortRoles({ members }: Facts, unreplaced: readonly Subject[]): Set<string> {
+  if (unreplaced.length === 0) return new Set();
+  const live = groupBy(members.filter(isLive), ({ tags }) => roleOf(tags));
+  return new Set(
+    [...groupBy(unreplaced, ({ tags }) => roleOf(tags))]
+      .filter(([role, down]) => 2 * down.length >= (live.get(role)?.length ?? 0))
+      .map(([role]) => role),
+  );
+}
 
 /** Largest loss first. Skips a tag that the earlier ones explain, such as a zone's rack. */
-export function lostTags(
+function lostTags(
   facts: Facts,
   unreplaced: readonly Subject[],
   keys: readonly string[],
