@@ -1,8 +1,8 @@
 /** The commands `join`, `leave`, `evict` and `tags`. */
 import type { Command } from 'commander';
 import { splitList, parseTags } from '../../core/setting-text.ts';
-import { addControlOptions, print, withAgent } from '../control/control-options.ts';
-import type { ControlFlags } from '../control/control-options.ts';
+import { addClusterOptions, addControlOptions, print } from '../control/control-options.ts';
+import { withAgent, withCluster, type ControlFlags } from '../control/control-options.ts';
 import { counted } from '../text/quantities.ts';
 import { undeliveredText } from '../../cluster/events/log-event.ts';
 import { ExitCode } from '../exit-codes.ts';
@@ -63,7 +63,7 @@ Example:
 }
 
 function registerEvict(program: Command): void {
-  addControlOptions(program.command('evict'))
+  addClusterOptions(program.command('evict'))
     .description('remove members and stop their processes')
     .argument('<member...>', 'names of the members')
     .addHelpText(
@@ -73,12 +73,16 @@ An evicted agent exits with code 4, and can rejoin after a restart. An agent
 cannot evict itself: use \`hearsay leave\`. If a name is unknown, the other
 members are still evicted, and the exit code is 1.
 
+Evict a machine that was switched off on purpose, and \`hearsay status\` stops
+counting it as a failure.
+
 Examples:
   hearsay evict web-7
+  hearsay evict --app web-7-4211-ab12
   hearsay evict $(hearsay members --status dead --json | jq -r '.[].name')`,
     )
     .action(async (names: string[], flags: ControlFlags) => {
-      await withAgent(flags, async (client) => {
+      await withCluster(flags, async (client) => {
         const isSingle = names.length === 1;
         const members: { name: string; evicted: boolean }[] = [];
         for (const name of new Set(names)) {
