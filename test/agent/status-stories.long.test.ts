@@ -73,6 +73,18 @@ test('a process that was replaced is only a note', async (context) => {
   await expect.poll(() => run('status'), PATIENT).toMatch(/^✓ All 3 members[^]*came back/);
 });
 
+test('`evict` clears a process that will not come back', async (context) => {
+  const { run, start } = application(context);
+  await start();
+  await start();
+  await (await start()).kill();
+  await expect.poll(() => run('status'), PATIENT).toMatch(/^✗ 1 of 3 members failed/);
+  const [{ name }] = JSON.parse(run('members', '--status', 'dead', '--json'));
+  expect(run('evict', name)).toBe(`evicted ${name}\n`);
+  expect(run('status')).toMatch(/^✓ All 2 members/);
+  expect(run('status', '--expect', '3')).toMatch(/^✗ Expected at least 3 members, but only 2/);
+});
+
 test('`query` reaches an application, and `info` hides the guest', async (context) => {
   const { run, start } = application(context);
   const { child } = await start();

@@ -22,5 +22,8 @@ export const flag = z
   .default(false)
   .meta({ type: 'boolean' });
 
+/** Parameter that can be repeated. */
+export const repeatable = z.array(z.string()).default([]);
+
 /** Replaces the name of a member in a path, because URLs resolve `.` and `..` there. */
 export const dottedMember = { member: z.string().default('') };

@@ -3,7 +3,7 @@ import type { Hono } from 'hono';
 import type { z } from 'zod';
 import { describeError } from '../../core/logger.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
-import { content, fields, flag } from './fields.ts';
+import { content, fields, flag, repeatable } from './fields.ts';
 import { loadHono } from './load-http.ts';
 import { checked, readBody } from './request-body.ts';
 import { ROLES, type AgentParts, type ApiContext, type ApiEnv, type Route } from './route.ts';
@@ -52,7 +52,7 @@ function honoPath(path: string): string {
 async function respond(context: ApiContext, route: Route, agent: AgentParts): Promise<Response> {
   const { env, req } = context;
   const shape = route.query ?? {};
-  const given = env.caller.isLocal ? releasedQuery(req, shape) : queryOf(req);
+  const given = env.caller.isLocal ? releasedQuery(req, shape) : queryOf(req, shape);
   const query = checked(fields(shape), given, 'query') as Record<string, unknown>;
   if ((req.header('content-encoding') ?? 'identity').toLowerCase() !== 'identity') {
     const text = 'the body has a Content-Encoding: send it without compression';
@@ -70,18 +70,25 @@ async function respond(context: ApiContext, route: Route, agent: AgentParts): Pr
 }
 
 /** Like version 0.1.0, ignores unknown parameters. Any value sets a flag. */
-function releasedQuery(req: ApiContext['req'], shape: z.ZodRawShape): Record<string, string> {
+function releasedQuery(req: ApiContext['req'], shape: z.ZodRawShape): Record<string, unknown> {
   const given = Object.entries(shape).filter(([name]) => req.query(name) !== undefined);
   return Object.fromEntries(
-    given.map(([name, schema]) => [name, schema === flag ? 'true' : req.query(name)!]),
+    given.map(([name, schema]) => {
+      if (schema === repeatable) return [name, req.queries(name)];
+      return [name, schema === flag ? 'true' : req.query(name)];
+    }),
   );
 }
 
-/** @throws UsageError BAD_OPTION for a repeated parameter */
-function queryOf(req: ApiContext['req']): Record<string, string> {
-  const repeated = Object.entries(req.queries()).find(([, values]) => values.length > 1);
-  if (repeated === undefined) return req.query();
-  throw new UsageError('BAD_OPTION', `${repeated[0]}: pass this parameter only once`);
+/** @throws UsageError BAD_OPTION for a repeated parameter that takes one value */
+function queryOf(req: ApiContext['req'], shape: z.ZodRawShape): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(req.queries()).map(([name, values]) => {
+      if (shape[name] === repeatable) return [name, values];
+      if (values.length === 1) return [name, values[0]];
+      throw new UsageError('BAD_OPTION', `${name}: pass this parameter only once`);
+    }),
+  );
 }
 
 /** Returns the response if the caller may not use the route. */

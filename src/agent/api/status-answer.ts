@@ -25,6 +25,15 @@ export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
   historyMs: z.number().describe('How far back the failure history goes'),
   isComplete: z.boolean(),
   members: z.object(counts),
+  expected: z
+    .array(
+      z.object({
+        tag: z.object({ key: z.string(), value: z.string() }).nullable(),
+        minimum: count,
+        running: count,
+      }),
+    )
+    .describe('One entry for each minimum in `expect`'),
   failed: group,
   lost: group,
   stillDown: count,

@@ -25,7 +25,9 @@ import { RemoteLock, type LockOptions } from './remote-lock.ts';
 import type { Disconnected, HearsayClientOptions } from './agent-connection.ts';
 import type { JsonLike } from '../../features/kit/sendable.ts';
 import type { ClusterStatus } from './status/cluster-status.ts';
-import { ignoreUnknownRoute, olderAgentStatus } from './status/older-agent.ts';
+import { expectQuery, parseMinimums } from './status/minimums.ts';
+import { ignoreUnknownRoute, isRefusedQuery } from './status/older-agent.ts';
+import { olderAgentStatus, withMinimums } from './status/older-agent.ts';
 
 /**
  * Client for an agent's HTTP API. Works in Node.js and in browsers.
@@ -66,15 +68,40 @@ export class HearsayClient {
 
   /**
    * Summarizes the cluster's health: what failed, and what the failures have in common. Failures
-   * older than `recentMs` (default: 15 minutes) are counted, but don't affect the verdict.
+   * older than `recentMs` are counted, but don't affect the verdict. Without it, they stop being
+   * recent after 15 minutes, and a large loss then stays a warning.
+   *
+   * `expect` lists the minimum numbers of live members, in total or with a tag. Below one of them,
+   * the verdict is `failing`. At or above it, old failures in that group are no problem.
+   *
+   * @example
+   * const client = new HearsayClient({ url: 'http://127.0.0.1:8080' });
+   * const { verdict } = await client.status({ expect: [3, 'role=db:1'] });
    */
-  async status(options: { readonly recentMs?: number | undefined } = {}): Promise<ClusterStatus> {
-    const { recentMs } = options;
+  async status(
+    options: {
+      readonly recentMs?: number | undefined;
+      readonly expect?: readonly (number | string)[] | undefined;
+    } = {},
+  ): Promise<ClusterStatus> {
+    const { expect = [], recentMs } = options;
     if (recentMs !== undefined && !(recentMs > 0 && Number.isFinite(recentMs)))
       throw new UsageError('BAD_OPTION', 'recentMs: expected a positive number of milliseconds');
-    const query = recentMs === undefined ? '' : `?recent=${encodeURIComponent(recentMs)}ms`;
-    const status = this.#connection.request<ClusterStatus>('GET', `/v1/status${query}`);
-    return (await status.catch(ignoreUnknownRoute)) ?? olderAgentStatus(this, recentMs);
+    const texts = [expect].flat().map(String);
+    const minimums = parseMinimums(texts);
+    const ask = async (query: URLSearchParams): Promise<ClusterStatus> => {
+      if (recentMs !== undefined) query.set('recent', `${recentMs}ms`);
+      const route = query.size === 0 ? '/v1/status' : `/v1/status?${query.toString()}`;
+      return this.#connection.request('GET', route);
+    };
+    const status = await ask(expectQuery(texts))
+      .catch(async (error: unknown) => {
+        if (texts.length === 0 || !isRefusedQuery(error)) throw error;
+        return ask(new URLSearchParams());
+      })
+      .catch(ignoreUnknownRoute);
+    if (status === undefined) return olderAgentStatus(this, recentMs, minimums);
+    return withMinimums(this, status, minimums);
   }
 
   /** Lists the live members or, with `all`, every member the agent knows about. */

@@ -6,14 +6,19 @@ import type { MemberHistory } from '../../live/history/member-history.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { ClusterStatus } from '../client/status/cluster-status.ts';
-import { RECENT_MS } from '../client/status/facts.ts';
+import { RECENT_MS, type Minimum } from '../client/status/facts.ts';
 import { summarize } from '../client/status/summarize.ts';
 import { ownObstacles } from './obstacles.ts';
+
+interface StatusOptions {
+  readonly recentMs?: number | undefined;
+  readonly minimums?: readonly Minimum[];
+}
 
 export function agentStatus(
   cluster: Cluster,
   history: MemberHistory,
-  recentMs?: number,
+  { minimums = [], recentMs }: StatusOptions = {},
   obstacles = ownObstacles(cluster),
 ): ClusterStatus {
   const now = Date.now();
@@ -24,6 +29,7 @@ export function agentStatus(
     now,
     recentMs: recentMs ?? RECENT_MS,
     keepsLostGroups: recentMs === undefined,
+    minimums,
     ...obstacles,
     lives: history.lives,
     ownOutages: history.failures.ownOutages,

@@ -4,6 +4,7 @@ import type { Member } from '../../membership/api/member.ts';
 import { HISTORY_MAX, type ListedMember, type MemberDetails } from '../client/messages.ts';
 import { explainSuspicion } from '../client/explanation/explain-suspicion.ts';
 import { shownStatus } from '../client/shown-status.ts';
+import { parseMinimums } from '../client/status/minimums.ts';
 import { HearsayError } from '../../core/index.ts';
 import { parseDuration } from '../../core/setting-text.ts';
 import { clusterStatus } from '../api/status-answer.ts';
@@ -14,7 +15,7 @@ import { askForPauses } from '../membership/own-pauses.ts';
 import { missingProcess, missingProcesses, witnessedHistory } from '../membership/witnesses.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import * as answers from '../api/answers.ts';
-import { dottedMember, flag } from '../api/fields.ts';
+import { dottedMember, flag, repeatable } from '../api/fields.ts';
 import { route, type AgentParts, type ApiContext } from '../api/route.ts';
 
 export const memberRoutes = [
@@ -23,11 +24,13 @@ export const memberRoutes = [
     summary: 'Summarize failures by tag and service',
     query: {
       recent: z.string().refine(isDurationOrEmpty, 'expected a duration such as 15m').optional(),
+      expect: repeatable,
     },
     answer: clusterStatus,
     async handle({ agent: { cluster, history }, query }) {
-      const obstacles = await findObstacles(cluster);
-      return agentStatus(cluster, history, parseDuration(query.recent ?? '', 's'), obstacles);
+      const recentMs = parseDuration(query.recent ?? '', 's');
+      const minimums = parseMinimums(query.expect.filter((text) => text !== ''));
+      return agentStatus(cluster, history, { recentMs, minimums }, await findObstacles(cluster));
     },
   }),
   route('GET', '/v1/members', {

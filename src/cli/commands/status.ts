@@ -5,6 +5,7 @@ import type { ClusterStatus } from '../../agent/client/status/cluster-status.ts'
 import { HearsayError } from '../../core/index.ts';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
 import type { ControlFlags } from '../control/control-options.ts';
+import { expectOption, type ExpectFlags } from '../control/expect-option.ts';
 import { reportMissing } from '../control/left-out.ts';
 import { ExitCode, exitOnSignals } from '../exit-codes.ts';
 import { parseSeconds } from '../flags.ts';
@@ -15,7 +16,7 @@ import { Screen } from '../text/screen.ts';
 import { statusLines } from '../text/status-text.ts';
 import { wrap } from '../text/width.ts';
 
-interface StatusFlags extends ControlFlags {
+interface StatusFlags extends ControlFlags, ExpectFlags {
   /** In seconds. */
   readonly recent?: number;
   readonly watch?: boolean;
@@ -30,6 +31,7 @@ export function registerStatus(program: Command): void {
       'how long a failure affects the verdict, in seconds or with a unit (default: 15m)',
       parseSeconds,
     )
+    .addOption(expectOption())
     .option('--watch', 'keep updating until Ctrl-C')
     .addOption(languageOption())
     .addHelpText('after', HELP)
@@ -50,8 +52,9 @@ function giveUp(): never {
   return process.exit(ExitCode.NoAgent);
 }
 
-async function readStatus(client: HearsayClient, { recent }: StatusFlags): Promise<ClusterStatus> {
-  return client.status({ recentMs: recent && recent * 1000 });
+async function readStatus(client: HearsayClient, flags: StatusFlags): Promise<ClusterStatus> {
+  const { expect, recent } = flags;
+  return client.status({ expect, recentMs: recent && recent * 1000 });
 }
 
 function printStatus(status: ClusterStatus, flags: StatusFlags): void {
@@ -144,7 +147,11 @@ const HELP = `
 Shows which members failed and which tags they have in common, which services
 lost instances, and which members keep failing. It also reports unreachable
 seeds, missing processes and blocked locks. Older failures are only counted.
-Without --recent, they stay a warning if most members with some tag are down.
+Without --recent, they stay a warning if a third of a role is down, or most
+members with some tag.
+
+Only you know what should be running. Below a minimum from --expect, the
+verdict is failing. At or above it, older failures in that group are ignored.
 
 Exits with 0 whenever it gets an answer. In scripts, check "verdict" in the
 JSON: ok, warning, failing, cut-off or not-joined.
@@ -152,4 +159,5 @@ JSON: ok, warning, failing, cut-off or not-joined.
 Examples:
   hearsay status
   hearsay status --recent 2h
+  hearsay status --expect 3 --expect role=db:1
   hearsay status --json | jq -e '.verdict == "ok"'`;

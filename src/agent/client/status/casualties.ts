@@ -1,8 +1,9 @@
 /** Sorts the members that have failed by what has become of them. */
 import { isLive } from '../../../membership/api/member.ts';
-import type { Facts, KnownMember } from './facts.ts';
+import type { ExpectedCount, Facts, KnownMember } from './facts.ts';
 import { countRecent, FAILURES_MIN } from './flapping.ts';
 import { isGenerated, patternOf } from './generated-names.ts';
+import { isDispensable } from './minimums.ts';
 import type { Subject } from './past-fleet.ts';
 import { findShortfall, type Shortfall } from './shortfall.ts';
 import { isSameRelease } from './tag-kinds.ts';
@@ -20,13 +21,13 @@ export interface Casualties {
   readonly recovered: Casualty[];
   /** Keep failing, whether they are dead or back right now. */
   readonly repeating: Casualty[];
-  /** Dead for longer, and their role is still short of them. */
+  /** Dead for longer, and their role is still short of them. Omits those that aren't expected. */
   readonly unreplaced: Casualty[];
   /** Dead members with generated names that live on under a new one. */
   readonly replaced: ReadonlySet<KnownMember>;
 }
 
-export function findCasualties(facts: Facts): Casualties {
+export function findCasualties(facts: Facts, expected: readonly ExpectedCount[]): Casualties {
   const { down, extra, predecessors } = findShortfall(facts);
   const replaced = new Set(
     facts.members.filter((one) => one.status === 'dead' && isGenerated(one.name) && !down.has(one)),
@@ -39,7 +40,8 @@ export function findCasualties(facts: Facts): Casualties {
     if (failures.length === 0) continue;
     const last = { ...failures[0]!, names: lives.map(({ name }) => name) };
     if (facts.now - (last.at ?? facts.now) > facts.recentMs) {
-      if (down.has(member) && !extra.has(member)) all.unreplaced.push(last);
+      if (down.has(member) && !extra.has(member) && !isDispensable(member, expected))
+        all.unreplaced.push(last);
       continue;
     }
     all[isLive(member) ? 'recovered' : 'failed'].push(last);

@@ -1,15 +1,22 @@
 import type { MemberGroup } from './cluster-status.ts';
 import type { StatusTexts } from './english.ts';
 import { countText, isExact, isOneEvent, nameText, timeText } from './phrases.ts';
-import { addressesText, commonText, reasonText } from './phrases.ts';
+import { addressesText, commonText, reasonText, tagText } from './phrases.ts';
 
 export const chinese: StatusTexts = {
   notJoined: '本代理尚未加入集群：请检查它的种子地址和日志。',
   retrying: (seeds) => `还没有种子节点接受它（${addressesText(seeds)}），它仍在重试。`,
   cutOff: '本代理可能已与集群失联：大多数成员没有回应它。请检查它的网络，或查看另一个代理。',
   ok: (alive, dead) => `${members(alive)}${dead === 0 && alive > 1 ? '全部' : ''}在线。`,
-  stillDown: (alive, down) => `${members(alive)}在线；另有 ${countText(down)} 个早先发生故障，至今未恢复。`,
+  stillDown: (alive, down) =>
+    `${members(alive)}在线；另有 ${countText(down)} 个早先发生故障，至今未恢复。`,
   failed: (group, total) => `${share(group, total)}${when(group)}发生故障${which(group)}。`,
+  short: ({ minimum, running, tag }) =>
+    `预期${tag ? ` ${tagText(tag)} 的成员` : '成员'}至少有 ${countText(minimum)} 个，` +
+    `但${running === 0 ? '没有一个' : `只有 ${countText(running)} 个`}在运行。`,
+  moreShort: (count) => `另有 ${count} 项预期的最少成员数未达到。`,
+  met: (count) =>
+    count === 1 ? '已达到预期的最少成员数。' : `${count} 项预期的最少成员数均已达到。`,
   lost: (group) => `${members(group.count)}${when(group)}发生故障，至今未恢复${which(group)}。`,
   repeating: (group) => `${members(group.count)}反复故障${which(group)}。`,
   locksBlocked: (why) => `目前无法授予锁：${reasonText(why)}。`,

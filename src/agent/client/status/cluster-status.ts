@@ -7,8 +7,8 @@ export interface ClusterStatus {
    * - `ok`: nothing needs attention.
    * - `warning`: members are suspect, unsound, missing, lost or keep failing, no seed answers, or
    *   a service is degraded.
-   * - `failing`: members failed recently and are still dead, a service is down, or locks are
-   *   blocked.
+   * - `failing`: members failed recently and are still dead, fewer are running than expected, a
+   *   service is down, or locks are blocked.
    * - `cut-off`: the agent itself may be cut off, so the rest may be wrong.
    * - `not-joined`: the agent isn't in a cluster.
    */
@@ -21,13 +21,20 @@ export interface ClusterStatus {
   readonly isComplete: boolean;
   /** All known members, including those that failed or left long ago. */
   readonly members: StatusCounts;
+  /** Each minimum that the caller passed as `expect`, and how many live members count toward it. */
+  readonly expected?: readonly {
+    /** Null if all members count. */
+    readonly tag: { readonly key: string; readonly value: string } | null;
+    readonly minimum: number;
+    readonly running: number;
+  }[];
   /** Members that failed recently and are still dead. */
   readonly failed: MemberGroup;
   /** Members that failed recently and are back, or were replaced. */
   readonly recovered: MemberGroup;
   /** Those of `stillDown` that were a third of their role, or most of the members with some tag. */
   readonly lost?: MemberGroup;
-  /** Number of members that failed earlier, and that their role is still short of. */
+  /** Number of members that failed earlier and weren't replaced, unless `expect` is met anyway. */
   readonly stillDown?: number;
   /** Members that keep failing, and last did so recently. */
   readonly repeating?: MemberGroup;

@@ -13,7 +13,7 @@ import { isZone } from './tag-kinds.ts';
 
 type Tag = Pick<CommonTag, 'key' | 'value'>;
 
-interface Tagged {
+export interface Tagged {
   readonly tags: Tags;
 }
 

@@ -1,7 +1,8 @@
 import type { FlappingMember, MemberGroup, ServiceCounts } from './cluster-status.ts';
+import type { ExpectedCount } from './facts.ts';
 import { isPattern } from './generated-names.ts';
 import { countText, isExact, isOneEvent, nameText, timeText } from './phrases.ts';
-import { addressesText, commonText, reasonText, type Addresses } from './phrases.ts';
+import { addressesText, commonText, reasonText, tagText, type Addresses } from './phrases.ts';
 
 export type StatusTexts = typeof english;
 
@@ -19,6 +20,12 @@ export const english = {
     `${countText(down)} failed earlier and ${is(down)} still down.`,
   failed: (group: MemberGroup, total: number): string =>
     `${share(group, total)} failed${when(group)}${which(group)}.`,
+  short: ({ minimum, running, tag }: ExpectedCount): string =>
+    `Expected at least ${counted(minimum, 'member')}${tag ? ` with ${tagText(tag)}` : ''}, ` +
+    `but ${running === 0 ? 'none is' : `only ${countText(running)} ${is(running)}`} running.`,
+  moreShort: (count: number): string => `${counted(count, 'more minimum')} ${is(count)} not met.`,
+  met: (count: number): string =>
+    count === 1 ? 'The expected minimum is met.' : `The ${count} expected minimums are met.`,
   lost: (group: MemberGroup): string =>
     `${counted(group.count, 'member')} failed${when(group)} ` +
     `and ${is(group.count)} still down${which(group)}.`,

@@ -3,12 +3,15 @@ import type { ServiceInstance } from '../../../features/services/instance.ts';
 import type { Member } from '../../../membership/api/member.ts';
 import type { Failure, PastLife } from '../../../cluster/events/history-entry.ts';
 import type { MissingProcess } from '../messages.ts';
+import type { ClusterStatus } from './cluster-status.ts';
 
 export interface Facts extends Obstacles {
   readonly now: number;
   readonly recentMs: number;
   /** True unless the caller chose `recentMs`, which then also ends the warning of a lost group. */
   readonly keepsLostGroups?: boolean;
+  /** What the operator expects to be running. Default: nothing. */
+  readonly minimums?: readonly Minimum[];
   readonly isJoined: boolean;
   readonly isComplete: boolean;
   /** All known members, including departed ones. */
@@ -34,6 +37,9 @@ export interface Obstacles {
   /** Why locks can't be granted. */
   readonly locksBlocked?: string | undefined;
 }
+
+export type ExpectedCount = NonNullable<ClusterStatus['expected']>[number];
+export type Minimum = Omit<ExpectedCount, 'running'>;
 
 export type KnownMember = Pick<Member, 'name' | 'status' | 'quality' | 'tags' | 'start' | 'probe'> &
   Partial<Pick<Member, 'address' | 'counter'>>;

@@ -5,6 +5,7 @@ import { serviceLevel } from './counts.ts';
 import { english, type StatusTexts } from './english.ts';
 import { FLAPPING_MS } from './flapping.ts';
 import { isPattern } from './generated-names.ts';
+import { isShort } from './minimums.ts';
 
 export interface Finding {
   readonly level: (typeof LEVELS)[number];
@@ -31,6 +32,7 @@ export function findings(
   }
   return [
     ...aboutMembers(status, texts),
+    ...aboutMinimums(status, texts),
     ...aboutObstacles(status, texts),
     ...aboutFlapping(status, texts),
     ...aboutServices(status, texts),
@@ -51,6 +53,15 @@ function* aboutMembers(status: ClusterStatus, texts: StatusTexts): Generator<Fin
   if (lost?.count) yield { level: 'warning', text: texts.lost(lost) };
   yield* about(suspect, 'warning', texts.suspect(suspect, total));
   yield* about(unsound, 'warning', texts.unsound(unsound, total));
+}
+
+function* aboutMinimums({ expected = [] }: ClusterStatus, texts: StatusTexts): Generator<Finding> {
+  const short = expected.filter(isShort);
+  const rest = short.length > LISTED_MAX + 1 ? short.splice(LISTED_MAX) : [];
+  for (const each of short) yield { level: 'failing', text: texts.short(each) };
+  if (rest.length > 0) yield { level: 'failing', text: texts.moreShort(rest.length) };
+  if (expected.length > 0 && short.length === 0)
+    yield { level: 'info', text: texts.met(expected.length) };
 }
 
 function* aboutObstacles(status: ClusterStatus, texts: StatusTexts): Generator<Finding> {
@@ -125,5 +136,5 @@ function about(group: MemberGroup, level: Finding['level'], text: string): Findi
   return group.count === 0 ? [] : [{ level, text, member }];
 }
 
-/** Members or services that get a line of their own, so that everything fits on one screen. */
+/** Members, services or minimums that get a line of their own, so that all fit on one screen. */
 const LISTED_MAX = 3;

@@ -9,6 +9,7 @@ import { bystandersOf, type Subject } from './past-fleet.ts';
 import { serviceCounts, serviceLevel, statusCounts, tagCounts } from './counts.ts';
 import type { Facts } from './facts.ts';
 import { countRecent, FLAPPING_MS, flappingMembers } from './flapping.ts';
+import { countExpected, isShort } from './minimums.ts';
 
 /** A pure function of `facts`. */
 export function summarize(facts: Facts): ClusterStatus {
@@ -17,7 +18,8 @@ export function summarize(facts: Facts): ClusterStatus {
     0,
     KEYS_MAX,
   );
-  const casualties = findCasualties(facts);
+  const expected = countExpected(members, facts.minimums ?? []);
+  const casualties = findCasualties(facts, expected);
   const { failed, repeating, replaced } = casualties;
   const groups = memberGroups(facts, casualties, keys);
   const common = Object.values(groups).flatMap((group) => group.common);
@@ -28,6 +30,7 @@ export function summarize(facts: Facts): ClusterStatus {
     historyMs: Math.max(0, Math.min(FLAPPING_MS, now - facts.historyFrom)),
     isComplete: facts.isComplete,
     members: statusCounts(members),
+    expected,
     ...groups,
     ...obstaclesIn(facts),
     replaced: replaced.size,
@@ -67,6 +70,7 @@ function verdictOf(
 ): ClusterStatus['verdict'] {
   if (!facts.isJoined) return 'not-joined';
   if (getsNoReplies(facts) || isInMinority(facts, failed)) return 'cut-off';
+  if (status.expected?.some(isShort)) return 'failing';
   const levels = status.services.map(serviceLevel);
   if (failed.length > 0 || facts.locksBlocked !== undefined || levels.includes('failing'))
     return 'failing';
