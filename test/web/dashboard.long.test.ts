@@ -129,6 +129,22 @@ test('the dashboard of an application is titled with its cluster', async (contex
   await page.close();
 });
 
+test('the dashboard checks the minimums from --expect, even after a reload', async (context) => {
+  const env = { HEARSAY_ONE_MACHINE: '1', HEARSAY_CLUSTER: 'stock' };
+  await firstLine(program.spawn(['lock', 'x', '--', 'sh', '-c', 'echo held; sleep 600'], { env }));
+  const command = ['dashboard', '--expect', '0', '--expect', 'role=db:1'];
+  const [url] = /http:\S+/.exec(await firstLine(program.spawn(command, { env })))!;
+  const page = await browser.open(context, url);
+  const headline = page.locator('.headline.failing h2', { hasText: '1 member with role=db' });
+  await headline.waitFor();
+  await page.reload();
+  await headline.waitFor();
+  await page.locator('.health .failing', { hasText: 'fewer than expected' }).waitFor();
+  await page.goto(new URL('/?expect=db', url).href);
+  await page.getByRole('alert').getByText(`"db" isn't a whole number`).waitFor();
+  await page.close();
+});
+
 test('the page says that its agent is gone, and connects again', async (context) => {
   const [a] = await start(['a']);
   const page = await browser.open(context, a!.http);

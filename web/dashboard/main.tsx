@@ -4,7 +4,7 @@ import { App } from './app.tsx';
 import { keepTextPrintable } from './printable-text.ts';
 
 // The playground of the same agent links back to this page.
-sessionStorage.setItem('dashboard', location.pathname);
+sessionStorage.setItem('dashboard', location.pathname + location.search);
 keepTextPrintable();
 openPage(App);
 void followAgent();

@@ -28,7 +28,7 @@ const TOKEN = 'token';
 const [, linkedToken] = /^#token=(.+)$/.exec(location.hash) ?? [];
 if (linkedToken !== undefined) {
   sessionStorage.setItem(TOKEN, linkedToken);
-  globalThis.history.replaceState(null, '', location.pathname);
+  globalThis.history.replaceState(null, '', location.pathname + location.search);
 }
 const token = sessionStorage.getItem(TOKEN) ?? undefined;
 export const hasToken = token !== undefined;

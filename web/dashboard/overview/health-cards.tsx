@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import type { LockReport } from '../../../src/agent/client/messages.ts';
 import type { ClusterStatus } from '../../../src/agent/client/status/cluster-status.ts';
+import { isShort } from '../../../src/agent/client/status/minimums.ts';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { client, members } from '../agent/live-cluster.ts';
@@ -20,6 +21,7 @@ const TEXTS = {
     locks: 'Locks',
     alive: (some: string, all: string) => `${some} of ${all} alive`,
     earlier: (count: string) => ` (${count} failed earlier)`,
+    short: ', fewer than expected',
     unknown: 'Unknown',
     noServices: 'None registered',
     held: (held: string, waiting: string) => `${held} held, ${waiting} waiting`,
@@ -40,6 +42,7 @@ const TEXTS = {
     locks: '锁',
     alive: (some: string, all: string) => `${all} 个中 ${some} 个在线`,
     earlier: (count: string) => `（早先故障 ${count} 个）`,
+    short: '，少于预期',
     unknown: '未知',
     noServices: '还没有服务',
     held: (held: string, waiting: string) => `${held} 把被持有，${waiting} 个请求在排队`,
@@ -115,18 +118,20 @@ function judgeMembers(status: ClusterStatus): Verdict {
   const down = failed.count + (status.lost?.count ?? 0);
   const all = counts.alive + counts.suspect + down;
   const earlier = counts.dead - down;
+  const isBelowMinimum = status.expected?.some(isShort) === true;
   const isIncomplete = [status.lost, status.missing, status.unreachableSeeds].some(
     (each) => each?.count,
   );
   return {
     level:
-      failed.count > 0 || verdict === 'cut-off'
+      failed.count > 0 || verdict === 'cut-off' || isBelowMinimum
         ? 'failing'
         : count > 0 || isIncomplete
           ? 'warning'
           : 'ok',
     text:
       texts.alive(numberText(counts.alive), numberText(all)) +
+      (isBelowMinimum ? texts.short : '') +
       (earlier > 0 ? texts.earlier(numberText(earlier)) : ''),
     links: groups.flatMap(([look, { names }]) =>
       names.map((name) => ({
