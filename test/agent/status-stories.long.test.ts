@@ -80,7 +80,7 @@ test('`evict` clears a process that will not come back', async (context) => {
   await (await start()).kill();
   await expect.poll(() => run('status'), PATIENT).toMatch(/^✗ 1 of 3 members failed/);
   const [{ name }] = JSON.parse(run('members', '--status', 'dead', '--json'));
-  expect(run('evict', name)).toBe(`evicted ${name}\n`);
+  expect(run('evict', '--app', name)).toBe(`evicted ${name}\n`);
   expect(run('status')).toMatch(/^✓ All 2 members/);
   expect(run('status', '--expect', '3')).toMatch(/^✗ Expected at least 3 members, but only 2/);
 });

@@ -82,7 +82,8 @@ Examples:
   hearsay evict $(hearsay members --status dead --json | jq -r '.[].name')`,
     )
     .action(async (names: string[], flags: ControlFlags) => {
-      await withCluster(flags, async (client) => {
+      // It stops processes, so it never guesses that the application is meant.
+      await (flags.app === true ? withCluster : withAgent)(flags, async (client) => {
         const isSingle = names.length === 1;
         const members: { name: string; evicted: boolean }[] = [];
         for (const name of new Set(names)) {
