@@ -65,7 +65,7 @@ export class Parts {
     this.crashes = new CrashDetector(view, this.prober, this.pingRequests);
     this.massFailure = new MassFailureDetector(view, this.prober);
     view.consult(this);
-    this.lastSurvivor = new LastSurvivor(view);
+    this.lastSurvivor = new LastSurvivor(view, this.pingSender);
     if (view.config.lostAfterMs > 0)
       this.lostMachines = new LostMachineDetector(view, this.prober, this.pingSender);
     view.silenceReports = this.lostMachines;

@@ -140,6 +140,12 @@ export const LOST_MACHINE_BUGS: readonly Complaint[] = [
       'a member that is cut off again during its return confirms no deaths',
     ],
     [
+      'presumed-deaths-need-udp',
+      'if (check.byStream)',
+      'if (false)',
+      'a member returns even if UDP has been blocked meanwhile',
+    ],
+    [
       'last-survivor-never-gives-up',
       'this.#giveUp(env);',
       '',

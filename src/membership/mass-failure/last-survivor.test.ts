@@ -113,3 +113,14 @@ test('a member that is cut off again during its return confirms no deaths', () =
   const { presumed } = protocol.view.tombstones;
   expect([presumed.length > 0, presumed.length]).toEqual([true, 300 - protocol.live]);
 });
+
+test('a member returns even if UDP has been blocked meanwhile', () => {
+  const cluster = settledCluster(30, {}, 1);
+  const { simulation } = cluster;
+  simulation.apply({ type: 'partition', groups: [[node]] });
+  simulation.run(boundMs(30));
+  simulation.apply({ type: 'heal' });
+  simulation.apply({ type: 'udp-cut' });
+  simulation.run(60_000);
+  expect(liveCounts(cluster)).toEqual([30]);
+});

@@ -12,6 +12,7 @@ import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { Timer } from '../contract/timers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
+import type { PingSender } from '../swim/ping-sender.ts';
 import type { BaseMessage } from '../wire/messages.ts';
 
 /** The pings to the members that are presumed dead. */
@@ -22,18 +23,21 @@ interface Check {
   queue: number[];
   /** Messages received before this pass. */
   messagesSeen: number;
+  byStream?: boolean;
 }
 
 export class LastSurvivor {
   readonly #view: MembershipView;
+  readonly #pingSender: PingSender;
   #messagesSeen = 0;
   /** Planned length of the probe periods since the last message, so a pause adds nothing. */
   #silentMs = 0;
   #hasGivenUp = false;
   #check: Check | undefined;
 
-  constructor(view: MembershipView) {
+  constructor(view: MembershipView, pingSender: PingSender) {
     this.#view = view;
+    this.#pingSender = pingSender;
   }
 
   /** A member's machine has answered, so this node isn't alone. */
@@ -63,10 +67,14 @@ export class LastSurvivor {
       check.queue = tombstones.presumed;
       if (check.queue.length === 0 || check.passes++ === PASSES) return this.#endCheck(env, check);
       check.messagesSeen = messagesReceived;
+      // Some member has reached this node, yet none answers a packet: UDP may be blocked.
+      check.byStream = check.passes === PASSES && this.#view.liveWithoutGuests <= 1;
     }
     for (const slot of check.queue.splice(0, PINGS_MAX)) {
       if (!tombstones.isPresumed(slot)) continue;
-      env.send(roster.info(slot)!.peer, { type: 'ping', seq: check.seq, updates: [] });
+      const { peer } = roster.info(slot)!;
+      if (check.byStream) this.#pingSender.sendStreamPing(env, peer, check.seq);
+      else this.#pingSender.repeatPing(env, peer, check.seq);
     }
     const isLast = check.queue.length === 0;
     env.after(isLast ? config.probeIntervalMs : config.gossipIntervalMs, Timer.PresumedDeaths);
