@@ -31,7 +31,6 @@ import type { AgentParts, ApiEnv } from './api/route.ts';
 import { socketPaths } from './control/socket-path.ts';
 import { ConfiguredServices } from './services/configured-services.ts';
 import { RegisteredServices } from './services/registered-services.ts';
-import { viewDoubt } from './services/view-doubt.ts';
 import { isGuest } from '../membership/members/guest.ts';
 import { version } from '../live/version.ts';
 
@@ -272,9 +271,7 @@ export class Agent {
     const settings = dnsSettings(options);
     if (settings === undefined) return;
     const { DnsServer } = await import('./dns/dns-server.ts');
-    const { cluster, history, logger } = this.#parts;
-    const isViewDoubtful = (): boolean => viewDoubt(cluster, history) !== undefined;
-    this.#dns = await DnsServer.open(settings, { cluster, logger, isViewDoubtful });
+    this.#dns = await DnsServer.open(settings, this.#parts);
   }
 
   #useHttpSettings(settings: HttpSettings): void {

@@ -45,7 +45,7 @@ test('responses and fragments get no reply, and are counted', async () => {
 
 test('any message gets a well-formed response within the size limit, or none', async () => {
   const { agent } = await start();
-  const zone = new ServiceZone(agent.cluster, 'hearsay', () => false);
+  const zone = new ServiceZone(agent.cluster, 'hearsay');
   const mutated = fc
     .tuple(
       fc.constantFrom(GOOD, queryFor('fd000000000000000000000000000001.addr.hearsay', 'AAAA')),

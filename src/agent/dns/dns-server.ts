@@ -18,8 +18,6 @@ import { REMOTE_UDP_BYTES_MAX, UdpLimits } from './udp-limits.ts';
 interface DnsParts {
   readonly cluster: Cluster;
   readonly logger: Logger;
-  /** True if there may be instances that this agent doesn't know of. */
-  readonly isViewDoubtful: () => boolean;
 }
 
 export class DnsServer {
@@ -52,7 +50,7 @@ export class DnsServer {
     this.#sockets = sockets;
     this.#domain = domain;
     this.#logger = parts.logger;
-    this.#zone = new ServiceZone(parts.cluster, domain, parts.isViewDoubtful);
+    this.#zone = new ServiceZone(parts.cluster, domain);
     // Their errors concern single packets and connections.
     sockets.udp[0]!.on('error', () => {}).on('message', (...args) => this.#handleUdp(...args));
     sockets.tcp[0]!.on('error', () => {}).on('connection', (socket) => this.#tcp.accept(socket));

@@ -13,6 +13,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { parseIp } from '../../core/bytes/address.ts';
 import { formatAddress, ipOf, withoutStream } from '../../core/index.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
+import { knownInstances, viewDoubt } from '../services/view-limits.ts';
 import { isLabel } from './dns-options.ts';
 
 export interface Lookup {
@@ -32,15 +33,12 @@ interface Target {
 export class ServiceZone {
   readonly #cluster: Cluster;
   readonly #domain: string;
-  readonly #isViewDoubtful: () => boolean;
   /** Instances are immutable. Null for those that DNS doesn't list. */
   readonly #targets = new WeakMap<ServiceInstance, Target | null>();
 
-  /** @param isViewDoubtful true if there may be instances that this agent doesn't know of */
-  constructor(cluster: Cluster, domain: string, isViewDoubtful: () => boolean) {
+  constructor(cluster: Cluster, domain: string) {
     this.#cluster = cluster;
     this.#domain = domain;
-    this.#isViewDoubtful = isViewDoubtful;
   }
 
   /** The records repeat `name` as it was asked, because some resolvers randomize its case. */
@@ -63,7 +61,8 @@ export class ServiceZone {
   }
 
   #lookUpService(name: string, type: string, service: string): Lookup {
-    const listed = this.#cluster.services.list(service).filter((each) => this.#targetOf(each));
+    const known = knownInstances(this.#cluster, this.#cluster.services.list(service));
+    const listed = known.filter((each) => this.#targetOf(each));
     if (listed.length === 0) return this.#notFound();
     // Many clients use only the first record, and a truncated answer has only the first few.
     const instances = [...listed.splice(Math.floor(Math.random() * listed.length)), ...listed];
@@ -91,7 +90,7 @@ export class ServiceZone {
 
   /** Proxies drop their servers after NXDOMAIN, but can keep them after SERVFAIL. */
   #notFound(): Lookup {
-    return { rcode: this.#isViewDoubtful() ? 'SERVFAIL' : 'NXDOMAIN' };
+    return { rcode: viewDoubt(this.#cluster) === undefined ? 'NXDOMAIN' : 'SERVFAIL' };
   }
 
   #targetOf(instance: ServiceInstance): Target | null {

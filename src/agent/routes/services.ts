@@ -9,7 +9,7 @@ import { flag } from '../api/fields.ts';
 import { route } from '../api/route.ts';
 import { errorResponse } from '../api/send-error.ts';
 import { sendEvents } from '../api/send-events.ts';
-import { viewDoubt } from '../services/view-doubt.ts';
+import { knownInstances, viewDoubt } from '../services/view-limits.ts';
 
 export const serviceRoutes = [
   route('GET', '/v1/services', {
@@ -38,13 +38,12 @@ export const serviceRoutes = [
     answer: z.array(
       z.object({ targets: z.array(z.string()), labels: z.record(z.string(), z.string()) }),
     ),
-    handle: ({ agent: { cluster, history }, query }) => {
-      const targets = cluster.services
-        .all()
+    handle: ({ agent: { cluster }, query }) => {
+      const targets = knownInstances(cluster, cluster.services.all())
         .filter(({ service }) => query.service === '' || service === query.service)
         .filter(({ isHealthy }) => isHealthy || query.all)
         .map((instance) => ({ targets: [instance.address], labels: labelsOf(instance) }));
-      const doubt = targets.length === 0 ? viewDoubt(cluster, history) : undefined;
+      const doubt = targets.length === 0 ? viewDoubt(cluster) : undefined;
       if (doubt === undefined) return targets;
       // Prometheus keeps its targets after an error, but drops them after an empty list.
       const text = `the targets are unknown, because this agent ${doubt}`;

@@ -18,7 +18,7 @@ import type {
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import { MEMBER_EVENTS } from '../../membership/api/node-handle.ts';
 import { FailureLog } from './failure-log.ts';
-import { LostMajority } from './lost-majority.ts';
+import { TimedOutMembers } from './timed-out-members.ts';
 import { PastLives } from './past-lives.ts';
 
 /** Direct access to the protocol. `Cluster.load` is too slow to read for every suspicion. */
@@ -30,7 +30,7 @@ type MemberTime = (typeof MEMBER_TIMES)[number];
 export class MemberHistory {
   readonly failures: FailureLog;
   readonly lives: PastLives;
-  readonly majority: LostMajority;
+  readonly timeouts: TimedOutMembers;
   readonly #cluster: Cluster;
   readonly #clock: () => number;
   readonly #protocol: ProtocolOf | undefined;
@@ -57,7 +57,7 @@ export class MemberHistory {
     this.#clock = clock;
     const count = () => ({ live: cluster.members.size, suspects: this.#suspects });
     this.failures = new FailureLog(clock(), count);
-    this.majority = new LostMajority(count);
+    this.timeouts = new TimedOutMembers(count);
     this.lives = new PastLives(clock());
     this.#protocol = protocol;
     for (const type of RECORDED_EVENTS) cluster.on(type, (event) => this.#handleEvent(event));
@@ -143,7 +143,7 @@ export class MemberHistory {
   #handleEvent(event: ClusterEvent): void {
     const { name, nodeId } = 'member' in event ? event.member : this.#cluster.self;
     this.failures.handleEvent(event, this.#clock());
-    this.majority.handleEvent(event);
+    this.timeouts.handleEvent(event);
     this.lives.handleEvent(event, this.#clock(), this.#members.get(name)?.since);
     const historyEvent = this.#historyEvent(event);
     if (historyEvent !== undefined)

@@ -44,5 +44,17 @@ export type Minimum = Omit<ExpectedCount, 'running'>;
 export type KnownMember = Pick<Member, 'name' | 'status' | 'quality' | 'tags' | 'start' | 'probe'> &
   Partial<Pick<Member, 'address' | 'counter'>>;
 
+/** A refused connection counts as a reply, because it shows that the network works. */
+export function getsNoReplies({ members, now }: Pick<Facts, 'members' | 'now'>): boolean {
+  const probes = members.map(({ probe }) => probe).filter((probe) => probe !== undefined);
+  const repliedAt = probes.reduce(
+    (last, { at, path }) => (path === 'silence' ? last : Math.max(last, at)),
+    -Infinity,
+  );
+  return now - repliedAt > SILENCE_MS && probes.filter(({ at }) => at > repliedAt).length >= 2;
+}
+
+/** A failed probe triggers a dozen more, so a connected agent gets a reply well within this. */
+const SILENCE_MS = 5000;
 /** Long enough to be paged and take a look. */
 export const RECENT_MS = 15 * 60_000;

@@ -7,7 +7,7 @@ import { describeGroup } from './describe-group.ts';
 import { lostGroups } from './lost-groups.ts';
 import { bystandersOf, type Subject } from './past-fleet.ts';
 import { serviceCounts, serviceLevel, statusCounts, tagCounts } from './counts.ts';
-import type { Facts } from './facts.ts';
+import { getsNoReplies, type Facts } from './facts.ts';
 import { countRecent, FLAPPING_MS, flappingMembers } from './flapping.ts';
 import { countExpected, isShort } from './minimums.ts';
 
@@ -82,16 +82,6 @@ function verdictOf(
   return isFlapping || isDegraded ? 'warning' : 'ok';
 }
 
-/** A refused connection counts as a reply, because it shows that the network works. */
-function getsNoReplies({ members, now }: Facts): boolean {
-  const probes = members.map(({ probe }) => probe).filter((probe) => probe !== undefined);
-  const repliedAt = probes.reduce(
-    (last, { at, path }) => (path === 'silence' ? last : Math.max(last, at)),
-    -Infinity,
-  );
-  return now - repliedAt > SILENCE_MS && probes.filter(({ at }) => at > repliedAt).length >= 2;
-}
-
 /** True if most members timed out. From here, that looks the same as a partition. */
 function isInMinority(facts: Facts, failed: readonly Subject[]): boolean {
   const timedOut = failed.filter(({ name }) => facts.failures.get(name)?.at(-1)?.isTimeout);
@@ -151,8 +141,6 @@ function isRecent({ now, recentMs }: Facts, at: number): boolean {
   return now - at <= recentMs;
 }
 
-/** A failed probe triggers a dozen more, so a connected agent gets a reply well within this. */
-const SILENCE_MS = 5000;
 /** Bounds the work if members make up their own keys. */
 const KEYS_MAX = 256;
 /** As many as fit in a sentence. */

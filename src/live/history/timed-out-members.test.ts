@@ -1,22 +1,22 @@
 import { expect, test } from 'vitest';
 import type { ClusterEvent } from '../../cluster/events/events.ts';
-import { LostMajority } from './lost-majority.ts';
+import { TimedOutMembers } from './timed-out-members.ts';
 
 /** A member list of `live` members, including the observer. */
 function fleetOf(live: number) {
   const counts = { live, suspects: 0 };
-  const majority = new LostMajority(() => counts);
+  const timeouts = new TimedOutMembers(() => counts);
   const emitter =
     (type: string, change: number, fields = {}) =>
     (...names: string[]) => {
       for (const name of names) {
         counts.live += change;
-        majority.handleEvent({ type, member: { name }, ...fields } as ClusterEvent);
+        timeouts.handleEvent({ type, member: { name }, ...fields } as ClusterEvent);
       }
     };
   return {
     counts,
-    majority,
+    timeouts,
     timeOut: emitter('member-failed', -1, { accusers: [{ met: 'silence' }] }),
     crash: emitter('member-failed', -1, { accusers: [{ met: 'refusal' }] }),
     leave: emitter('member-left', -1),
@@ -34,41 +34,41 @@ test('timeouts of half the members count, but crashes and leaves do not', () => 
   ] as const) {
     const fleet = fleetOf(4);
     fleet[end]('a');
-    expect(fleet.majority.isLost).toBe(false);
+    expect(fleet.timeouts.areMajority).toBe(false);
     fleet[end]('b');
-    expect([end, fleet.majority.isLost]).toEqual([end, isLost]);
+    expect([end, fleet.timeouts.areMajority]).toEqual([end, isLost]);
   }
 });
 
 test('it holds from the first death on if the others are suspected', () => {
-  const { counts, majority, timeOut } = fleetOf(10);
+  const { counts, timeouts, timeOut } = fleetOf(10);
   counts.suspects = 8;
   timeOut('a');
-  expect(majority.isLost).toBe(true);
+  expect(timeouts.areMajority).toBe(true);
 });
 
 test.for(['rejoin', 'evict', 'join'] as const)('it ends when the members %s', (change) => {
   const fleet = fleetOf(4);
   fleet.timeOut('a', 'b', 'c');
   fleet[change]('a', 'b', 'c');
-  expect(fleet.majority.isLost).toBe(false);
+  expect(fleet.timeouts.areMajority).toBe(false);
 });
 
 test('processes that come and go on the small side do not end it', () => {
-  const { join, leave, majority, timeOut } = fleetOf(4);
+  const { join, leave, timeouts, timeOut } = fleetOf(4);
   timeOut('a', 'b', 'c');
   for (let i = 0; i < 100; i++) {
     join(`local-${i}`);
     leave(`local-${i}`);
   }
-  expect(majority.isLost).toBe(true);
+  expect(timeouts.areMajority).toBe(true);
 });
 
 test('machines that are replaced one by one never add up to a majority', () => {
-  const { join, majority, timeOut } = fleetOf(3);
+  const { join, timeouts, timeOut } = fleetOf(3);
   for (let i = 0; i < 100; i++) {
     timeOut(`spot-${i}`);
-    expect(majority.isLost).toBe(false);
+    expect(timeouts.areMajority).toBe(false);
     join(`spot-${i + 1}`);
   }
 });
