@@ -5,6 +5,7 @@
  * - `--on event:TOPIC=COMMAND` handles the events of a topic, one after another.
  * - `--on member-failed=COMMAND` handles member and service events, in order for each member.
  * - `--on member-batch=COMMAND` handles a burst of member events in one run.
+ * - `--on service-changed=COMMAND` gets the healthy service instances whenever they change.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ClusterEvent } from '../../cluster/events/events.ts';
@@ -19,7 +20,9 @@ import { ShellCommand, ShellCommandError, type CommandOptions } from './shell-co
 import { HookQueue, Lane, SUBJECT_EVENTS_MAX, type HookLimits } from './hook-queue.ts';
 import type { CommandCounts } from '../client/agent-info.ts';
 import { BATCH_EVENTS, HOOK_EVENTS } from '../membership/member-events.ts';
+import { mayBeCutOff } from '../membership/cut-off.ts';
 import { MemberBatches, type MemberBatch } from './member-batches.ts';
+import { ServiceLists } from './service-lists.ts';
 
 /** Commands by query name, member event or `event:TOPIC`. */
 export type CommandsByEvent = Readonly<Record<string, string>>;
@@ -37,6 +40,8 @@ interface EventHook {
   command: string;
   /** Stops listening. */
   remove: () => void;
+  /** Called when a reload has replaced the command. */
+  onReplaced?: () => void;
   /** True from a timeout until the next success. */
   hangs?: boolean;
 }
@@ -80,8 +85,13 @@ export class EventHooks {
       throw error;
     }
     for (const [name, hook] of this.#hooks) {
-      if (Object.hasOwn(on, name)) hook.command = on[name]!;
-      else if (this.#hooks.delete(name)) hook.remove();
+      if (!Object.hasOwn(on, name)) {
+        this.#hooks.delete(name);
+        hook.remove();
+      } else if (hook.command !== on[name]) {
+        hook.command = on[name]!;
+        hook.onReplaced?.();
+      }
     }
     for (const [name, hook] of added) this.#hooks.set(name, hook);
   }
@@ -93,7 +103,7 @@ export class EventHooks {
   /** Kills all running commands, and discards waiting events. */
   stop(): void {
     this.#queue.stop();
-    this.#hooks.get(BATCH_HOOK)?.remove();
+    for (const name of [BATCH_HOOK, SERVICES_HOOK]) this.#hooks.get(name)?.remove();
     for (const command of this.#running) command.stop();
   }
 
@@ -109,6 +119,12 @@ export class EventHooks {
       hook.remove = () => cluster.off(type, listener);
     } else if (name === BATCH_HOOK) {
       hook.remove = this.#listenForBatches(hook);
+    } else if (name === SERVICES_HOOK) {
+      const lists = new ServiceLists(cluster, async (lines) =>
+        this.#runForEvent(name, hook, serviceListCall(lines)),
+      );
+      hook.remove = () => lists.stop();
+      hook.onReplaced = () => lists.repeat();
     } else if (serviceType !== undefined) {
       const push = this.#enqueuer(name, hook, MEMBER_LIMITS);
       hook.remove = cluster.services.on(serviceType, (event) => push(serviceCall(event)));
@@ -137,7 +153,8 @@ export class EventHooks {
     const batches = new MemberBatches({
       limits: MEMBER_LIMITS,
       liveMembers: () => [...cluster.members],
-      run: async (batch) => this.#runForEvent(BATCH_HOOK, hook, batchCall(batch, summary())),
+      run: async (batch) =>
+        this.#runForEvent(BATCH_HOOK, hook, batchCall(batch, summary(), mayBeCutOff(cluster))),
       onDropped: (isFirst) => this.#dropReporter(BATCH_HOOK, MEMBER_LIMITS)('hook', isFirst),
     });
     const listener = (event: MemberEvent): void => batches.add(event.type, memberLine(event));
@@ -259,11 +276,12 @@ function memberLine({ type, member: { name, address, status, tags } }: MemberEve
   return `${JSON.stringify({ type, name, address, status, tags })}\n`;
 }
 
-function batchCall(batch: MemberBatch, summary: string): HookCall {
+function batchCall(batch: MemberBatch, summary: string, isCutOff: boolean): HookCall {
   const environment = {
     HEARSAY_SUMMARY: summary,
     HEARSAY_FAILURES: `${batch.failures}`,
     HEARSAY_DROPPED: `${batch.dropped}`,
+    HEARSAY_CUT_OFF: isCutOff ? '1' : '0',
   };
   return { subject: batchText(batch), input: batch.lines.join(''), environment };
 }
@@ -276,6 +294,10 @@ function serviceCall(event: ServiceEvent): HookCall {
   const { member, service } = event.instance;
   const environment = { HEARSAY_MEMBER: member, HEARSAY_EVENT_SERVICE: service };
   return { subject: `member ${member}`, input: commandInput(JSON.stringify(event)), environment };
+}
+
+function serviceListCall(lines: readonly string[]): HookCall {
+  return { subject: `instances: ${lines.length}`, input: lines.join(''), environment: {} };
 }
 
 function topicCall(
@@ -323,6 +345,7 @@ function outputContent(output: Uint8Array): Content {
 }
 
 const BATCH_HOOK = 'member-batch';
+const SERVICES_HOOK = 'service-changed';
 const TOPIC_PREFIX = 'event:';
 /** Maximum size of an answer. */
 const OUTPUT_BYTES_MAX = 64 * 1024;

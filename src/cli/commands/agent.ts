@@ -162,6 +162,8 @@ Names for --on:
     ${HOOK_EVENTS.slice(4, 8).join(' ')}
     ${HOOK_EVENTS.slice(8).join(' ')}
   service-failed a service instance fails; also service-healthy
+  service-changed
+                 any change of a service; all healthy instances on stdin
 
 Examples:
   hearsay agent --name a

@@ -229,6 +229,15 @@ export class Services {
     });
   }
 
+  /**
+   * Calls `listener` after any instance has changed in anything but its load.
+   *
+   * @internal
+   */
+  onChange(listener: () => void): () => void {
+    return this.#catalog.follow(undefined, listener);
+  }
+
   /** Returns the instances of all services on live members, including unhealthy ones. */
   all(): ServiceInstance[] {
     return this.#catalog.all();
