@@ -11,19 +11,24 @@ RUN npm install --global /tmp/hearsay-*.tgz && npm cache clean --force && rm /tm
 # The only folder that the agent has to write. Platforms that choose a user id use group 0.
 RUN mkdir -m 770 /data
 VOLUME /data
-# Compiled code, which speeds up restarts and commands.
-RUN install -d -m 700 -o 1000 /cache
+# Compiled code, which speeds up restarts and commands. A volume stays writable with --read-only.
+RUN mkdir -m 770 /cache
+VOLUME /cache
 USER 1000:0
 
+# The HTTP API is for health checks, and has no token. With --network host, the whole host could
+# use it: set HEARSAY_HTTP to nothing, and pass --health-cmd, as docs/reference/deploy.md shows.
 ENV HEARSAY_BIND=0.0.0.0:7946 \
     HEARSAY_DATA_DIR=/data \
     HEARSAY_HTTP=127.0.0.1:8080 \
     HEARSAY_SOCKET=/data/agent.sock \
-    XDG_CACHE_HOME=/cache
+    XDG_CACHE_HOME=/cache/agent
 EXPOSE 7946/tcp 7946/udp
 # Without `-Y off`, the wget of BusyBox uses http_proxy, whatever no_proxy says.
 HEALTHCHECK --start-period=60s \
     CMD ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:8080/v1/health/ready"]
 
-ENTRYPOINT ["tini", "--", "hearsay"]
+# hearsay only uses a cache folder that belongs to its user, whose id isn't known before it runs.
+ENTRYPOINT ["tini", "--", "sh", "-c", \
+    "mkdir -m 700 /cache/agent 2>/dev/null; exec hearsay \"$@\"", "hearsay"]
 CMD ["agent"]

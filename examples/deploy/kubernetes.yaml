@@ -89,8 +89,10 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: cache, mountPath: /cache }
             - { name: config, mountPath: /etc/hearsay }
       volumes:
+        - { name: cache, emptyDir: {} } # Compiled code, for faster restarts and commands.
         - name: config
           projected:
             sources:
