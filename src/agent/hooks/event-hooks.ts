@@ -272,8 +272,10 @@ function memberOrZoneCall(event: HookEvent): HookCall {
   return { subject: `member ${name}`, input, environment: { HEARSAY_MEMBER: name } };
 }
 
-function memberLine({ type, member: { name, address, status, tags } }: MemberEvent): string {
-  return `${JSON.stringify({ type, name, address, status, tags })}\n`;
+function memberLine(event: MemberEvent): string {
+  const { name, address, status, tags } = event.member;
+  const lost = event.type === 'member-failed' ? event.lost : undefined;
+  return `${JSON.stringify({ type: event.type, name, address, status, tags, lost })}\n`;
 }
 
 function batchCall(batch: MemberBatch, summary: string, isCutOff: boolean): HookCall {

@@ -8,7 +8,8 @@
 import { isIP } from 'node:net';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
-import { mayBeCutOff, timedOutMembers } from '../membership/cut-off.ts';
+import { liveClusterOf } from '../../live/live-cluster.ts';
+import { mayBeCutOff } from '../membership/cut-off.ts';
 import { after } from '../membership/wave-timer.ts';
 
 export class ServiceLists {
@@ -86,10 +87,10 @@ export class ServiceLists {
   /** Returns the listed instances that may only be gone because the agent is cut off. */
   #outOfReach(): ServiceInstance[] {
     const cluster = this.#cluster;
-    const timedOut = timedOutMembers(cluster);
+    const { timeouts } = liveClusterOf('on', cluster).history;
     // An outage can outlast the tombstones.
     const lost = (this.#listed ?? []).filter(
-      ({ member }) => timedOut.has(member) || cluster.members.get(member) === undefined,
+      ({ member }) => timeouts.has(member) || cluster.members.get(member) === undefined,
     );
     return lost.length > 0 && mayBeCutOff(cluster) ? lost : [];
   }

@@ -1,28 +1,18 @@
-/** Tells hooks when members that look dead may be running, out of this agent's reach. */
+/** Tells when members that look dead may be running, out of this agent's reach. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
-import { agentStatus } from './agent-status.ts';
+import { getsNoReplies } from '../client/status/facts.ts';
 
-/**
- * True if the agent hasn't met its seeds, or most other members don't respond. Suspects count,
- * because an agent that is cut off declares them dead one after another.
- */
+/** True if the agent hasn't met its seeds, or most other members don't respond. */
 export function mayBeCutOff(cluster: Cluster): boolean {
-  const { history, unreachableSeeds } = liveClusterOf('on', cluster);
-  const live = [...cluster.members];
-  const suspects = live.filter(({ status }) => status === 'suspect').length;
-  return (
-    unreachableSeeds.length > 0 ||
-    timedOutMembers(cluster).size + suspects >= live.length - suspects ||
-    // In a large cluster, the first members are dead before most have been probed.
-    agentStatus(cluster, history).verdict === 'cut-off'
-  );
+  const { history, unreachableSeeds } = liveClusterOf('services', cluster);
+  return unreachableSeeds.length > 0 || history.timeouts.areMajority || isIsolated(cluster);
 }
 
-/** Returns the names of the dead members that went silent, rather than refusing connections. */
-export function timedOutMembers(cluster: Cluster): Set<string> {
-  const { byMember } = liveClusterOf('on', cluster).history.failures;
-  const hasTimedOut = (name: string): boolean =>
-    cluster.members.get(name)?.status === 'dead' && byMember.get(name)!.at(-1)!.isTimeout;
-  return new Set([...byMember.keys()].filter(hasTimedOut));
+/** True if nobody answers the agent, and it has begun to declare the others dead. */
+export function isIsolated(cluster: Cluster): boolean {
+  const { timeouts } = liveClusterOf('services', cluster).history;
+  // The health score saves a healthy agent from reading all members for each DNS query.
+  if (timeouts.size === 0 || cluster.phase !== 'running' || cluster.health === 0) return false;
+  return getsNoReplies({ members: cluster.members.all(), now: Date.now() });
 }
