@@ -34,7 +34,7 @@ import { starvation } from './membership/starvation.ts';
 import { queries } from './queries/queries.ts';
 import { released } from './released/released.ts';
 import { agents } from './services/agents.ts';
-import { nginx } from './services/nginx.ts';
+import { haproxy, nginx } from './services/proxies.ts';
 import { speed } from './sim/speed.ts';
 import { stateHealing } from './state/state.ts';
 import type { Bench } from './support/measurement.ts';
@@ -89,6 +89,7 @@ export const CHECKS: Groups = {
   crowd: crowdCosts,
   'fleet-events': fleetEvents,
   'lost-machines-real': lostMachinesReal,
+  haproxy,
   nginx,
   soak,
   released,

@@ -1,16 +1,18 @@
-/** The nginx recipe under steady requests: what fails, and how soon nginx follows a change. */
+/** The load balancer recipes under steady requests: what fails, and how soon the proxy follows. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { HaproxySite } from '../../test/kernel/haproxy-site.ts';
 import { canCreateNamespaces } from '../../test/kernel/namespace.ts';
-import { BALANCER, NginxSite } from '../../test/kernel/nginx-site.ts';
+import { NginxSite } from '../../test/kernel/nginx-site.ts';
+import { BALANCER, type ProxySite } from '../../test/kernel/proxy-site.ts';
 import { RoutedHosts } from '../../test/kernel/routed-hosts.ts';
 import { count, seconds, type BenchOptions, type Measurement } from '../support/measurement.ts';
 
 interface Step {
   readonly what: string;
   /** Not part of the time to follow, but its failed requests count. */
-  prepare?(site: NginxSite, options: BenchOptions): Promise<void>;
-  change(site: NginxSite): Promise<void> | void;
-  /** The hosts that nginx should then use. */
+  prepare?(site: ProxySite, options: BenchOptions): Promise<void>;
+  change(site: ProxySite): Promise<void>;
+  /** The hosts that the proxy should then use. */
   readonly serving: readonly number[];
 }
 
@@ -23,7 +25,7 @@ const STEPS: readonly Step[] = [
     what: "restart the balancer's agent, which missed an offer",
     async prepare(site) {
       await site.stopBalancerAgent();
-      site.setOffered(2, true);
+      await site.setOffered(2, true);
     },
     change: (site) => site.startBalancerAgent(),
     serving: [1, 2, 3],
@@ -32,9 +34,10 @@ const STEPS: readonly Step[] = [
     what: 'reconnect that agent after a minute, in which it missed a withdrawal',
     async prepare(site, { quick }) {
       await site.setCutOff(true);
-      site.setOffered(3, false);
       await sleep(quick ? 6000 : 60_000);
-      if (site.upstream.length < 3) throw new Error('nginx lost a server during the cut');
+      const { length } = await site.upstream();
+      if (length < 3) throw new Error(`the proxy kept only ${length} of 3 servers during the cut`);
+      await site.setOffered(3, false);
     },
     change: (site) => site.setCutOff(false),
     serving: [1, 2],
@@ -45,10 +48,21 @@ const STEPS: readonly Step[] = [
 const AFTERMATH_MS = 2000;
 const TARGET_MS = 3000;
 
-export async function* nginx(options: BenchOptions): AsyncIterable<Measurement> {
+export function haproxy(options: BenchOptions): AsyncIterable<Measurement> {
+  return runSteps(HaproxySite, options);
+}
+
+export function nginx(options: BenchOptions): AsyncIterable<Measurement> {
+  return runSteps(NginxSite, options);
+}
+
+async function* runSteps(
+  Site: new (network: RoutedHosts) => ProxySite,
+  options: BenchOptions,
+): AsyncIterable<Measurement> {
   if (!canCreateNamespaces()) throw new Error('this group needs Linux and root');
   const network = new RoutedHosts(BALANCER);
-  const site = new NginxSite(network);
+  const site = new Site(network);
   try {
     await network.connect();
     await site.start();
@@ -59,8 +73,8 @@ export async function* nginx(options: BenchOptions): AsyncIterable<Measurement> 
   }
 }
 
-async function measure(site: NginxSite, step: Step, options: BenchOptions): Promise<Measurement> {
-  const [from, reloads] = [site.answers.length, site.reloads];
+async function measure(site: ProxySite, step: Step, options: BenchOptions): Promise<Measurement> {
+  const from = site.answers.length;
   await step.prepare?.(site, options);
   const startMs = performance.now();
   await step.change(site);
@@ -71,7 +85,7 @@ async function measure(site: NginxSite, step: Step, options: BenchOptions): Prom
   const failed = answers.filter((host) => host === 0).length;
   return {
     what: step.what,
-    on: `requests: ${count(answers.length)}, reloads: ${site.reloads - reloads}`,
+    on: `${count(answers.length)} requests`,
     measured: `${failed} failed, followed in ${seconds(ms, 1)}`,
     target: `0 failed, ${seconds(TARGET_MS, 0)}`,
     met: failed === 0 && ms <= TARGET_MS,

@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { BUILD_MS_MAX, ensureBuilt } from '../support/ensure-built.ts';
 import { eventually, KernelLab, skipWithoutNamespaces } from './kernel-lab.ts';
-import { BALANCER, NginxSite } from './nginx-site.ts';
+import { NginxSite } from './nginx-site.ts';
+import { BALANCER } from './proxy-site.ts';
 
 beforeAll(ensureBuilt, BUILD_MS_MAX);
 
@@ -19,11 +20,11 @@ test('nginx follows healthy servers, and keeps them if its agent is cut off', as
   const from = site.answers.length;
   await site.addServer(3);
   await site.untilServing([2, 3]);
-  site.setOffered(2, false);
+  await site.setOffered(2, false);
   await site.untilServing([3]);
 
   await site.stopBalancerAgent();
-  site.setOffered(2, true);
+  await site.setOffered(2, true);
   await site.startBalancerAgent();
   await site.untilServing([2, 3]);
 
@@ -34,9 +35,9 @@ test('nginx follows healthy servers, and keeps them if its agent is cut off', as
   await site.stopBalancerAgent();
   await site.startBalancerAgent(); // It starts alone.
   await sleep(HOOK_MS);
-  expect([site.upstream, site.reloads]).toEqual([[2, 3], reloads]);
+  expect([await site.upstream(), site.reloads]).toEqual([[2, 3], reloads]);
 
-  site.setOffered(3, false);
+  await site.setOffered(3, false);
   await site.setCutOff(false);
   await site.untilServing([2]);
   expect(site.answers.slice(from)).not.toContain(0);
