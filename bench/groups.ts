@@ -60,6 +60,8 @@ export const PUBLISHED: Groups = {
   'exact-limit': exactLimits,
   identities,
   'lock-recovery': lockRecovery,
+  haproxy,
+  nginx,
   // Simulations, whose results are the same on every machine.
   detect: detection,
   'lost-machines': lostMachines,
@@ -89,8 +91,6 @@ export const CHECKS: Groups = {
   crowd: crowdCosts,
   'fleet-events': fleetEvents,
   'lost-machines-real': lostMachinesReal,
-  haproxy,
-  nginx,
   soak,
   released,
   speed,

@@ -34,6 +34,7 @@ export const BENCH_TABLES = {
   locks,
   'lock-recovery': lockRecovery,
   'exact-limit': exactLimit,
+  proxies,
   queries,
   identities,
 };
@@ -79,6 +80,16 @@ function agents() {
   const others = lines.slice(sizes.length);
   const rows = others.map(({ what, measured, on }) => [`${what} (${on})`, measured]);
   return `${columnTable('agents', sizes)}\n\n${figureTable(['case', 'result'], rows)}`;
+}
+
+function proxies() {
+  const [haproxy, nginx] = ['haproxy', 'nginx'].map((group) => linesOf(group));
+  const cells = ({ measured }) => /^(\d+) failed, followed in (.*)$/.exec(measured).slice(1);
+  const rows = haproxy.map((line, i) => [line.what, ...cells(line), ...cells(nginx[i])]);
+  return figureTable(
+    ['step', 'HAProxy: failed', 'follows in', 'nginx: failed', 'follows in'],
+    rows,
+  );
 }
 
 function detection() {
