@@ -1,5 +1,6 @@
 /** The DNS server has no authentication, so it has to withstand any bytes. */
 import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
@@ -89,7 +90,7 @@ test('the announcement of an oversized query closes the connection', async () =>
 
 test('clients that never finish are closed, and lock out nobody', async () => {
   const { server } = await start();
-  const stalled = [];
+  const stalled: Socket[] = [];
   for (let i = 0; i < 300; i++) stalled.push((await connectTcp(server)).resume());
   const closes = stalled.map(async (socket) => new Promise((done) => socket.on('close', done)));
   const trickle = setInterval(() => stalled.at(-1)!.write(Buffer.of(4)), 200);

@@ -46,7 +46,7 @@ export function respond(
   return dns.encode({
     ...response,
     flags: response.flags | (fitting.length < answers.length ? dns.TRUNCATED_RESPONSE : 0),
-    answers: fitting.slice(0, answers.length),
+    answers: rotated(fitting.slice(0, answers.length)),
     additionals: [...fitting.slice(answers.length), ...response.additionals],
   });
 }
@@ -94,6 +94,11 @@ function responseTo(query: Query, rcode: Rcode): Packet & { flags: number; addit
     questions: question ? [question] : [],
     additionals: edns ? [{ ...OWN_EDNS, extendedRcode: RCODES[rcode] >> 4 }] : [],
   };
+}
+
+/** Many clients use only the first record. */
+function rotated(records: Answer[]): Answer[] {
+  return [...records.splice(Math.floor(Math.random() * records.length)), ...records];
 }
 
 function recordsWithin(bytes: number, ...sections: (readonly Answer[])[]): Answer[] {

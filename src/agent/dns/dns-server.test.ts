@@ -1,5 +1,6 @@
 /** What DNS clients see of the services of real agents. */
 import { Resolver } from 'node:dns/promises';
+import { join } from 'node:path';
 import type { RecordType } from 'dns-packet';
 import { expect, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
@@ -76,12 +77,24 @@ test.for([
   expect(response.answers!.map((each) => each.name)).toEqual(Array(count).fill(name));
 });
 
+test('an address target exists only while it has an instance', async () => {
+  const { ask, services } = await start();
+  const rcode = async () => (await ask('0a000001.addr.hearsay')).rcode;
+  expect(await rcode()).toBe('NXDOMAIN');
+  const offer = services.offer('web', { port: 80, host: '10.0.0.1' });
+  expect(await rcode()).toBe('NOERROR');
+  offer.withdraw();
+  expect(await rcode()).toBe('NXDOMAIN');
+});
+
 test('a domain replaces the default', async () => {
-  const { ask, services } = await start({ serveDnsDomain: 'Consul.' });
+  const warn = vi.fn<(text: string) => void>();
+  const { ask, services } = await start({ serveDnsDomain: 'Consul.', logger: { ...SILENT, warn } });
   services.offer('web', { port: 80 });
   const { additionals } = await ask('web.service.consul', 'SRV');
   expect(additionals).toMatchObject([{ name: '7f000001.addr.consul', data: '127.0.0.1' }]);
-  expect((await ask(WEB)).rcode).toBe('REFUSED');
+  for (const name of ['example.com', WEB, WEB]) expect((await ask(name)).rcode).toBe('REFUSED');
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/domain hearsay, .* serves consul/)]]);
 });
 
 test('a name that is not a label is absent, with one warning', async () => {
@@ -108,9 +121,12 @@ test('100 instances arrive over TCP, and as many as fit over UDP', async () => {
   const large = await ask('_web._tcp.service.hearsay', 'SRV', 8192);
   expect(large).toMatchObject({ flag_tc: false, answers: { length: 100 } });
   expect(large.bytes).toBeLessThanOrEqual(8192);
-  const firsts = new Set<unknown>();
-  for (let i = 0; i < 20; i++) firsts.add(JSON.stringify((await ask(WEB)).answers![0]));
-  expect(firsts.size).toBeGreaterThan(5);
+  const lists: string[][] = [];
+  for (let i = 0; i < 40; i++)
+    lists.push((await ask(WEB)).answers!.map((each) => JSON.stringify(each)));
+  expect(new Set(lists.map(([first]) => first)).size).toBeGreaterThan(5);
+  // A proxy would keep replacing its servers if the subset changed.
+  expect(new Set(lists.flat()).size).toBe(lists[0]!.length);
 });
 
 test("an agent that hasn't joined says that it doesn't know", async () => {
@@ -128,6 +144,19 @@ test("an agent that hasn't joined says that it doesn't know", async () => {
 test("an agent that started without its seeds says that it doesn't know", async () => {
   const { ask } = await start({ seeds: [await silentAddress()], startAloneAfterMs: 100 });
   expect((await ask(WEB)).rcode).toBe('SERVFAIL');
+});
+
+test("a seed that finds none of the members it remembers says that it doesn't know", async () => {
+  const dataDir = join(agents.folder, 'remembers');
+  const first = await start({ dataDir });
+  const other = await agents.start({ name: 'b', seeds: [first.address] });
+  await other.client.impair({ cut: ['127.0.0.1'] });
+  await first.agent.cluster.leave();
+  await first.agent.ended();
+  const { ask } = await start({ dataDir, joinTimeoutMs: 500 });
+  expect((await ask(WEB)).rcode).toBe('SERVFAIL');
+  await other.client.impair({});
+  await expect.poll(async () => (await ask(WEB)).rcode, { timeout: 90_000 }).toBe('NXDOMAIN');
 });
 
 test('a cut-off agent serves only what it knows, until the others are back', async () => {

@@ -10,7 +10,7 @@ import type { AgentInfo } from '../client/agent-info.ts';
 import { listenError } from '../options/listen-address.ts';
 import { readQuery, redirectToTcp, respond, udpBytesMaxOf, type Query } from './dns-messages.ts';
 import { isLabel, type DnsSettings } from './dns-options.ts';
-import { ServiceZone } from './service-zone.ts';
+import { ServiceZone, type Lookup } from './service-zone.ts';
 import { TCP_BYTES_MAX, TcpClients } from './tcp-clients.ts';
 import { ANSWERS_PER_SECOND, CLIENT_ANSWERS_PER_SECOND } from './udp-limits.ts';
 import { REMOTE_UDP_BYTES_MAX, UdpLimits } from './udp-limits.ts';
@@ -28,6 +28,7 @@ export class DnsServer {
   readonly #tcp = new TcpClients((message) => this.#handleTcp(message));
   readonly #limits = new UdpLimits();
   readonly #limitWarnings = new ReportLimit(WARNING_MS);
+  readonly #domainWarnings = new ReportLimit();
   /** Services with a warning about their name. */
   readonly #misnamed = new Set<string>();
   readonly #counts = { answered: 0, malformed: 0, rateLimited: 0 };
@@ -84,7 +85,7 @@ export class DnsServer {
     if (this.#limitWarnings.add(now) > 0) {
       this.#logger.warn(
         `DNS queries from ${ip} exceed the UDP rate limit (${CLIENT_ANSWERS_PER_SECOND} a ` +
-          `second per client, ${ANSWERS_PER_SECOND} in total): use TCP, or an agent on that machine`,
+          `second per client, ${ANSWERS_PER_SECOND} in total): use TCP, or a local agent`,
       );
     }
     return decision === 'redirect' ? redirectToTcp(query) : undefined;
@@ -103,7 +104,20 @@ export class DnsServer {
 
   #respond(query: Query, bytesMax: number): Buffer {
     if (query.question !== undefined) this.#counts.answered++;
-    return respond(query, (name, type) => this.#zone.lookUp(name, type), bytesMax);
+    return respond(query, (name, type) => this.#lookUp(name, type), bytesMax);
+  }
+
+  /** A proxy that asks for the wrong domain logs nothing, so this does. */
+  #lookUp(name: string, type: string): Lookup {
+    const lookup = this.#zone.lookUp(name, type);
+    const domain = lookup.rcode === 'REFUSED' && /\.service\.([\w.-]+)$/.exec(name)?.[1];
+    if (domain && this.#domainWarnings.isFirst()) {
+      this.#logger.warn(
+        `refused a DNS query for a service in the domain ${domain}, because this agent serves ` +
+          `${this.#domain}: change the query, or set --serve-dns-domain`,
+      );
+    }
+    return lookup;
   }
 
   #checkName(instance: ServiceInstance): void {

@@ -35,10 +35,15 @@ export class ServiceZone {
   readonly #domain: string;
   /** Instances are immutable. Null for those that DNS doesn't list. */
   readonly #targets = new WeakMap<ServiceInstance, Target | null>();
+  /** Those of all services. Undefined after a change, until the next query for one. */
+  #addresses: Map<string, StringAnswer> | undefined;
+  /** Where lists begin, so that truncated answers are stable but differ between agents. */
+  readonly #start = Math.random();
 
   constructor(cluster: Cluster, domain: string) {
     this.#cluster = cluster;
     this.#domain = domain;
+    cluster.services.onChange(() => (this.#addresses = undefined));
   }
 
   /** The records repeat `name` as it was asked, because some resolvers randomize its case. */
@@ -64,16 +69,13 @@ export class ServiceZone {
     const known = knownInstances(this.#cluster, this.#cluster.services.list(service));
     const listed = known.filter((each) => this.#targetOf(each));
     if (listed.length === 0) return this.#notFound();
-    // Many clients use only the first record, and a truncated answer has only the first few.
-    const instances = [...listed.splice(Math.floor(Math.random() * listed.length)), ...listed];
-    const targets = instances.map((each) => this.#targetOf(each)!);
-    const byName = new Map(targets.map((target) => [target.name, target.record]));
-    const addresses = [...byName.values()].filter((record) => record !== undefined);
+    const instances = [...listed.splice(Math.floor(this.#start * listed.length)), ...listed];
+    const addresses = [...this.#addressesOf(instances).values()];
     if (type !== 'SRV') return { rcode: 'NOERROR', answers: renamed(addresses, name, type) };
     const heaviest = instances.reduce((most, { weight }) => Math.max(most, weight), 0);
-    const answers = instances.map(({ port, weight }, i): Answer => {
-      const scaled = Math.ceil((weight / heaviest) * WEIGHT_MAX);
-      const data = { priority: 1, weight: scaled, port, target: targets[i]!.name };
+    const answers = instances.map((each): Answer => {
+      const weight = Math.ceil((each.weight / heaviest) * WEIGHT_MAX);
+      const data = { priority: 1, weight, port: each.port, target: this.#targetOf(each)!.name };
       return { name, type, data };
     });
     return { rcode: 'NOERROR', answers, additionals: addresses };
@@ -81,11 +83,20 @@ export class ServiceZone {
 
   /** Decoding the label instead would let anyone point a name in this domain at any address. */
   #lookUpAddress(name: string, type: string, lowerCase: string): Lookup {
-    const instance = this.#cluster.services
-      .all()
-      .find((each) => this.#targetOf(each)?.name === lowerCase && this.#targetOf(each)?.record);
-    if (instance === undefined) return this.#notFound();
-    return { rcode: 'NOERROR', answers: renamed([this.#targetOf(instance)!.record!], name, type) };
+    this.#addresses ??= this.#addressesOf(this.#cluster.services.all());
+    const record = this.#addresses.get(lowerCase);
+    if (record === undefined) return this.#notFound();
+    return { rcode: 'NOERROR', answers: renamed([record], name, type) };
+  }
+
+  /** Returns the A and AAAA records by the name of their target. */
+  #addressesOf(instances: readonly ServiceInstance[]): Map<string, StringAnswer> {
+    const addresses = new Map<string, StringAnswer>();
+    for (const instance of instances) {
+      const record = this.#targetOf(instance)?.record;
+      if (record !== undefined) addresses.set(record.name, record);
+    }
+    return addresses;
   }
 
   /** Proxies drop their servers after NXDOMAIN, but can keep them after SERVFAIL. */
@@ -123,5 +134,5 @@ const ADDRESS_NAME = /^(?:[\da-f]{8}|[\da-f]{32})\.addr\.$/;
 const SERVICE_NAME = /^(?:([^.]+)|_([^.]+)\._tcp)\.service\.$/;
 /** An offer's host may have empty or long labels, which DNS can't encode. */
 const HOST_NAME = /^(?:[\w-]{1,63}(?:\.|$))+$/;
-/** The largest SRV weight. HAProxy reads only the upper byte, so small weights would all be equal. */
+/** The largest SRV weight. HAProxy reads only the upper byte, so small ones would all be equal. */
 const WEIGHT_MAX = 65_535;

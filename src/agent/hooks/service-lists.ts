@@ -3,12 +3,11 @@
  * change. Each run gets the whole list, so nothing is queued however slow the command is.
  *
  * A proxy must not lose its servers because its own agent is cut off. The list then keeps the
- * instances of members that timed out, and an agent that has no list yet doesn't run the command.
+ * instances of dead members, and an agent that has no list yet doesn't run the command.
  */
 import { isIP } from 'node:net';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
-import { liveClusterOf } from '../../live/live-cluster.ts';
 import { mayBeCutOff } from '../membership/cut-off.ts';
 import { after } from '../membership/wave-timer.ts';
 
@@ -21,6 +20,7 @@ export class ServiceLists {
   #input: string | undefined;
   #state: 'syncing' | 'idle' | 'busy' | 'stopped' = 'syncing';
   #isDue = false;
+  #keepUntilMs = -Infinity;
 
   /** @param run gets a line for each instance, and never rejects */
   constructor(cluster: Cluster, run: (lines: readonly string[]) => Promise<void>) {
@@ -87,12 +87,13 @@ export class ServiceLists {
   /** Returns the listed instances that may only be gone because the agent is cut off. */
   #outOfReach(): ServiceInstance[] {
     const cluster = this.#cluster;
-    const { timeouts } = liveClusterOf('on', cluster).history;
     // An outage can outlast the tombstones.
     const lost = (this.#listed ?? []).filter(
-      ({ member }) => timeouts.has(member) || cluster.members.get(member) === undefined,
+      ({ member }) => (cluster.members.get(member)?.status ?? 'dead') === 'dead',
     );
-    return lost.length > 0 && mayBeCutOff(cluster) ? lost : [];
+    const now = performance.now();
+    if (lost.length > 0 && mayBeCutOff(cluster)) this.#keepUntilMs = now + RETURN_MS;
+    return now < this.#keepUntilMs ? lost : [];
   }
 }
 
@@ -103,5 +104,7 @@ function instanceLine(instance: ServiceInstance): string {
   return `${JSON.stringify({ service, member, address, host, port, family, weight, tags })}\n`;
 }
 
+/** After a cut, the last members return a moment later than the majority. */
+const RETURN_MS = 5000;
 /** Merges a burst of changes, and limits a proxy to two reloads a second. */
 const MERGE_MS = 500;

@@ -6,7 +6,8 @@ import { getsNoReplies } from '../client/status/facts.ts';
 /** True if the agent hasn't met its seeds, or most other members don't respond. */
 export function mayBeCutOff(cluster: Cluster): boolean {
   const { history, unreachableSeeds } = liveClusterOf('services', cluster);
-  return unreachableSeeds.length > 0 || history.timeouts.areMajority || isIsolated(cluster);
+  const { areMajority, hasFoundNobody } = history.timeouts;
+  return unreachableSeeds.length > 0 || hasFoundNobody || areMajority || isIsolated(cluster);
 }
 
 /** True if nobody answers the agent, and it has begun to declare the others dead. */

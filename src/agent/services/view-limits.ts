@@ -14,9 +14,11 @@ export function viewDoubt(cluster: Cluster): string | undefined {
 }
 
 /**
- * An isolated agent declares the others dead one after another. If it listed the remaining ones, a
- * proxy would be left with only the last of them, so it gives up on all at the first death.
+ * An agent that is cut off declares the others dead one after another. If it listed the remaining
+ * ones, a proxy would be left with only the last of them, so it gives up on all at the first death.
  */
 export function knownInstances(cluster: Cluster, listed: ServiceInstance[]): ServiceInstance[] {
-  return isIsolated(cluster) ? listed.filter(({ member }) => member === cluster.name) : listed;
+  if (!mayBeCutOff(cluster)) return listed;
+  if (isIsolated(cluster)) return listed.filter(({ member }) => member === cluster.name);
+  return listed.filter(({ member }) => cluster.members.get(member)?.status === 'alive');
 }

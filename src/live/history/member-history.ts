@@ -57,10 +57,12 @@ export class MemberHistory {
     this.#clock = clock;
     const count = () => ({ live: cluster.members.size, suspects: this.#suspects });
     this.failures = new FailureLog(clock(), count);
-    this.timeouts = new TimedOutMembers(count);
+    const hasLeft = (name: string): boolean => cluster.members.get(name)?.status === 'left';
+    this.timeouts = new TimedOutMembers({ count, hasLeft });
     this.lives = new PastLives(clock());
     this.#protocol = protocol;
     for (const type of RECORDED_EVENTS) cluster.on(type, (event) => this.#handleEvent(event));
+    cluster.on('isolated', (event) => this.timeouts.handleEvent(event));
     cluster.on('rejected', ({ reason, source }) => {
       if (KEY_REASONS.has(reason)) this.#otherKeys.setNewest(source, this.#clock());
     });

@@ -5,7 +5,8 @@ import { TimedOutMembers } from './timed-out-members.ts';
 /** A member list of `live` members, including the observer. */
 function fleetOf(live: number) {
   const counts = { live, suspects: 0 };
-  const timeouts = new TimedOutMembers(() => counts);
+  const left = new Set<string>();
+  const timeouts = new TimedOutMembers({ count: () => counts, hasLeft: (name) => left.has(name) });
   const emitter =
     (type: string, change: number, fields = {}) =>
     (...names: string[]) => {
@@ -16,6 +17,7 @@ function fleetOf(live: number) {
     };
   return {
     counts,
+    left,
     timeouts,
     timeOut: emitter('member-failed', -1, { accusers: [{ met: 'silence' }] }),
     crash: emitter('member-failed', -1, { accusers: [{ met: 'refusal' }] }),
@@ -71,4 +73,11 @@ test('machines that are replaced one by one never add up to a majority', () => {
     expect(timeouts.areMajority).toBe(false);
     join(`spot-${i + 1}`);
   }
+});
+
+test('members that turn out to have left do not count', () => {
+  const { left, timeouts, timeOut } = fleetOf(3);
+  timeOut('a', 'b');
+  left.add('a').add('b');
+  expect(timeouts.areMajority).toBe(false);
 });

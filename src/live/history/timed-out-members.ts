@@ -6,13 +6,21 @@ import type { ClusterEvent } from '../../cluster/events/events.ts';
 import { isTimeout } from '../../cluster/events/history-entry.ts';
 import { BoundedMap } from '../../core/index.ts';
 
+interface MemberList {
+  /** `live` includes this node and the suspects. */
+  count(): { readonly live: number; readonly suspects: number };
+  hasLeft(name: string): boolean;
+}
+
 export class TimedOutMembers {
   readonly #names = new BoundedMap<string, true>(NAMES_MAX);
-  readonly #count: () => { readonly live: number; readonly suspects: number };
+  /** True from a start that found none of the expected members, until one appears. */
+  hasFoundNobody = false;
+  #hasSeenMember = false;
+  readonly #list: MemberList;
 
-  /** @param count `live` includes this node and the suspects */
-  constructor(count: () => { readonly live: number; readonly suspects: number }) {
-    this.#count = count;
+  constructor(list: MemberList) {
+    this.#list = list;
   }
 
   get size(): number {
@@ -22,17 +30,19 @@ export class TimedOutMembers {
   /** True from half of all members on. Suspects count, because deaths come one after another. */
   get areMajority(): boolean {
     if (this.size === 0) return false;
-    const { live, suspects } = this.#count();
-    return this.size + suspects >= live - suspects;
-  }
-
-  has(name: string): boolean {
-    return this.#names.has(name);
+    const { live, suspects } = this.#list.count();
+    const sizeMin = live - 2 * suspects;
+    if (this.size < sizeMin) return false;
+    // No event reports that a member listed as dead had in fact left.
+    for (const name of this.#names.keys()) if (this.#list.hasLeft(name)) this.#names.delete(name);
+    return this.size >= Math.max(1, sizeMin);
   }
 
   handleEvent(event: ClusterEvent): void {
+    if (event.type === 'isolated') this.hasFoundNobody = !this.#hasSeenMember;
     if (!('member' in event)) return;
     const { name } = event.member;
+    [this.#hasSeenMember, this.hasFoundNobody] = [true, false];
     if (event.type === 'member-failed' && isTimeout(event)) this.#names.set(name, true);
     if (event.type === 'member-rejoined' || event.type === 'member-evicted')
       this.#names.delete(name);
