@@ -10,7 +10,7 @@ export class HaproxySite extends ProxySite {
     socket.write('show servers state\n');
     // The address is followed by the operational state, where 2 means running.
     const running = (await text(socket)).matchAll(/ 10\.0\.(\d)\.2 2 /g);
-    return Array.from(running, ([, host]) => Number(host)).sort();
+    return Array.from(running, ([, host]) => Number(host)).sort((a, b) => a - b);
   }
 
   async addServer(host: number): Promise<void> {

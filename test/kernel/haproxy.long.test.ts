@@ -8,7 +8,7 @@ import { BALANCER } from './proxy-site.ts';
 
 beforeAll(ensureBuilt, BUILD_MS_MAX);
 
-test('HAProxy follows registrations, and keeps them while its agent is cut off', async (context) => {
+test('HAProxy follows registrations, and keeps them through a cut', async (context) => {
   skipWithoutNamespaces(context, 'haproxy', 'python3');
   const site = new HaproxySite(await KernelLab.open(context, BALANCER));
   context.onTestFinished(async () => site.close());

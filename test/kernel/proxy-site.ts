@@ -90,7 +90,8 @@ export abstract class ProxySite {
   /** Resolves when the proxy lists exactly these hosts, and all of them and no others answer. */
   async untilServing(hosts: readonly number[]): Promise<void> {
     const from = this.answers.length;
-    const isExact = (some: number[]): boolean => [...new Set(some)].sort().join() === hosts.join();
+    const isExact = (some: number[]): boolean =>
+      [...new Set(some)].sort((a, b) => a - b).join() === hosts.join();
     const deadline = performance.now() + WAIT_MS_MAX;
     for (;;) {
       const upstream = await this.upstream();

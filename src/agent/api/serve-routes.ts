@@ -37,7 +37,13 @@ function refuseOtherMethods(api: Hono<ApiEnv>): void {
     api.all(honoPath(path), ({ req }) => {
       const methods = ROUTES.filter((route) => route.path === path).map(({ method }) => method);
       const allowed = methods.includes('GET') ? [...methods, 'HEAD'] : methods;
-      const text = `${req.path} does not allow ${req.method}: use ${methods.join(' or ')}`;
+      const deeper = ROUTES.find(
+        (route) => route.method === req.method && route.path === `${path}/{port}`,
+      );
+      const advice = deeper
+        ? `add the port, as in ${req.path}/8080`
+        : `use ${methods.join(' or ')}`;
+      const text = `${req.path} does not allow ${req.method}: ${advice}`;
       const response = errorResponse(new UsageError('BAD_OPTION', text), 405);
       response.headers.set('allow', allowed.join(', '));
       return response;

@@ -11,6 +11,7 @@ import { HearsayClient } from '../../entries/client.ts';
 import { EventHooks } from '../hooks/event-hooks.ts';
 import { tlsFetch } from '../control/node-fetch.ts';
 import { ConfiguredServices } from '../services/configured-services.ts';
+import { RegisteredServices } from '../services/registered-services.ts';
 import { Reloader } from './reload.ts';
 
 const agents = new Agents();
@@ -24,7 +25,7 @@ test('a node that others can reach keeps its encryption until it restarts', () =
   );
   const http = { settings: () => undefined, use: () => {} };
   const reloader = new Reloader({
-    services: new ConfiguredServices(cluster),
+    services: new ConfiguredServices(cluster, new RegisteredServices(cluster, SILENT)),
     cluster,
     credentials,
     keys,

@@ -66,7 +66,8 @@ async function start() {
 }
 
 async function send({ url }: Agent, route: string, headers: object, body?: unknown) {
-  const [method = '', path = ''] = route.replace(/\{\w+\}/, 'x').split(' ');
+  const filled = route.replace('{port}', '80').replace(/\{\w+\}/, 'x');
+  const [method = '', path = ''] = filled.split(' ');
   const text = typeof body === 'string' ? body : (JSON.stringify(body) ?? null);
   const response = await fetch(url + path, { method, headers: { ...headers }, body: text });
   return { status: response.status, text: await response.text() };

@@ -63,7 +63,8 @@ test('it needs the write role, and the admin role for another host', async () =>
   expect(await send('PUT web/80?host=10.0.0.9', LONG)).toMatch(/^403 .*requires the admin role/);
   expect(await send('PUT web/80?host=10.0.0.9', LONG, 'admin')).toMatch(/^200 /);
   expect(await send('DELETE web/80?host=10.0.0.9')).toMatch(/^403 /);
-  for (const host of ['', '127.0.0.1', '0.0.0.0']) await send(`PUT web/80?host=${host}`, LONG);
+  for (const host of ['', '127.0.0.1', '0.0.0.0', '::FFFF:127.0.0.1'])
+    await send(`PUT web/80?host=${host}`, LONG);
   for (const method of ['PUT', 'DELETE'])
     expect(await send(`${method} /v1/state/hearsay%2Fservices%2Fweb`, {})).toMatch(/^403 /);
   expect(listed()).toEqual(['web 10.0.0.9:80', 'web 127.0.0.1:80']);
@@ -103,4 +104,18 @@ test('a configured service is out of reach, and displaces registrations', async 
     'web 127.0.0.1:80',
   ]);
   expect(warn.mock.calls).toEqual([[expect.stringMatching(/displaced .*"db" .* and 1 more$/)]]);
+});
+
+test('a request without a port says what is missing', async () => {
+  const { send } = await start();
+  expect(await send('PUT web', {})).toMatch(/^405 .*add the port, as in \/v1\/services\/web\/8080/);
+});
+
+test('a pause of the agent is not held against the program', async () => {
+  const { listed, send } = await start();
+  await send('PUT web/80', { ttlMs: 1000 });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+  await sleep(1);
+  expect(listed()).toEqual(['web 127.0.0.1:80']);
+  await expect.poll(listed, { timeout: 30_000 }).toEqual([]);
 });

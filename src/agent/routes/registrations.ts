@@ -1,6 +1,6 @@
 /** Routes with which a program in any language offers a service. */
 import { z } from 'zod';
-import { HearsayError, ipOf, UsageError } from '../../core/index.ts';
+import { formatAddress, HearsayError, ipOf, UsageError } from '../../core/index.ts';
 import { fields, tags } from '../api/fields.ts';
 import { route, type AgentParts, type ApiContext } from '../api/route.ts';
 import type { InstanceKey } from '../services/registered-services.ts';
@@ -54,10 +54,13 @@ interface Call {
 }
 
 /** @throws HearsayError BAD_OPTION or NO_ACCESS */
-function instanceOf({ agent, context, path, query: { host } }: Call): InstanceKey {
+function instanceOf({ agent, context, path, query }: Call): InstanceKey {
   const port = Number(path.port);
   if (!/^[1-9]\d*$/.test(path.port) || port > 65_535)
     throw new UsageError('BAD_OPTION', 'the path must end with a port from 1 to 65535');
+  // Each spelling of an address would otherwise be another instance.
+  const canonical = formatAddress(query.host, port);
+  const host = canonical === undefined ? query.host.toLowerCase() : ipOf(canonical);
   const { members, name } = agent.cluster;
   const address = members.get(name)?.address;
   const isOwn = ['', '0.0.0.0', '::', address && ipOf(address)].includes(host);

@@ -57,7 +57,7 @@ export class RegisteredServices {
     const offer =
       known?.offer ?? this.#cluster.services.offer(service, { host, port, tags, weight });
     clearTimeout(known?.expiry);
-    const expiry = setTimeout(() => this.#expire(key, ttlMs), ttlMs).unref();
+    const expiry = afterAwake(ttlMs, () => this.#expire(key, ttlMs));
     this.#registrations.set(idOf(key), { key, tags, offer, expiry });
     return known === undefined;
   }
@@ -65,10 +65,10 @@ export class RegisteredServices {
   /**
    * Returns false if the instance isn't registered.
    *
-   * @throws HearsayError NOT_PERMITTED
+   * @throws HearsayError NOT_PERMITTED or NOT_RUNNING
    */
   withdraw(key: InstanceKey): boolean {
-    this.#checkNotConfigured(key.service);
+    this.#checkAllowed(key.service);
     return this.#remove(key);
   }
 
@@ -92,16 +92,9 @@ export class RegisteredServices {
   #checkAllowed(service: string): void {
     const { identity, phase } = this.#cluster;
     if (phase === 'leaving' || phase === 'stopped')
-      throw new HearsayError(
-        'NOT_RUNNING',
-        'this agent is leaving: register again after a restart',
-      );
+      throw new HearsayError('NOT_RUNNING', 'this agent is leaving, with all its services');
     // Before the join, an offer wouldn't check this yet.
     if (identity !== undefined) checkRole(identity.role, 'adapters', SERVICE_PREFIX + service);
-    this.#checkNotConfigured(service);
-  }
-
-  #checkNotConfigured(service: string): void {
     if (!this.#configured.includes(service)) return;
     throw new HearsayError(
       'NOT_PERMITTED',
@@ -124,6 +117,18 @@ export class RegisteredServices {
   }
 }
 
+/** Starts over once if this process was paused, because it couldn't read renewals meanwhile. */
+function afterAwake(delayMs: number, run: () => void): NodeJS.Timeout {
+  const dueMs = performance.now() + delayMs;
+  let isSecond = false;
+  const timer = setTimeout(() => {
+    if (isSecond || performance.now() - dueMs < PAUSE_MS_MIN) return run();
+    isSecond = true;
+    timer.refresh();
+  }, delayMs);
+  return timer.unref();
+}
+
 function idOf({ host = '', port, service }: InstanceKey): string {
   return `${host} ${port} ${service}`;
 }
@@ -132,5 +137,7 @@ function nameOf({ port, service }: InstanceKey): string {
   return printable(`the registration of ${JSON.stringify(service)} on port ${port}`);
 }
 
+/** A timer that is this late shows a pause. */
+const PAUSE_MS_MIN = 100;
 /** A program that renews too slowly would otherwise fill the log. */
 const WARNING_MS = 60_000;

@@ -70,7 +70,7 @@ async function startAgent(
       ? `${JSON.stringify({ type: 'ready', socket: agent.socket, ...info })}\n`
       : `hearsay: "${printable(name)}" is up at ${address}, ${counted(members, 'member')} in ` +
           `cluster "${printable(cluster)}"; control socket ${agent.socket}` +
-          `${agent.url === undefined ? '' : `; dashboard ${agent.url}`}` +
+          (agent.url === undefined ? '' : `; dashboard ${agent.url}`) +
           `${info.dns ? `; DNS ${info.dns.address}` : ''}\n`,
   );
   notifySystemd(options.logger);

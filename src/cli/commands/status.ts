@@ -160,4 +160,4 @@ Examples:
   hearsay status
   hearsay status --recent 2h
   hearsay status --expect 3 --expect role=db:1
-  hearsay status --json | jq -e '.verdict == "ok"'`;
+  test "$(hearsay status --expect 3 --json | jq -r .verdict)" = ok`;

@@ -58,7 +58,7 @@ export async function noAgentText(
 
 const APPLICATION_HINT =
   'a new agent would not join the application in this folder; while the application is ' +
-  'running, you can use commands that accept --app, such as members, event and map; for other ' +
+  'running, you can pass --app to commands such as members, event, map and evict; for other ' +
   'tasks, use the API in the application, or in a script with `joinCluster({ guest: true })`';
 
 /** Inverse of `socketPaths`. */

@@ -75,7 +75,9 @@ export const DESIGN_OPTIONS: Readonly<Record<SystemKey, readonly DesignOption[]>
     suspicionAlpha: COMMON.suspicionMin,
     suspicionBeta: COMMON.suspicionMax,
     lostAfterMs: {
-      en: 'Silence of a whole machine after which its member is declared dead: 0 (off), or at least the probe timeout.',
+      en:
+        'Silence of a whole machine after which its member is declared dead: 0 (off), or at ' +
+        'least the probe timeout.',
       zh: '整台机器沉默多久后判定其成员失效。0 表示关闭，否则不得小于探测超时。',
     },
     gossipIntervalMs: COMMON.round,

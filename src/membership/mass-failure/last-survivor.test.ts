@@ -98,7 +98,7 @@ test('a stale list revives nobody, and its owner learns of the deaths', () => {
   simulation.apply({ type: 'resume', node: 'n1' });
   simulation.run(60_000);
   expect([returned, liveCounts(cluster)]).toEqual([['n1'], [2]]);
-  expect(simulation.host(node).protocol.view.tombstones.presumed).toEqual([]);
+  expect(simulation.host(node).protocol['view'].tombstones.presumed).toEqual([]);
 });
 
 test('a member that is cut off again during its return confirms no deaths', () => {
@@ -110,7 +110,7 @@ test('a member that is cut off again during its return confirms no deaths', () =
   for (let ms = 0; protocol.live === 1 && ms < 60_000; ms += 10) simulation.run(10);
   simulation.apply({ type: 'partition', groups: [[node]] });
   simulation.run(5000);
-  const { presumed } = protocol.view.tombstones;
+  const { presumed } = protocol['view'].tombstones;
   expect([presumed.length > 0, presumed.length]).toEqual([true, 300 - protocol.live]);
 });
 

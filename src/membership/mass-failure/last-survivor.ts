@@ -4,8 +4,8 @@
  * Without helpers, only the regular probes can fail, and the local health score slows those to one
  * in nine periods. The last of 100 members would need 15 minutes to find the others dead.
  *
- * More likely, this node is the one that is cut off. So these deaths are only presumed, and it tells
- * nobody. Otherwise its return would make the whole cluster refute. When it hears from anyone
+ * More likely, this node is the one that is cut off. So these deaths are only presumed, and it
+ * tells nobody. Otherwise its return would make the whole cluster refute. When it hears from anyone
  * again, it pings them all: those that answer are alive, and the others become ordinary deaths.
  */
 import { coverageMark, type Peer } from '../../core/index.ts';
