@@ -26,7 +26,7 @@ interface Registration {
   readonly key: InstanceKey;
   readonly tags: Tags;
   readonly offer: Offer;
-  readonly expiry: NodeJS.Timeout;
+  readonly cancelExpiry: () => void;
 }
 
 export class RegisteredServices {
@@ -56,9 +56,9 @@ export class RegisteredServices {
     known?.offer.update({ tags, weight });
     const offer =
       known?.offer ?? this.#cluster.services.offer(service, { host, port, tags, weight });
-    clearTimeout(known?.expiry);
-    const expiry = afterAwake(ttlMs, () => this.#expire(key, ttlMs));
-    this.#registrations.set(idOf(key), { key, tags, offer, expiry });
+    known?.cancelExpiry();
+    const cancelExpiry = afterAwake(ttlMs, () => this.#expire(key, ttlMs));
+    this.#registrations.set(idOf(key), { key, tags, offer, cancelExpiry });
     return known === undefined;
   }
 
@@ -111,22 +111,23 @@ export class RegisteredServices {
 
   #remove(key: InstanceKey): boolean {
     const known = this.#registrations.get(idOf(key));
-    clearTimeout(known?.expiry);
+    known?.cancelExpiry();
     known?.offer.withdraw();
     return this.#registrations.delete(idOf(key));
   }
 }
 
-/** Starts over once if this process was paused, because it couldn't read renewals meanwhile. */
-function afterAwake(delayMs: number, run: () => void): NodeJS.Timeout {
+/**
+ * Waits a moment longer if this process was paused, because it couldn't read renewals meanwhile.
+ * Returns a function that cancels the wait.
+ */
+function afterAwake(delayMs: number, run: () => void): () => void {
   const dueMs = performance.now() + delayMs;
-  let isSecond = false;
-  const timer = setTimeout(() => {
-    if (isSecond || performance.now() - dueMs < PAUSE_MS_MIN) return run();
-    isSecond = true;
-    timer.refresh();
-  }, delayMs);
-  return timer.unref();
+  let timer = setTimeout(() => {
+    if (performance.now() - dueMs < PAUSE_MS_MIN) run();
+    else timer = setTimeout(run, CATCH_UP_MS).unref();
+  }, delayMs).unref();
+  return () => clearTimeout(timer);
 }
 
 function idOf({ host = '', port, service }: InstanceKey): string {
@@ -139,5 +140,7 @@ function nameOf({ port, service }: InstanceKey): string {
 
 /** A timer that is this late shows a pause. */
 const PAUSE_MS_MIN = 100;
+/** Time to read the requests that arrived during a pause. */
+const CATCH_UP_MS = 1000;
 /** A program that renews too slowly would otherwise fill the log. */
 const WARNING_MS = 60_000;
