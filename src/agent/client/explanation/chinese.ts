@@ -18,7 +18,7 @@ export const chinese: ExplanationTexts = {
   neverSuspected: (name, since) =>
     `${since === undefined ? '' : `自 ${since} 起，`}没有记录到对 ${name} 的怀疑。`,
   unsound: (name) =>
-    `${name} 不稳定：它屡次没有回应多个成员的探测。` +
+    `${name} 不稳定：它仍在运行，但被多个成员反复怀疑。` +
     '请检查它的网络和 CPU。一段时间不被怀疑后，它会恢复稳定。',
   disabled: (name, trouble) => `${name} 无法工作：${troubles[trouble]}。`,
   unrecorded: (name) =>

@@ -28,7 +28,7 @@ export const english = {
   neverSuspected: (name: string, since: string | undefined) =>
     `No suspicion of ${name} was recorded${since === undefined ? '' : ` since ${since}`}.`,
   unsound: (name: string) =>
-    `${name} is unsound: it keeps missing the probes of many members. Check its ` +
+    `${name} is unsound: it is running, but many members keep suspecting it. Check its ` +
     'network, CPU and event loop. It becomes sound again once it has gone a while without ' +
     'being suspected.',
   disabled: (name: string, trouble: DisablingTrouble) =>
