@@ -15,7 +15,7 @@ export class RecordedFleet {
   readonly #history = new MemberHistory(
     {
       on: this.#listeners.set.bind(this.#listeners),
-      members: this.#counts,
+      members: Object.assign(this.#counts, { get: (name: string) => this.#members.get(name) }),
       load: { suspicions: 0 },
     } as never,
     () => this.now,

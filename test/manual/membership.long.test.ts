@@ -32,6 +32,11 @@ describePage('docs/guide/membership.md', {
     }
   },
 
+  lostAfterMs: async (sample) => {
+    const apps = [sample.start({ after }), sample.start({ after })];
+    for (const app of apps) await becomes(app, 'cluster.members.size', 2);
+  },
+
   "'change'": async (sample) => {
     const app = sample.start({ after });
     await nameOf(app);

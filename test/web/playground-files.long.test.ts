@@ -46,7 +46,7 @@ test('the keyboard plays, steps and selects', async (context) => {
   await page.getByRole('button', { name: 'Pause' }).press('Enter');
   const time = page.getByRole('status').filter({ hasText: / s$/ });
   await page.getByRole('button', { name: 'Forward one round' }).press('Enter');
-  expect(await time.textContent()).toMatch(/[02468]0 s$/);
+  await expect.poll(async () => time.textContent(), { timeout: 10_000 }).toMatch(/[02468]0 s$/);
   await page.getByRole('application').press('ArrowRight');
   await page.getByText(/^n0: /).first().waitFor();
   await page.getByRole('application').press('ArrowRight');
