@@ -82,7 +82,7 @@ export abstract class ProxySite {
 
   /** Resolves with the number of members that the balancer's agent lists as live. */
   async liveMembers(): Promise<number> {
-    const command = this.run(BALANCER, ['hearsay', 'members', '--json']);
+    const command = this.run(BALANCER, ['sh', '-c', 'hearsay members --json 2>/dev/null']);
     await command.ended();
     return (JSON.parse(command.lines.join('')) as unknown[]).length;
   }
