@@ -20,7 +20,7 @@ import {
   type BenchOptions,
   type Measurement,
 } from '../support/measurement.ts';
-import { entryStatement } from '../../src/features/state/signed-entries.ts';
+import { entryStatement } from '../../src/features/state/wire/signed-entries.ts';
 
 const NAME = 'api-17';
 const NODES = 100;

@@ -34,22 +34,15 @@ export async function hearsayMessages() {
 /** Messages of the features, by their number on the wire. */
 export async function featureMessages() {
   const rows = [];
-  const folders = [
-    'state',
-    'state/large-values',
-    'state/mail',
-    'state/replicas',
-    'topics',
-    'queries',
-    'send',
-    'cache',
-    'run-once',
-    'locks',
-    'channel',
+  const modules = [
+    ...['', 'value-', 'mail-', 'replica-'].map((kind) => `state/wire/${kind}messages`),
+    ...['topics/wire', 'queries', 'send', 'cache', 'run-once', 'locks/contract', 'channel'].map(
+      (folder) => `${folder}/messages`,
+    ),
   ];
   const { FEATURE_TYPES } = await compiled('cluster/protocol/codec.js');
   for (const path of [
-    ...folders.map((name) => `features/${name}/messages.ts`),
+    ...modules.map((name) => `features/${name}.ts`),
     'membership/wire/identity-messages.ts',
     'membership/wire/digest-codec.ts',
     'membership/wire/wave-codec.ts',

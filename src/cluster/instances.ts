@@ -1,4 +1,4 @@
-import { bytesOf } from '../features/state/value.ts';
+import { bytesOf } from '../features/state/entries/value.ts';
 import { HearsayError, notRunningError, withoutStream } from '../core/index.ts';
 import { faultText } from '../membership/trust/trust.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';

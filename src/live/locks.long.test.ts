@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { joinForTest } from '../../test/live/join-for-test.ts';
 import { SILENT } from '../core/logger.ts';
-import { LEASE_MS } from '../features/locks/limits.ts';
+import { LEASE_MS } from '../features/locks/contract/limits.ts';
 
 test('a holder learns of its loss with the first timers after a pause', async () => {
   const node = await joinForTest({ cluster: randomUUID(), oneMachine: true, logger: SILENT });

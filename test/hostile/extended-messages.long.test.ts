@@ -4,7 +4,7 @@ import { RouteBook } from '../../src/core/transport/route-book.ts';
 import { Xoshiro128, ByteReader, ByteWriter } from '../../src/core/index.ts';
 import { hearsay, type HearsayMessage } from '../../src/entries/designs/hearsay.ts';
 import { locksFeature } from '../../src/features/locks/index.ts';
-import { withoutBody } from '../../src/features/topics/published-event.ts';
+import { withoutBody } from '../../src/features/topics/events/published-event.ts';
 import { IsolatedNode } from '../support/isolated-node.ts';
 
 const VALUE = { length: 513, hash: '0f'.repeat(32) };

@@ -1,11 +1,11 @@
 /** Members that send false chunks of large values, do not reply, or send too many requests. */
 import { expect, test } from 'vitest';
-import { bytesOf } from '../../src/features/state/value.ts';
-import { chunkCount, contentOf } from '../../src/features/state/large-values/content.ts';
+import { bytesOf } from '../../src/features/state/entries/value.ts';
+import { chunkCount, contentOf } from '../../src/features/state/entries/content.ts';
 import { ChunkSet } from '../../src/features/state/large-values/chunk-set.ts';
 import { HASH_LIST } from '../../src/features/state/large-values/content-fetch.ts';
 import type { Content, ContentReference } from '../../src/core/index.ts';
-import type { StateEntry } from '../../src/features/state/entry.ts';
+import type { StateEntry } from '../../src/features/state/entries/entry.ts';
 import type { HearsayMessage } from '../../src/entries/designs/hearsay.ts';
 import { pureCrypto } from '../../src/sim/sha256.ts';
 import { IsolatedNode } from '../support/isolated-node.ts';

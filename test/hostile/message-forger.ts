@@ -16,15 +16,15 @@ import type {
   Streams,
 } from '../../src/membership/members/member-info.ts';
 import type { Accusation, ProbeFailure } from '../../src/membership/members/accusation.ts';
-import { chunkCount } from '../../src/features/state/large-values/content.ts';
+import { chunkCount } from '../../src/features/state/entries/content.ts';
 import { RouteBook } from '../../src/core/transport/route-book.ts';
 import { ByteReader, ByteWriter } from '../../src/core/index.ts';
 import type { Peer, Random, Status } from '../../src/core/index.ts';
 import { memberInfoBytes } from '../../src/membership/wire/member-codec.ts';
 import { hearsay } from '../../src/entries/designs/hearsay.ts';
 import type { HearsayMessage, QueryMessage } from '../../src/entries/designs/hearsay.ts';
-import { mailedLengthOf } from '../../src/features/state/value.ts';
-import type { StateParcel } from '../../src/features/state/mail/messages.ts';
+import { mailedLengthOf } from '../../src/features/state/entries/value.ts';
+import type { StateParcel } from '../../src/features/state/wire/mail-messages.ts';
 import { forgeEntries, forgeState } from './state-forger.ts';
 import { forgeTopic, type KnownPublishers } from './topic-forger.ts';
 

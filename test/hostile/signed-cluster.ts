@@ -1,5 +1,5 @@
 /** Simulated nodes with real Ed25519 identities. */
-import { bytesOf } from '../../src/features/state/value.ts';
+import { bytesOf } from '../../src/features/state/entries/value.ts';
 import type { HostEvent } from '../../src/core/index.ts';
 import { hearsay, hearsayConfig, simulatedIdentity } from '../../src/entries/designs/hearsay.ts';
 import type {

@@ -8,11 +8,11 @@ import type { Statement } from '../../src/membership/identity/statements.ts';
 import { decodeCertificate, hearsay, NO_RANGE } from '../../src/entries/designs/hearsay.ts';
 import type { HearsayMessage } from '../../src/entries/designs/hearsay.ts';
 import { writeProofs } from '../../src/membership/wire/identity-codec.ts';
-import { makePublishedEvent } from '../../src/features/topics/published-event.ts';
+import { makePublishedEvent } from '../../src/features/topics/events/published-event.ts';
 import { ed25519, nodeCrypto as crypto } from '../../src/entries/net.ts';
 import { identityOf, SignedCluster } from './signed-cluster.ts';
-import { entryStatement } from '../../src/features/state/signed-entries.ts';
-import { eventStatement } from '../../src/features/topics/signed-events.ts';
+import { entryStatement } from '../../src/features/state/wire/signed-entries.ts';
+import { eventStatement } from '../../src/features/topics/wire/signed-events.ts';
 import { memberStatement } from '../../src/membership/identity/member-statements.ts';
 import { queryStatement } from '../../src/features/queries/signed-queries.ts';
 

@@ -1,5 +1,5 @@
 /** Changes messages about state: extreme versions, other keys, other times. */
-import { VERSION_MAX, type Entry } from '../../src/features/state/entry.ts';
+import { VERSION_MAX, type Entry } from '../../src/features/state/entries/entry.ts';
 import type { Random } from '../../src/core/index.ts';
 import type { StateMessage, MapStatus } from '../../src/entries/designs/hearsay.ts';
 

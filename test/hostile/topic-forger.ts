@@ -11,7 +11,7 @@ import {
   makePublishedEvent,
   supersededRange,
   type PublishedEvent,
-} from '../../src/features/topics/published-event.ts';
+} from '../../src/features/topics/events/published-event.ts';
 
 /** Publishers to name in forged messages. */
 export interface KnownPublishers {

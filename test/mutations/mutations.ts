@@ -122,7 +122,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'deletion-ignored',
     what: 'a deletion does not replace a value',
-    file: 'features/state/state-replica.ts',
+    file: 'features/state/store/state-replica.ts',
     text: "if (order <= 0) return 'old';",
     instead: "if (order <= 0 || (known !== undefined && entry.value === undefined)) return 'old';",
   },
@@ -143,7 +143,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'map-tombstones-short',
     what: 'deletions are kept for a tenth of their time',
-    file: 'features/state/state-replica.ts',
+    file: 'features/state/store/state-replica.ts',
     text: 'this.table.deletedBefore(env.now - tombstoneMs)',
     instead: 'this.table.deletedBefore(env.now - tombstoneMs / 10)',
   },
@@ -158,21 +158,21 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'map-clock-not-updated',
     what: 'map writes use the wall clock, even if a later timestamp is known',
-    file: 'features/state/state-replica.ts',
+    file: 'features/state/store/state-replica.ts',
     text: 'this.#mapClock.update(entry.stamp); if (known !== undefined',
     instead: 'if (known !== undefined',
   },
   {
     id: 'gap-not-reported',
     what: 'lost events are not reported as a gap',
-    file: 'features/topics/origin-logs.ts',
+    file: 'features/topics/store/origin-logs.ts',
     text: 'env.emit(this.#missed(origin, from, to));',
     instead: '',
   },
   {
     id: 'events-out-of-order',
     what: 'events are delivered although earlier ones are missing',
-    file: 'features/topics/publisher-event-log.ts',
+    file: 'features/topics/events/publisher-event-log.ts',
     text: 'const event = this.get(this.#next);',
     instead: `while (this.#next < this.highest && this.get(this.#next) === undefined) this.#next++;
       const event = this.get(this.#next);`,
@@ -180,7 +180,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'events-delivered-twice',
     what: 'the log of an idle publisher is deleted too early, so its events come twice',
-    file: 'features/topics/origin-logs.ts',
+    file: 'features/topics/store/origin-logs.ts',
     text: 'if (origin === this.own || roster.isLive(slot)) continue;',
     instead: `if (env.now - origin.lastEventMs >= IDLE_MS_MAX / 20) this.#remove(origin);
       this.#removed.clear();
@@ -189,14 +189,14 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'replay-only-last',
     what: 'a joining node receives only the last event of each publisher',
-    file: 'features/topics/origin-log.ts',
+    file: 'features/topics/origins/origin-log.ts',
     text: 'replay.last = Math.max(replay.last, last);',
     instead: 'replay.reportedTo = (replay.last = Math.max(replay.last, last)) - 1;',
   },
   {
     id: 'newest-event-superseded',
     what: 'an event with a key also removes itself',
-    file: 'features/topics/origin-log.ts',
+    file: 'features/topics/origins/origin-log.ts',
     text: 'this.log.supersede(before);',
     instead: 'this.log.supersede(seq);',
   },
@@ -231,7 +231,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'version-ignored',
     what: 'of two writes to a key of the state, the larger value wins instead of the later one',
-    file: 'features/state/entry.ts',
+    file: 'features/state/entries/entry.ts',
     text: "return b.type === 'state' ? a.version - b.version : 0;",
     instead: 'return 0;',
   },
@@ -259,7 +259,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'map-tombstones-halved',
     what: 'deletions are kept for half of their time',
-    file: 'features/state/state-replica.ts',
+    file: 'features/state/store/state-replica.ts',
     text: 'this.table.deletedBefore(env.now - tombstoneMs)',
     instead: 'this.table.deletedBefore(env.now - tombstoneMs / 2)',
   },

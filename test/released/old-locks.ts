@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
-import type { LockMembers } from '../../src/features/locks/env.ts';
+import type { LockMembers } from '../../src/features/locks/contract/env.ts';
 import type { LockFeature } from '../../src/features/locks/protocol.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE } from './build.ts';

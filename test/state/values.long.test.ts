@@ -1,6 +1,6 @@
 /** Large values reach all nodes although nodes crash, restart, pause and are cut off. */
 import { expect, test } from 'vitest';
-import { bytesOf } from '../../src/features/state/value.ts';
+import { bytesOf } from '../../src/features/state/entries/value.ts';
 import { Xoshiro128 } from '../../src/core/index.ts';
 import { hearsay, hearsayConfig } from '../../src/entries/designs/hearsay.ts';
 import { pendingBytes } from './state-cluster.ts';

@@ -1,5 +1,5 @@
 import { onTestFinished, vi } from 'vitest';
-import type { ProcessList } from '../../src/features/locks/process-list.ts';
+import type { ProcessList } from '../../src/features/locks/contract/process-list.ts';
 import { LiveCluster } from '../../src/live/live-cluster.ts';
 
 /**

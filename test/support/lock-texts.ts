@@ -1,10 +1,10 @@
 /** Events, messages and records of locks as lines of a transcript. Processes have one letter. */
 import { ANYONE } from '../../src/core/index.ts';
-import type { LockEvent, LockMessage } from '../../src/features/locks/env.ts';
-import { ANY_NAME, type Ledger } from '../../src/features/locks/ledger.ts';
-import type { Change, Result } from '../../src/features/locks/messages.ts';
-import type { RefereeRecord } from '../../src/features/locks/referee/record.ts';
-import { ledgerOf, type LockRecord } from '../../src/features/locks/voters/record.ts';
+import type { LockEvent, LockMessage } from '../../src/features/locks/contract/env.ts';
+import { ANY_NAME, type Ledger } from '../../src/features/locks/contract/ledger.ts';
+import type { Change, Result } from '../../src/features/locks/contract/messages.ts';
+import type { RefereeRecord } from '../../src/features/locks/contract/referee-record.ts';
+import { ledgerOf, type LockRecord } from '../../src/features/locks/contract/voter-record.ts';
 
 /** @param calls names of locks and keys of jobs, by the id of their call */
 export function eventText(calls: readonly (string | undefined)[], event: LockEvent) {

@@ -23,12 +23,15 @@
 import { ANYONE, ByteReader, ByteWriter, nodeId, RecordingEnv } from '../../src/core/index.ts';
 import type { Effect } from '../../src/core/index.ts';
 import { RouteBook } from '../../src/core/transport/route-book.ts';
-import { callCodec } from '../../src/features/locks/codec.ts';
-import type { LockEnv, LockEvent, LockMessage } from '../../src/features/locks/env.ts';
-import { isCallMessage } from '../../src/features/locks/local-node.ts';
+import { callCodec } from '../../src/features/locks/contract/codec.ts';
+import type { LockEnv, LockEvent, LockMessage } from '../../src/features/locks/contract/env.ts';
+import { isCallMessage } from '../../src/features/locks/node/local-node.ts';
 import { obstacleOf } from '../../src/features/locks/obstacle.ts';
 import { LockFeature } from '../../src/features/locks/protocol.ts';
-import { parseRecord, type RefereeRecord } from '../../src/features/locks/referee/record.ts';
+import {
+  parseRecord,
+  type RefereeRecord,
+} from '../../src/features/locks/contract/referee-record.ts';
 import { voterCodec } from '../../src/features/locks/voters/codec.ts';
 import type { FeatureCodec } from '../../src/membership/wire/feature-codec.ts';
 import {

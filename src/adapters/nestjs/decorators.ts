@@ -4,7 +4,7 @@ import { badArgument, checkName, checkOptionNames } from '../../core/arguments.t
 import { checkTimeout, isObject } from '../../core/arguments.ts';
 import { UsageError } from '../../core/index.ts';
 import type { Lease } from '../../features/locks/api/lock-queue.ts';
-import { LOCK_NAME_BYTES_MAX } from '../../features/locks/limits.ts';
+import { LOCK_NAME_BYTES_MAX } from '../../features/locks/contract/limits.ts';
 import { expectModule } from './missing-module.ts';
 import { Schedule } from './schedule.ts';
 

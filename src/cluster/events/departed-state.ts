@@ -1,5 +1,5 @@
 /** The warning of a node whose join was slowed down by the state of members that are gone. */
-import type { DepartedShare } from '../../features/state/departed-state.ts';
+import type { DepartedShare } from '../../features/state/store/departed-state.ts';
 
 /** Undefined if that state is small, or if the application already limits how long it's kept. */
 export function departedStateWarning(

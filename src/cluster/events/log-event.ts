@@ -1,4 +1,4 @@
-import { INLINE_BYTES_MAX } from '../../features/state/value.ts';
+import { INLINE_BYTES_MAX } from '../../features/state/entries/value.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
 import type { Accusation } from '../../membership/members/accusation.ts';
 import type { ProbePath, Undelivered } from '../../membership/contract/events.ts';

@@ -1,6 +1,6 @@
 /** Warnings about overload, connections and stored data. Programs have no events for them. */
-import type { UnusedCause } from '../../features/state/env.ts';
-import type { ReceiverLags } from '../../features/topics/env.ts';
+import type { UnusedCause } from '../../features/state/wire/env.ts';
+import type { ReceiverLags } from '../../features/topics/wire/env.ts';
 import { BoundedMap, ReportLimit, type HostEvent, type StreamTrouble } from '../../core/index.ts';
 import type { EventRouter, NodeEvent, NodeHandle } from '../../membership/api/node-handle.ts';
 import type { HearsayEvent } from '../protocol/features.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SimulatedWorld } from '../../../test/support/simulated-world.ts';
 import { withCode } from '../../../test/support/with-code.ts';
 import { SILENT } from '../../core/logger.ts';
-import type { ProcessList } from '../../features/locks/process-list.ts';
+import type { ProcessList } from '../../features/locks/contract/process-list.ts';
 import { memoryReferee } from '../../sim/testing/memory-referee.ts';
 import { Instances } from '../instances.ts';
 import type { ClusterOptions } from '../options/join-cluster-options.ts';

@@ -5,9 +5,9 @@
  */
 import type { HearsayError } from '../../core/index.ts';
 import { ReportLimit, UsageError, type Address } from '../../core/index.ts';
-import { LIST_AGE_MS_MAX, POLL_MS, PolledList } from '../../features/locks/polled-list.ts';
-import { SLOW_ADVICE } from '../../features/locks/polled-list.ts';
-import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
+import { LIST_AGE_MS_MAX, POLL_MS, PolledList } from '../../features/locks/lists/polled-list.ts';
+import { SLOW_ADVICE } from '../../features/locks/lists/polled-list.ts';
+import type { NoProcessList, ProcessList } from '../../features/locks/contract/process-list.ts';
 import type { ListedProcess } from '../../features/missing/known-process.ts';
 import { createAbortController, type Signal } from '../../membership/api/node-handle.ts';
 import type { Logger } from '../events/logger.ts';

@@ -1,7 +1,7 @@
 /** The option `seeds` as a function. */
 import { badArgument, checkFunction } from '../../core/arguments.ts';
-import { EXPIRY_MS_MIN } from '../../features/locks/polled-list.ts';
-import type { ListEntry } from '../../features/locks/renewals.ts';
+import { EXPIRY_MS_MIN } from '../../features/locks/lists/polled-list.ts';
+import type { ListEntry } from '../../features/locks/lists/renewals.ts';
 import type { Signal } from '../../membership/api/node-handle.ts';
 
 /** Argument passed to a {@link SeedsFunction}. */

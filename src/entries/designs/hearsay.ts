@@ -20,12 +20,12 @@ export type { Preset, HearsayConfig } from '../../membership/contract/config.ts'
 export type { HearsayEnv } from '../../cluster/protocol/features.ts';
 export type { MembershipEnv } from '../../membership/contract/env.ts';
 export type { BaseMessage } from '../../membership/wire/messages.ts';
-export type { AnyStateMessage, StateEnv } from '../../features/state/env.ts';
+export type { AnyStateMessage, StateEnv } from '../../features/state/wire/env.ts';
 export type { SetChecksum } from '../../features/state/reconcile/reconciliation-set.ts';
-export type { TopicEnv } from '../../features/topics/env.ts';
+export type { TopicEnv } from '../../features/topics/wire/env.ts';
 export type { CacheMessage } from '../../features/cache/messages.ts';
 export type { ChannelMessage } from '../../features/channel/messages.ts';
-export type { LockMessage } from '../../features/locks/env.ts';
+export type { LockMessage } from '../../features/locks/contract/env.ts';
 export type { RunOnceFeature } from '../../features/run-once/protocol.ts';
 export type { SendFeature } from '../../features/send/protocol.ts';
 export type { RequestCounts, ProtocolCounters } from '../../membership/contract/counters.ts';
@@ -40,14 +40,14 @@ export type {
   Undelivered,
   IdentityEvent,
 } from '../../membership/contract/events.ts';
-export type { StateEvent } from '../../features/state/env.ts';
+export type { StateEvent } from '../../features/state/wire/env.ts';
 export type { QueryEvent, QueryEnd, QueryCounts } from '../../features/queries/env.ts';
 export type {
   TopicEvent,
   EventsDrained,
   PackPublished,
   ReceiverLags,
-} from '../../features/topics/env.ts';
+} from '../../features/topics/wire/env.ts';
 export type { DirectEvent, DirectOutcome } from '../../features/send/env.ts';
 export type { JobDecided, JobOutcome, RunOnceResult } from '../../features/run-once/env.ts';
 export type {
@@ -61,7 +61,7 @@ export type {
   StateClockSkew,
   StateVersion,
   MapStatus,
-} from '../../features/state/messages.ts';
+} from '../../features/state/wire/messages.ts';
 export type { ResourceCounts } from '../../membership/usage.ts';
 export type { HearsayMessage, FeatureMessage } from '../../cluster/protocol/features.ts';
 export type {
@@ -131,7 +131,7 @@ export type {
 } from '../../features/run-once/messages.ts';
 export { isFeatureRecord } from '../../membership/contract/saved-records.ts';
 export { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
-export { isOfTopics } from '../../features/topics/messages.ts';
+export { isOfTopics } from '../../features/topics/wire/messages.ts';
 export type {
   TopicMessage,
   TopicLink,
@@ -147,9 +147,9 @@ export type {
   FetchRange,
   LogRangeRequest,
   LogRange,
-} from '../../features/topics/messages.ts';
-export { checkTopic, EMPTY_KEY } from '../../features/topics/published-event.ts';
-export type { PublishedEvent } from '../../features/topics/published-event.ts';
+} from '../../features/topics/wire/messages.ts';
+export { checkTopic, EMPTY_KEY } from '../../features/topics/events/published-event.ts';
+export type { PublishedEvent } from '../../features/topics/events/published-event.ts';
 export {
   encodeTraceQuestion,
   decodeTraceQuestion,
@@ -194,10 +194,10 @@ export type {
 } from '../../membership/members/accusation.ts';
 export type {
   /** @deprecated Use `StateEvent`. */ StateEvent as DataEvent,
-} from '../../features/state/env.ts';
+} from '../../features/state/wire/env.ts';
 export type {
   /** @deprecated Use `TopicEvent`. */ TopicEvent as Told,
-} from '../../features/topics/env.ts';
+} from '../../features/topics/wire/env.ts';
 export {
   /** @deprecated Use `QueryFeature`. */ QueryFeature as Queries,
 } from '../../features/queries/protocol.ts';
@@ -237,7 +237,7 @@ export {
 } from '../../membership/wire/member-codec.ts';
 export type {
   /** @deprecated Use `PublishedEvent`. */ PublishedEvent as Publication,
-} from '../../features/topics/published-event.ts';
+} from '../../features/topics/events/published-event.ts';
 export type {
   /** @deprecated Use `QueryAck`. */ QueryAck as QueryReceipt,
   /** @deprecated Use `QueryOutcome`. */ QueryOutcome as Verdict,
@@ -253,7 +253,7 @@ export type {
   /** @deprecated Use `StateRequest`. */ StateRequest as DataAsk,
   /** @deprecated Use `StateSymbols`. */ StateSymbols as DataSymbols,
   /** @deprecated Use `StateVersion`. */ StateVersion as DataWord,
-} from '../../features/state/messages.ts';
+} from '../../features/state/wire/messages.ts';
 export type {
   /** @deprecated Use `EventRange`. */ EventRange as Span,
   /** @deprecated Use `EventRun`. */ EventRun as Run,
@@ -263,7 +263,7 @@ export type {
   /** @deprecated Use `LogRangeRequest`. */ LogRangeRequest as TopicDoubt,
   /** @deprecated Use `TopicFetch`. */ TopicFetch as TopicWant,
   /** @deprecated Use `TopicFetchReply`. */ TopicFetchReply as TopicPage,
-} from '../../features/topics/messages.ts';
+} from '../../features/topics/wire/messages.ts';
 
 // Lets a program's declarations name the types of these paths without importing them.
 export type {} from '../core.ts';

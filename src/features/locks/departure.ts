@@ -1,10 +1,10 @@
 /** Says when a node that leaves has given up its claims, and its seat or the referee's record. */
 import type { Client } from './caller/client.ts';
-import type { LockEnv } from './env.ts';
-import { SILENCE_MS } from './limits.ts';
+import type { LockEnv } from './contract/env.ts';
+import { SILENCE_MS } from './contract/limits.ts';
 import type { Keeper } from './referee/keeper.ts';
-import type { LocalVoter } from './voters/local-voter.ts';
-import { hasSeat } from './voters/record.ts';
+import type { LocalVoter } from './node/local-voter.ts';
+import { hasSeat } from './contract/voter-record.ts';
 
 interface Parts {
   readonly node: LocalVoter;

@@ -3,8 +3,8 @@ import { isGuest, isObserver } from '../../membership/members/guest.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
 import type { FeatureDescriptor } from '../kit/feature.ts';
-import { callCodec } from './codec.ts';
-import { type LockMembers, Timer } from './env.ts';
+import { callCodec } from './contract/codec.ts';
+import { type LockMembers, Timer } from './contract/env.ts';
 import { LockFeature } from './protocol.ts';
 import { voterCodec } from './voters/codec.ts';
 

@@ -1,6 +1,6 @@
 /** Says why a node gets no lock, and what to do. */
 import { withoutStream } from '../../core/index.ts';
-import { SILENCE_MS } from './limits.ts';
+import { SILENCE_MS } from './contract/limits.ts';
 import type { LockFeature } from './protocol.ts';
 import { outdatedText } from './upgrade/outdated-members.ts';
 

@@ -18,17 +18,24 @@ import type { Feature } from '../kit/feature.ts';
 import type { Calls, JobRequest, LockRequest } from './caller/calls.ts';
 import { Client } from './caller/client.ts';
 import { Departure } from './departure.ts';
-import { type LockEnv, type LockMembers, type LockMessage, Timer } from './env.ts';
-import { CALLERS_MAX, JOBS_MAX, LEASE_MS, LOCKS_MAX, SILENCE_MS, TICK_MS } from './limits.ts';
-import type { Mandate, Request, Route } from './messages.ts';
-import { permittedPart } from './permitted-part.ts';
-import type { ProcessList } from './process-list.ts';
+import { type LockEnv, type LockMembers, type LockMessage, Timer } from './contract/env.ts';
+import {
+  CALLERS_MAX,
+  JOBS_MAX,
+  LEASE_MS,
+  LOCKS_MAX,
+  SILENCE_MS,
+  TICK_MS,
+} from './contract/limits.ts';
+import type { Mandate, Request, Route } from './contract/messages.ts';
+import { permittedPart } from './node/permitted-part.ts';
+import type { ProcessList } from './contract/process-list.ts';
 import { Keeper, type Needs, type RefereeOutcome } from './referee/keeper.ts';
 import { OutdatedMembers } from './upgrade/outdated-members.ts';
 import { RefereeSwitch } from './upgrade/referee-switch.ts';
-import { LocalVoter } from './voters/local-voter.ts';
-import type { Grant, Sync } from './voters/messages.ts';
-import { NO_RECORD } from './voters/record.ts';
+import { LocalVoter } from './node/local-voter.ts';
+import type { Grant, Sync } from './contract/voter-messages.ts';
+import { NO_RECORD } from './contract/voter-record.ts';
 import { Voters } from './voters/voters.ts';
 
 /** How a node finds its leader. It needs at least one of the two. */

@@ -1,10 +1,10 @@
 /** Bytes of the messages of state and map. They never change. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Entry } from './entry.ts';
+import type { Entry } from './entries/entry.ts';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
-import { stateCodec, readEntry, writeEntry } from './codec.ts';
-import type { StateMessage } from './messages.ts';
+import { stateCodec, readEntry, writeEntry } from './wire/codec.ts';
+import type { StateMessage } from './wire/messages.ts';
 
 const owner = '0123456789abcdef';
 const bytes = Uint8Array.of(1, 2, 3);

@@ -4,11 +4,11 @@ import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joini
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { withGuestTag } from '../../membership/members/guest.ts';
 import { missingFeature } from '../missing/index.ts';
-import type { MapEntry } from './entry.ts';
-import type { EntryRow } from './entry-table.ts';
+import type { MapEntry } from './entries/entry.ts';
+import type { EntryRow } from './table/entry-table.ts';
 import { MapCompleteness } from './map/map-completeness.ts';
 import { COUNT_WORD, SYMBOL_WORDS } from './reconcile/symbol-positions.ts';
-import type { InlineValue, Value } from './value.ts';
+import type { InlineValue, Value } from './entries/value.ts';
 
 function zeros(length: number): InlineValue {
   return { kind: 'bytes', bytes: new Uint8Array(length) };

@@ -1,6 +1,6 @@
 /** State and map in whole clusters. */
 import { expect, test } from 'vitest';
-import type { InlineValue, Value } from './value.ts';
+import type { InlineValue, Value } from './entries/value.ts';
 import { startStateCluster, nodeAt, type StateCluster } from '../../../test/state/state-cluster.ts';
 import { addressOf } from '../../sim/simulation.ts';
 import { hearsayConfig } from '../../membership/contract/config.ts';

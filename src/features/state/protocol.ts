@@ -1,8 +1,8 @@
 /** Own state of each member, and the shared map. The entries themselves are in `StateReplica`. */
-import type { DepartedShare } from './departed-state.ts';
-import { contentOf } from './large-values/content.ts';
-import { INLINE_BYTES_MAX, type HeldValue, type InlineValue, type Value } from './value.ts';
-import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
+import type { DepartedShare } from './store/departed-state.ts';
+import { contentOf } from './entries/content.ts';
+import { INLINE_BYTES_MAX, type HeldValue, type InlineValue, type Value } from './entries/value.ts';
+import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from './entries/entry.ts';
 import type { Tags } from '../../membership/members/member-info.ts';
 import type { SetChecksum } from './reconcile/reconciliation-set.ts';
 import { isLive, UsageError, textBytes } from '../../core/index.ts';
@@ -12,26 +12,26 @@ import type { Member } from '../../membership/contract/events.ts';
 import type { Feature } from '../kit/feature.ts';
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { Channels } from '../channel/protocol.ts';
-import { type AnyStateMessage, type StateEnv, Timer } from './env.ts';
+import { type AnyStateMessage, type StateEnv, Timer } from './wire/env.ts';
 import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import { encodeTags, isReserved, TAGS_KEY, fitInline } from '../../membership/wire/tags.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { AntiEntropy } from './sync/anti-entropy.ts';
 import type { SyncOutcome } from './sync/sync-initiator.ts';
-import { replaceLostValues } from './large-values/lost-values.ts';
+import { replaceLostValues } from './store/lost-values.ts';
 import { REJECTIONS_MAX } from './map/rejected-stamps.ts';
 import type { LargeValues } from './large-values/large-values.ts';
-import { StateReplica } from './state-replica.ts';
-import { PENDING_WRITES_MAX, PendingMapWrites } from './map/pending-map-writes.ts';
-import type { StateClockSkew } from './messages.ts';
+import { StateReplica } from './store/state-replica.ts';
+import { PENDING_WRITES_MAX, PendingMapWrites } from './sync/pending-map-writes.ts';
+import type { StateClockSkew } from './wire/messages.ts';
 import { EntryMail } from './mail/entry-mail.ts';
 import { referenceOf, type VisibleEntry } from './large-values/available-values.ts';
-import { heldEntry, ROW_BYTES, type KeySpace } from './entry-table.ts';
+import { heldEntry, ROW_BYTES, type KeySpace } from './table/entry-table.ts';
 import { InitialSync } from './sync/initial-sync.ts';
 import { ReplicaWaits } from './replicas/replica-waits.ts';
-import { restoreEntries, revalidateEntries } from './restore.ts';
+import { restoreEntries, revalidateEntries } from './store/restore.ts';
 import { StateHandOver } from './state-hand-over.ts';
-import { servesData } from './serves-data.ts';
+import { servesData } from './entries/serves-data.ts';
 
 export class StateFeature implements Feature {
   readonly replicaWaits: ReplicaWaits;

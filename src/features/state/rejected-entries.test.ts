@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { withCode } from '../../../test/support/with-code.ts';
-import { VERSION_MAX, type Entry, type MapEntry, type StateEntry } from './entry.ts';
-import type { InlineValue, Value } from './value.ts';
+import { VERSION_MAX, type Entry, type MapEntry, type StateEntry } from './entries/entry.ts';
+import type { InlineValue, Value } from './entries/value.ts';
 
 const MINUTE = 60_000;
 

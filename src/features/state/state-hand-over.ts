@@ -1,17 +1,17 @@
 /** Hands entries and large values over when this node leaves. */
-import { contentKey } from './large-values/content.ts';
-import type { Entry } from './entry.ts';
-import type { EntryRow } from './entry-table.ts';
+import { contentKey } from './entries/content.ts';
+import type { Entry } from './entries/entry.ts';
+import type { EntryRow } from './table/entry-table.ts';
 import type { Peer } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
-import type { StateEnv } from './env.ts';
+import type { StateEnv } from './wire/env.ts';
 import type { Undelivered } from '../../membership/contract/events.ts';
 import { ADAPTER_PREFIX } from '../../membership/trust/rights.ts';
 import { isReserved, TAGS_KEY } from '../../membership/wire/tags.ts';
 import type { AntiEntropy } from './sync/anti-entropy.ts';
 import { referenceOf } from './large-values/available-values.ts';
-import type { PendingMapWrites } from './map/pending-map-writes.ts';
-import type { StateReplica } from './state-replica.ts';
+import type { PendingMapWrites } from './sync/pending-map-writes.ts';
+import type { StateReplica } from './store/state-replica.ts';
 
 export class StateHandOver implements FeatureHandOver {
   readonly #replica: StateReplica;

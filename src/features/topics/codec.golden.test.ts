@@ -6,9 +6,9 @@ import {
   withoutBody,
   supersededRange,
   type PublishedEvent,
-} from './published-event.ts';
-import { topicCodec } from './codec.ts';
-import { AGE_MS_MAX, type LinkStep, type TopicFlow, type TopicMessage } from './messages.ts';
+} from './events/published-event.ts';
+import { topicCodec } from './wire/codec.ts';
+import { AGE_MS_MAX, type LinkStep, type TopicFlow, type TopicMessage } from './wire/messages.ts';
 
 const ID = '0123456789abcdef';
 const origin = { nodeId: ID, name: 'a' };

@@ -5,12 +5,12 @@
  */
 import type { Peer } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
-import type { TopicEnv } from './env.ts';
+import type { TopicEnv } from './wire/env.ts';
 import type { Undelivered } from '../../membership/contract/events.ts';
 import type { EventAntiEntropy } from './repair/event-anti-entropy.ts';
 import { RANGES_MAX, type FetchResponder } from './repair/fetch-responder.ts';
-import type { OriginLog } from './origin-log.ts';
-import type { TopicContext } from './topic-context.ts';
+import type { OriginLog } from './origins/origin-log.ts';
+import type { TopicContext } from './store/topic-context.ts';
 import { LEAVE_TIMEOUT_MS } from '../../membership/contract/config.ts';
 import { keepsCopies } from '../../membership/joining/keeps-copies.ts';
 

@@ -3,17 +3,17 @@
  * Prunes links that deliver duplicates.
  */
 import { PACKET_BYTES_MAX, type Peer } from '../../core/index.ts';
-import type { TopicEnv } from './env.ts';
-import { eventCount } from './event-pack.ts';
-import { BATCH_AHEAD_MAX } from './publisher-event-log.ts';
-import type { PublishedEvent } from './published-event.ts';
-import type { EventRun, LinkNote, TopicDirect, TopicFetchReply } from './messages.ts';
+import type { TopicEnv } from './wire/env.ts';
+import { eventCount } from './events/event-pack.ts';
+import { BATCH_AHEAD_MAX } from './events/publisher-event-log.ts';
+import type { PublishedEvent } from './events/published-event.ts';
+import type { EventRun, LinkNote, TopicDirect, TopicFetchReply } from './wire/messages.ts';
 import type { EventFetcher } from './repair/event-fetcher.ts';
 import type { StartFinder } from './start/start-finder.ts';
-import { HAVE_DELAY_MS, type LinkSender } from './overlay/link-sender.ts';
-import type { OriginLog } from './origin-log.ts';
+import { HAVE_DELAY_MS, type LinkSender } from './sending/link-sender.ts';
+import type { OriginLog } from './origins/origin-log.ts';
 import type { OverlayLink } from './overlay/overlay-link.ts';
-import type { TopicContext } from './topic-context.ts';
+import type { TopicContext } from './store/topic-context.ts';
 
 /** How events have arrived. Undefined if they were fetched. */
 type Path = OverlayLink | 'fan-out' | 'direct' | undefined;

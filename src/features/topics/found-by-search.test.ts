@@ -1,7 +1,7 @@
 /** Bugs of topics that the search has found, each reduced to one node. */
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
-import { makePublishedEvent } from './published-event.ts';
+import { makePublishedEvent } from './events/published-event.ts';
 
 const CONTENT = { topic: 't', key: '', format: 'bytes', body: Uint8Array.of(1) } as const;
 const FIRST_EVENT = makePublishedEvent({ seq: 1, form: 'whole', ...CONTENT, trace: undefined });

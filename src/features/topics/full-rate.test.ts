@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { TopicCluster, type Node } from '../../../test/topics/topic-cluster.ts';
 import type { Peer } from '../../core/index.ts';
-import type { TopicFlow } from './messages.ts';
-import { makePublishedEvent } from './published-event.ts';
+import type { TopicFlow } from './wire/messages.ts';
+import { makePublishedEvent } from './events/published-event.ts';
 
 /** Too large for a packet, so it takes the channel and makes its publisher count as busy. */
 const LARGE = { topic: 'news', format: 'bytes', body: new Uint8Array(2000) } as const;

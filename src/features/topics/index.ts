@@ -1,8 +1,8 @@
 import type { FeatureDescriptor } from '../kit/feature.ts';
-import { topicCodec } from './codec.ts';
-import { Timer } from './env.ts';
+import { topicCodec } from './wire/codec.ts';
+import { Timer } from './wire/env.ts';
 import { TopicFeature } from './protocol.ts';
-import { withEventProofs } from './signed-events.ts';
+import { withEventProofs } from './wire/signed-events.ts';
 
 /** Events for all members, in the order of their publisher. */
 export const topicsFeature: FeatureDescriptor<TopicFeature> = {

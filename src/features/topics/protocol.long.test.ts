@@ -8,7 +8,7 @@ import {
   type Node,
 } from '../../../test/topics/topic-cluster.ts';
 import type { HearsayEvent } from '../../cluster/protocol/features.ts';
-import { makePublishedEvent } from './published-event.ts';
+import { makePublishedEvent } from './events/published-event.ts';
 
 test('with 20 % packet loss every node receives all events, in order and once', () => {
   const world = new TopicCluster(1, 0.2);

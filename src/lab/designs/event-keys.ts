@@ -1,7 +1,7 @@
 /** Recognises published events in each design: Fabric's blocks and a rumor are events, too. */
 import type { HearsayEvent, HearsayMessage } from '../../cluster/protocol/features.ts';
 import { unbatched } from '../../features/channel/messages.ts';
-import { unpack } from '../../features/topics/event-pack.ts';
+import { unpack } from '../../features/topics/events/event-pack.ts';
 import type { FabricEvent, FabricMessage } from '../../systems/fabric/messages.ts';
 import type { RumorEvent, RumorMessage } from '../../systems/rumor/messages.ts';
 import type { SerfEvent, SerfMessage, UserEvent } from '../../systems/serf/messages.ts';

@@ -1,4 +1,4 @@
-import type { InlineValue } from '../../features/state/value.ts';
+import type { InlineValue } from '../../features/state/entries/value.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
 import { checkedConfig } from '../../core/check-config.ts';
 import { UsageError } from '../../core/index.ts';

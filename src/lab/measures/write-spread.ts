@@ -1,6 +1,6 @@
 import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
-import { compareStamps, type Stamp } from '../../features/state/map/hybrid-clock.ts';
+import { compareStamps, type Stamp } from '../../features/state/entries/hybrid-clock.ts';
 import type {
   GivenCommand,
   ObservedHost,

@@ -1,9 +1,9 @@
 /** What the messages of hearsay's shared data and locks carry. */
 import type { HearsayMessage } from '../../cluster/protocol/features.ts';
 import { fromValue } from '../../features/kit/content.ts';
-import type { Entry } from '../../features/state/entry.ts';
+import type { Entry } from '../../features/state/entries/entry.ts';
 import { symbolCount } from '../../features/state/reconcile/symbols.ts';
-import type { Value } from '../../features/state/value.ts';
+import type { Value } from '../../features/state/entries/value.ts';
 import type { Row } from './packet-words.ts';
 
 /** More entries slow down each frame, and nobody reads them. */

@@ -1,7 +1,7 @@
 /** Options and source of a command or script that visits the cluster of an application. */
 import { SILENT } from '../../core/logger.ts';
 import { parseHostPort } from '../../core/index.ts';
-import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
+import type { NoProcessList, ProcessList } from '../../features/locks/contract/process-list.ts';
 import { GUEST_TAG, type GuestRole } from '../../membership/members/guest.ts';
 import type { Discovery } from './discover.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ProcessList } from '../../features/locks/process-list.ts';
+import type { ProcessList } from '../../features/locks/contract/process-list.ts';
 import { withOneFamily, type NameResolver } from './name-resolver.ts';
 import { processListOf } from './seed-list.ts';
 import { SeedLookup } from './seed-lookup.ts';

@@ -7,8 +7,8 @@
 import type { CheckedOptions } from '../../cluster/options/join-cluster-options.ts';
 import { parseSeed } from '../../cluster/options/seed.ts';
 import { formatAddress, type Address } from '../../core/index.ts';
-import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
-import { SETTLE_MARGIN_MS, settleMsOf } from '../../features/locks/process-list.ts';
+import type { NoProcessList, ProcessList } from '../../features/locks/contract/process-list.ts';
+import { SETTLE_MARGIN_MS, settleMsOf } from '../../features/locks/contract/process-list.ts';
 import type { SeedLookup } from './seed-lookup.ts';
 
 /** The running instance, as far as the list depends on it. */

@@ -8,7 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { CheckedOptions } from '../../cluster/options/join-cluster-options.ts';
 import { familyOf, formatAddress, ipOf, isStreamed, portOf, streamed } from '../../core/index.ts';
 import { withoutStream, type Address } from '../../core/index.ts';
-import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
+import type { NoProcessList, ProcessList } from '../../features/locks/contract/process-list.ts';
 import { AdvertisedAddress, type LiveHost } from '../advertised-address.ts';
 import { closeSockets, openSockets, type Bind } from '../net/sockets.ts';
 import { withAllAddresses } from './all-addresses.ts';

@@ -3,7 +3,7 @@ import type {
   CheckedOptions,
   DiscoveryOptions,
 } from '../../cluster/options/join-cluster-options.ts';
-import type { NoProcessList, ProcessList } from '../../features/locks/process-list.ts';
+import type { NoProcessList, ProcessList } from '../../features/locks/contract/process-list.ts';
 import type { LiveHost } from '../advertised-address.ts';
 import type { Keys } from '../keys/keys.ts';
 import type { Application } from './application.ts';

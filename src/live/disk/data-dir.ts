@@ -13,7 +13,7 @@
  */
 import { join, resolve } from 'node:path';
 import { type Content, HearsayError, isContent, type LogRecord } from '../../core/index.ts';
-import { isSignedRecord } from '../../features/state/saved-entries.ts';
+import { isSignedRecord } from '../../features/state/wire/saved-entries.ts';
 import { damagedLogText, lostValueText, takenError, unusableError } from './data-dir-errors.ts';
 import { checkOwner } from './data-dir-owner.ts';
 import { makeFolder } from './disk.ts';

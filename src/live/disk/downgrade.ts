@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HearsayError } from '../../core/index.ts';
-import { countUnsignedKeys } from '../../features/state/saved-entries.ts';
+import { countUnsignedKeys } from '../../features/state/wire/saved-entries.ts';
 import { takenError, unusableError } from './data-dir-errors.ts';
 import { checkVersion } from './data-dir-owner.ts';
 import { LockSocket } from './lock-socket.ts';

@@ -7,7 +7,7 @@
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { contentOf } from '../../features/state/large-values/content.ts';
+import { contentOf } from '../../features/state/entries/content.ts';
 import { type Content, ByteWriter } from '../../core/index.ts';
 import { nodeCrypto } from '../net/system-random.ts';
 import { renameFile, syncFolder, writeFully } from './disk.ts';

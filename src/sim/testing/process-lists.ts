@@ -1,6 +1,6 @@
 /** The lists of processes that locks need, in a simulated world. */
 import type { Address } from '../../core/index.ts';
-import { settleMsOf, type ProcessList } from '../../features/locks/process-list.ts';
+import { settleMsOf, type ProcessList } from '../../features/locks/contract/process-list.ts';
 import type { ListedProcess } from '../../features/missing/known-process.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import type { SimulatedNodeInstance } from './simulated-node-instance.ts';

@@ -46,7 +46,7 @@ export const UPGRADE_MUTATIONS: readonly Mutation[] = [
     id: 'unlisted-holder',
     what: 'a lease outlasts the row of its holder, although some processes lack the referee',
     kind: 'unlisted-holder',
-    file: 'features/locks/polled-list.ts',
+    file: 'features/locks/lists/polled-list.ts',
     text: 'this.#referee?.isShared === true',
     instead: 'this.#referee !== undefined',
   },

@@ -1,8 +1,8 @@
 /** Delivers the crowd's news to the real nodes, as fast as they can take it and without loss. */
 import { EventEmitter, once } from 'node:events';
 import type { HearsayMessage } from '../../../src/cluster/protocol/features.ts';
-import { entryBytes } from '../../../src/features/state/codec.ts';
-import type { Entry } from '../../../src/features/state/entry.ts';
+import { entryBytes } from '../../../src/features/state/wire/codec.ts';
+import type { Entry } from '../../../src/features/state/entries/entry.ts';
 import type { MemberUpdate } from '../../../src/membership/members/member-info.ts';
 import { updateBytes } from '../../../src/membership/wire/member-codec.ts';
 import { paginate, type RealNode } from './wire.ts';

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { HearsayMessage } from '../../../src/cluster/protocol/features.ts';
 import { ByteWriter, Xoshiro128 } from '../../../src/core/index.ts';
-import { entryBytes, writeEntry } from '../../../src/features/state/codec.ts';
-import type { StateEntry } from '../../../src/features/state/entry.ts';
+import { entryBytes, writeEntry } from '../../../src/features/state/wire/codec.ts';
+import type { StateEntry } from '../../../src/features/state/entries/entry.ts';
 import {
   isSameChecksum,
   ReconciliationSet,

@@ -1,7 +1,7 @@
 /** The promise of topics under faults: four real processes, and a publisher at its full rate. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { NEEDED_BYTES_MAX } from '../../../src/features/topics/publisher-event-log.ts';
+import { NEEDED_BYTES_MAX } from '../../../src/features/topics/events/publisher-event-log.ts';
 import {
   eventually,
   expectAllEvents,

@@ -1,5 +1,5 @@
 import { RateLimit } from '../../../core/limits/rate-limit.ts';
-import { LEASE_MS } from '../limits.ts';
+import { LEASE_MS } from '../contract/limits.ts';
 import type { LockNode } from './lock-node.ts';
 import type { QueuedCall } from './lock-queue.ts';
 

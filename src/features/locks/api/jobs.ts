@@ -2,7 +2,7 @@
 import { badArgument } from '../../../core/arguments.ts';
 import { stoppedError } from '../../../core/index.ts';
 import type { JobDecider, JobDecision, JobRun } from '../../kit/job-decision.ts';
-import type { JobResult } from '../messages.ts';
+import type { JobResult } from '../contract/messages.ts';
 import type { LockNode } from './lock-node.ts';
 import { DECISION_MS } from './locks.ts';
 

@@ -2,10 +2,10 @@
 import { HearsayError, notRunningError, ReportLimit } from '../../../core/index.ts';
 import { printable } from '../../../core/printable.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import { LEASE_MS } from '../limits.ts';
-import type { ReportedLock } from '../messages.ts';
+import { LEASE_MS } from '../contract/limits.ts';
+import type { ReportedLock } from '../contract/messages.ts';
 import { obstacleOf } from '../obstacle.ts';
-import type { NoProcessList, ProcessList } from '../process-list.ts';
+import type { NoProcessList, ProcessList } from '../contract/process-list.ts';
 import { outdatedText } from '../upgrade/outdated-members.ts';
 import type { LockFeature, LockSetup } from '../protocol.ts';
 import { endsByItself, type LockBlocker } from '../voters/election.ts';

@@ -1,7 +1,7 @@
 import { badArgument, checkName } from '../../../core/arguments.ts';
 import { checkOptionNames, isObject } from '../../../core/arguments.ts';
 import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
-import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../limits.ts';
+import { LEASE_MS_MAX, LEASE_MS_MIN, LOCK_NAME_BYTES_MAX, NAMES_MAX } from '../contract/limits.ts';
 
 /** Options for `cluster.lock` and `cluster.acquire`. */
 export interface LockOptions {

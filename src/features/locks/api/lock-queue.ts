@@ -2,7 +2,7 @@
 import { HearsayError, RateLimit, ReportLimit } from '../../../core/index.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
 import type { LockRequest } from '../caller/calls.ts';
-import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts';
+import { LEASE_MS, LOCKS_MAX, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../contract/limits.ts';
 import type { LockNode } from './lock-node.ts';
 
 /**

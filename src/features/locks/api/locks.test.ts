@@ -4,7 +4,7 @@ import { withCode } from '../../../../test/support/with-code.ts';
 import { lockCluster } from '../../../../test/support/world-cluster.ts';
 import { memoryReferee, type Cluster } from '../../../entries/testing.ts';
 import { GUEST_TAG } from '../../../membership/members/guest.ts';
-import { LOCKS_MAX, LONG_LOCKS_MAX } from '../limits.ts';
+import { LOCKS_MAX, LONG_LOCKS_MAX } from '../contract/limits.ts';
 import type { Lease } from './lock-queue.ts';
 
 const forever = () => new Promise<never>(() => {});

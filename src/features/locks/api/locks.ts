@@ -4,7 +4,7 @@ import { countDuration, HearsayError, RateLimit, UsageError } from '../../../cor
 import { withCaller, withContext } from '../../../membership/api/node-handle.ts';
 import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import { onAbort, runningSetup } from '../../../membership/api/subscription.ts';
-import { LOCK_NAME_BYTES_MAX } from '../limits.ts';
+import { LOCK_NAME_BYTES_MAX } from '../contract/limits.ts';
 import type { AsyncContext, LockNode } from './lock-node.ts';
 import { LockQueue, overrunText, type Lease, type QueuedCall } from './lock-queue.ts';
 import {

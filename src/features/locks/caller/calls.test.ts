@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LockEnv } from '../env.ts';
+import type { LockEnv } from '../contract/env.ts';
 import { Calls } from './calls.ts';
 
 function granted(leaseMs: number | undefined, sentMs: number, coveredMs: number, now: number) {

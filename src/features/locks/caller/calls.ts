@@ -5,9 +5,15 @@
  * counts as a pause, and shortens the leases. A leader ignores it, so that it frees no lock early.
  */
 import { coverageMark } from '../../../core/index.ts';
-import type { LockEnv } from '../env.ts';
-import { ABORT_MARGIN_MS, abortMarginOf, claimMsOf, LEASE_MS, TICK_MS } from '../limits.ts';
-import type { JobCall, JobResult } from '../messages.ts';
+import type { LockEnv } from '../contract/env.ts';
+import {
+  ABORT_MARGIN_MS,
+  abortMarginOf,
+  claimMsOf,
+  LEASE_MS,
+  TICK_MS,
+} from '../contract/limits.ts';
+import type { JobCall, JobResult } from '../contract/messages.ts';
 
 /** `id` is the caller's number for a call, unique among its locks and jobs. Events repeat it. */
 export interface LockRequest {

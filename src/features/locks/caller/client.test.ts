@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Request } from '../messages.ts';
+import type { Request } from '../contract/messages.ts';
 import { Client } from './client.ts';
 
 test('calls and releases reach the leader, although another one was named meanwhile', () => {

@@ -1,10 +1,10 @@
 /** Brings the calls of this node to its leader, and keeps them there. */
 import { Alarm } from '../../../core/index.ts';
 import { BURST_MS } from '../../channel/turn.ts';
-import { type LockEnv, Timer } from '../env.ts';
-import { LEASE_MS, SILENCE_MS, TICK_MS, wholeMs } from '../limits.ts';
-import type { LocalNode } from '../local-node.ts';
-import type { Notice, Reply, Route } from '../messages.ts';
+import { type LockEnv, Timer } from '../contract/env.ts';
+import { LEASE_MS, SILENCE_MS, TICK_MS, wholeMs } from '../contract/limits.ts';
+import type { LocalNode } from '../node/local-node.ts';
+import type { Notice, Reply, Route } from '../contract/messages.ts';
 import { Calls, type JobRequest, type LockRequest } from './calls.ts';
 import { Session } from './session.ts';
 

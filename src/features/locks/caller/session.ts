@@ -3,13 +3,13 @@
  * calls, and then carries only changes. From its start on, earlier leaders are ignored.
  */
 import { unreachable } from '../../../core/index.ts';
-import { changeBytes } from '../codec.ts';
-import type { LockEnv } from '../env.ts';
-import { Exchange } from '../exchange.ts';
-import { wholeMs } from '../limits.ts';
-import type { Change, Reply, ReportedLock, Request, Result, Route } from '../messages.ts';
+import { changeBytes } from '../contract/codec.ts';
+import type { LockEnv } from '../contract/env.ts';
+import { Exchange } from '../contract/exchange.ts';
+import { wholeMs } from '../contract/limits.ts';
+import type { Change, Reply, ReportedLock, Request, Result, Route } from '../contract/messages.ts';
 import type { Calls, OpenLock } from './calls.ts';
-import { LAPSED_TOKEN } from '../messages.ts';
+import { LAPSED_TOKEN } from '../contract/messages.ts';
 
 export interface SessionTerms {
   readonly number: number;

@@ -1,9 +1,9 @@
 /** A node as its leader sees it, in one session. */
 import type { NodeId } from '../../../core/index.ts';
-import { resultBytes } from '../codec.ts';
-import { Exchange } from '../exchange.ts';
-import { SILENCE_MS } from '../limits.ts';
-import type { Change, JobCall, Result, Route } from '../messages.ts';
+import { resultBytes } from '../contract/codec.ts';
+import { Exchange } from '../contract/exchange.ts';
+import { SILENCE_MS } from '../contract/limits.ts';
+import type { Change, JobCall, Result, Route } from '../contract/messages.ts';
 import type { OwnClaim, Owner } from './claims.ts';
 import type { Entry } from './lock-table.ts';
 

@@ -5,8 +5,14 @@
  * a process that takes many locks needs no further writes.
  */
 import type { NodeId } from '../../../core/index.ts';
-import { ANY_NAME, bounded, claimOnAll, type Claim } from '../ledger.ts';
-import { claimMsOf, CLOCK_MARGIN, LEASE_MS, LONG_LEASE_MS, LONG_LOCKS_MAX } from '../limits.ts';
+import { ANY_NAME, bounded, claimOnAll, type Claim } from '../contract/ledger.ts';
+import {
+  claimMsOf,
+  CLOCK_MARGIN,
+  LEASE_MS,
+  LONG_LEASE_MS,
+  LONG_LOCKS_MAX,
+} from '../contract/limits.ts';
 
 /** A process that has claims. */
 export interface Owner {

@@ -1,7 +1,12 @@
 /** The jobs that a leader knows to be granted. It grants none that may have run before its time. */
 import { ANYONE, hashText, nodeId, type NodeId } from '../../../core/index.ts';
-import { OLDER_JOBS_MAX, RECENT_JOBS_MAX, type GrantedJob, type Ledger } from '../ledger.ts';
-import type { JobCall, Result } from '../messages.ts';
+import {
+  OLDER_JOBS_MAX,
+  RECENT_JOBS_MAX,
+  type GrantedJob,
+  type Ledger,
+} from '../contract/ledger.ts';
+import type { JobCall, Result } from '../contract/messages.ts';
 
 type LedgerJobs = Pick<Ledger, 'jobs' | 'mark' | 'older'>;
 

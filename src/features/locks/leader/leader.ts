@@ -5,18 +5,18 @@
  * covers, and grants a name only when each inherited claim on it is reported or has expired.
  */
 import { coverageMark, unreachable, type NodeId } from '../../../core/index.ts';
-import type { LockEnv } from '../env.ts';
-import type { Ledger } from '../ledger.ts';
-import { CALLERS_MAX, CLOCK_MARGIN, JOBS_MAX, LEASE_MS, LEASE_MS_MIN } from '../limits.ts';
-import { LOCKS_MAX, SILENCE_MS, wholeMs } from '../limits.ts';
-import { NODES_NAMED_MAX } from '../messages.ts';
-import type { Acquire, Change, Mandate, Notice, Refusal, Reply } from '../messages.ts';
-import type { ReportedLock, Request, Result, Route } from '../messages.ts';
+import type { LockEnv } from '../contract/env.ts';
+import type { Ledger } from '../contract/ledger.ts';
+import { CALLERS_MAX, CLOCK_MARGIN, JOBS_MAX, LEASE_MS, LEASE_MS_MIN } from '../contract/limits.ts';
+import { LOCKS_MAX, SILENCE_MS, wholeMs } from '../contract/limits.ts';
+import { NODES_NAMED_MAX } from '../contract/messages.ts';
+import type { Acquire, Change, Mandate, Notice, Refusal, Reply } from '../contract/messages.ts';
+import type { ReportedLock, Request, Result, Route } from '../contract/messages.ts';
 import { Caller, type Call } from './caller.ts';
 import { Claims } from './claims.ts';
 import { JobTable } from './job-table.ts';
 import { LockTable } from './lock-table.ts';
-import { LAPSED_TOKEN } from '../messages.ts';
+import { LAPSED_TOKEN } from '../contract/messages.ts';
 import { HolderCheck } from './holder-check.ts';
 
 export interface Office {

@@ -1,5 +1,5 @@
 /** Limits the wall clock of this node by the referee's, so that one wrong clock harms no job. */
-import type { LockEnv } from '../env.ts';
+import type { LockEnv } from '../contract/env.ts';
 
 export class RefereeClock {
   /** Least and greatest value of the referee's clock minus the steady clock of this node. */

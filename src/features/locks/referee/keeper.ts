@@ -7,9 +7,9 @@
  * in the record. So this needs no shared clock.
  */
 import { coverageMark, type NodeId } from '../../../core/index.ts';
-import type { LockEnv } from '../env.ts';
+import type { LockEnv } from '../contract/env.ts';
 import { Leader } from '../leader/leader.ts';
-import { aged, claimOnAll, merged, NO_LEDGER } from '../ledger.ts';
+import { aged, claimOnAll, merged, NO_LEDGER } from '../contract/ledger.ts';
 import {
   CALLERS_MAX,
   CLOCK_MARGIN,
@@ -18,12 +18,19 @@ import {
   SKEW_MS,
   TERM_MAX,
   wholeMs,
-} from '../limits.ts';
-import type { LocalNode } from '../local-node.ts';
-import type { Route } from '../messages.ts';
+} from '../contract/limits.ts';
+import type { LocalNode } from '../node/local-node.ts';
+import type { Route } from '../contract/messages.ts';
 import type { RefereeSwitch } from '../upgrade/referee-switch.ts';
 import { RefereeClock } from './clock.ts';
-import { doubted, isOlder, MISSING, parseRecord, textOf, type RefereeRecord } from './record.ts';
+import {
+  doubted,
+  isOlder,
+  MISSING,
+  parseRecord,
+  textOf,
+  type RefereeRecord,
+} from '../contract/referee-record.ts';
 
 /** What the referee has answered, or why it has not. */
 export type RefereeOutcome =

@@ -3,10 +3,10 @@
  * no vote and no lock. While it takes part, nobody else gets a new lock either.
  */
 import { BoundedMap, type NodeId } from '../../../core/index.ts';
-import type { LockEnv } from '../env.ts';
-import { CALLERS_MAX, SILENCE_MS } from '../limits.ts';
-import type { LocalNode } from '../local-node.ts';
-import type { Route } from '../messages.ts';
+import type { LockEnv } from '../contract/env.ts';
+import { CALLERS_MAX, SILENCE_MS } from '../contract/limits.ts';
+import type { LocalNode } from '../node/local-node.ts';
+import type { Route } from '../contract/messages.ts';
 
 export class OutdatedMembers {
   readonly #node: LocalNode;

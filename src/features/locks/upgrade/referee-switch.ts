@@ -11,12 +11,12 @@
  * - Every listed process has the referee. DNS and static seeds cannot tell that.
  */
 import { coverageMark } from '../../../core/index.ts';
-import type { LockEnv } from '../env.ts';
-import { aged, type Ledger } from '../ledger.ts';
-import { LEASE_MS } from '../limits.ts';
-import type { RefereeRecord } from '../referee/record.ts';
-import type { LocalVoter } from '../voters/local-voter.ts';
-import type { Grant, Sync } from '../voters/messages.ts';
+import type { LockEnv } from '../contract/env.ts';
+import { aged, type Ledger } from '../contract/ledger.ts';
+import { LEASE_MS } from '../contract/limits.ts';
+import type { RefereeRecord } from '../contract/referee-record.ts';
+import type { LocalVoter } from '../node/local-voter.ts';
+import type { Grant, Sync } from '../contract/voter-messages.ts';
 import { RollbackWatch } from './rollback-watch.ts';
 
 export class RefereeSwitch {

@@ -2,9 +2,9 @@
  * Notices a process without the referee that starts while the referee decides. Such a process never
  * reads the record, so no rule can make it respect a claim once it reaches no leader.
  */
-import type { LockEnv } from '../env.ts';
-import type { ProcessList } from '../process-list.ts';
-import type { Sync } from '../voters/messages.ts';
+import type { LockEnv } from '../contract/env.ts';
+import type { ProcessList } from '../contract/process-list.ts';
+import type { Sync } from '../contract/voter-messages.ts';
 
 export class RollbackWatch {
   #wasRefereed = false;

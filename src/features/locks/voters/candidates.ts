@@ -6,10 +6,10 @@
  * others, a skipped poll looks like a lost one.
  */
 import { BoundedMap, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
-import type { LockEnv } from '../env.ts';
-import { SILENCE_MS } from '../limits.ts';
-import type { Route } from '../messages.ts';
-import type { LocalVoter } from './local-voter.ts';
+import type { LockEnv } from '../contract/env.ts';
+import { SILENCE_MS } from '../contract/limits.ts';
+import type { Route } from '../contract/messages.ts';
+import type { LocalVoter } from '../node/local-voter.ts';
 
 interface Poller {
   readonly route: Route;

@@ -29,12 +29,12 @@ import {
 } from '../../../core/index.ts';
 import { writeNodeId, type Reader, type Writer } from '../../../core/index.ts';
 import { extendedCodec } from '../../../membership/wire/feature-codec.ts';
-import { readTerm, readToken, writeFlags, writeList } from '../fields.ts';
-import { CLAIMS_MAX, RECENT_JOBS_MAX } from '../ledger.ts';
-import { JOB_KEY_BYTES_MAX, LOCK_NAME_BYTES_MAX } from '../limits.ts';
-import { MANDATES, NODES_NAMED_MAX, type Route } from '../messages.ts';
-import type { VoterMessage } from './messages.ts';
-import type { LockRecord } from './record.ts';
+import { readTerm, readToken, writeFlags, writeList } from '../contract/fields.ts';
+import { CLAIMS_MAX, RECENT_JOBS_MAX } from '../contract/ledger.ts';
+import { JOB_KEY_BYTES_MAX, LOCK_NAME_BYTES_MAX } from '../contract/limits.ts';
+import { MANDATES, NODES_NAMED_MAX, type Route } from '../contract/messages.ts';
+import type { VoterMessage } from '../contract/voter-messages.ts';
+import type { LockRecord } from '../contract/voter-record.ts';
 
 export const voterCodec = extendedCodec<VoterMessage>({
   numbers: {

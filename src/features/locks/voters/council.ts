@@ -4,13 +4,19 @@
  * There is one write at a time. It is confirmed when a majority of its voters has it.
  */
 import { ANYONE, coverageMark, withoutStream, type NodeId } from '../../../core/index.ts';
-import type { LockEnv } from '../env.ts';
+import type { LockEnv } from '../contract/env.ts';
 import type { Leader } from '../leader/leader.ts';
-import { CALLERS_MAX, LEASE_MS, SILENCE_MS } from '../limits.ts';
-import { NODES_NAMED_MAX, type Route } from '../messages.ts';
-import type { LocalVoter } from './local-voter.ts';
-import type { Ack, Sync, Write } from './messages.ts';
-import { fieldsOf, hasSeat, majorityOf, reachedTime, type Voter } from './record.ts';
+import { CALLERS_MAX, LEASE_MS, SILENCE_MS } from '../contract/limits.ts';
+import { NODES_NAMED_MAX, type Route } from '../contract/messages.ts';
+import type { LocalVoter } from '../node/local-voter.ts';
+import type { Ack, Sync, Write } from '../contract/voter-messages.ts';
+import {
+  fieldsOf,
+  hasSeat,
+  majorityOf,
+  reachedTime,
+  type Voter,
+} from '../contract/voter-record.ts';
 import { nextVoters, withoutOneVoter, type Follower } from './voter-choice.ts';
 
 interface OpenWrite {

@@ -6,14 +6,20 @@
  * `settleMs`, because a leader may have passed seats to nodes that no list shows yet.
  */
 import { ANYONE, coverageMark, withoutStream, type Address } from '../../../core/index.ts';
-import { type LockEnv, Timer } from '../env.ts';
-import { FIRST_TERM_LEAD_MS, SILENCE_MS, SKEW_MS, TERM_MAX } from '../limits.ts';
-import type { Route } from '../messages.ts';
+import { type LockEnv, Timer } from '../contract/env.ts';
+import { FIRST_TERM_LEAD_MS, SILENCE_MS, SKEW_MS, TERM_MAX } from '../contract/limits.ts';
+import type { Route } from '../contract/messages.ts';
 import { Arrivals } from './arrivals.ts';
 import { Candidates } from './candidates.ts';
-import type { LocalVoter } from './local-voter.ts';
-import type { Answer, Ask } from './messages.ts';
-import { hasSeat, majorityOf, NO_RECORD, reachedTime, type LockRecord } from './record.ts';
+import type { LocalVoter } from '../node/local-voter.ts';
+import type { Answer, Ask } from '../contract/voter-messages.ts';
+import {
+  hasSeat,
+  majorityOf,
+  NO_RECORD,
+  reachedTime,
+  type LockRecord,
+} from '../contract/voter-record.ts';
 import { Vacancies } from './vacancies.ts';
 
 /** A process that is preventing a new cluster from electing its first lock leader. */

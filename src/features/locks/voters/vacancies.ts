@@ -7,7 +7,7 @@
  * too short for a founding.
  */
 import type { Address } from '../../../core/index.ts';
-import { SILENCE_MS } from '../limits.ts';
+import { SILENCE_MS } from '../contract/limits.ts';
 
 interface Vacancy {
   readonly sinceMs: number;

@@ -1,8 +1,8 @@
 /** Chooses the voters. Safety needs only that a write changes at most one; the rest is policy. */
-import { SILENCE_MS } from '../limits.ts';
-import type { Route } from '../messages.ts';
-import type { Sync } from './messages.ts';
-import { majorityOf, VOTERS_MAX, type Voter } from './record.ts';
+import { SILENCE_MS } from '../contract/limits.ts';
+import type { Route } from '../contract/messages.ts';
+import type { Sync } from '../contract/voter-messages.ts';
+import { majorityOf, VOTERS_MAX, type Voter } from '../contract/voter-record.ts';
 
 /** A node that syncs with the leader. */
 export interface Follower {

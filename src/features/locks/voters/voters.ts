@@ -6,18 +6,18 @@
  */
 import { ANYONE, unreachable, type Address } from '../../../core/index.ts';
 import type { Client } from '../caller/client.ts';
-import type { LockEnv } from '../env.ts';
+import type { LockEnv } from '../contract/env.ts';
 import { Leader } from '../leader/leader.ts';
-import { aged, type Ledger } from '../ledger.ts';
-import { SILENCE_MS, wholeMs } from '../limits.ts';
-import type { Mandate, Route } from '../messages.ts';
+import { aged, type Ledger } from '../contract/ledger.ts';
+import { SILENCE_MS, wholeMs } from '../contract/limits.ts';
+import type { Mandate, Route } from '../contract/messages.ts';
 import type { OutdatedMembers } from '../upgrade/outdated-members.ts';
 import type { RefereeSwitch } from '../upgrade/referee-switch.ts';
 import { Council } from './council.ts';
 import { Election, type Victory } from './election.ts';
-import type { LocalVoter } from './local-voter.ts';
-import type { Ack, Answer, Ask, Handover, Sync, Write } from './messages.ts';
-import { hasSeat, isNewer, ledgerOf, unknownLedger, VOTERS_MAX } from './record.ts';
+import type { LocalVoter } from '../node/local-voter.ts';
+import type { Ack, Answer, Ask, Handover, Sync, Write } from '../contract/voter-messages.ts';
+import { hasSeat, isNewer, ledgerOf, unknownLedger, VOTERS_MAX } from '../contract/voter-record.ts';
 
 /** The ledger of an election, and the time from which its claims count. */
 interface Won {

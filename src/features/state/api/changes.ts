@@ -1,9 +1,9 @@
 /** Values and their changes, as programs get them. */
 import type { NodeId } from '../../../core/index.ts';
 import { fromValue, type Content } from '../../kit/content.ts';
-import type { StateEvent } from '../env.ts';
-import { wholeOf } from '../large-values/content.ts';
-import { bytesOf, isInline, lengthOf, type HeldValue } from '../value.ts';
+import type { StateEvent } from '../wire/env.ts';
+import { wholeOf } from '../entries/content.ts';
+import { bytesOf, isInline, lengthOf, type HeldValue } from '../entries/value.ts';
 
 /** Emitted when a key changes in any member's state, including this node's. */
 export type StateChange = {

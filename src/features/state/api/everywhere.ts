@@ -1,5 +1,5 @@
 import { tagsBytes } from '../../../membership/wire/tags.ts';
-import { compareValues, isInline, lengthOf, type HeldValue } from '../value.ts';
+import { compareValues, isInline, lengthOf, type HeldValue } from '../entries/value.ts';
 import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { warnOfPrefix } from '../../kit/redis-habits.ts';

@@ -1,4 +1,4 @@
-import type { HeldValue } from '../value.ts';
+import type { HeldValue } from '../entries/value.ts';
 import { checkCount, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';

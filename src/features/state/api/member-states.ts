@@ -1,5 +1,5 @@
 import { decoder } from '../../kit/content.ts';
-import { isInline, type HeldValue } from '../value.ts';
+import { isInline, type HeldValue } from '../entries/value.ts';
 import { fromHeld } from './changes.ts';
 import type { StateHandle } from './key-value-view.ts';
 

@@ -1,4 +1,4 @@
-import type { MapEntry } from '../entry.ts';
+import type { MapEntry } from '../entries/entry.ts';
 import { HearsayError, stoppedError, UsageError } from '../../../core/index.ts';
 import { noteUnconfirmedWrite, withCaller } from '../../../membership/api/node-handle.ts';
 import type { VisibleEntry } from '../large-values/available-values.ts';

@@ -1,4 +1,4 @@
-import type { StateEntry } from '../entry.ts';
+import type { StateEntry } from '../entries/entry.ts';
 import type { VisibleEntry } from '../large-values/available-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';

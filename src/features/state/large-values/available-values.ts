@@ -7,16 +7,16 @@
  * A further write cancels the fetch, but not twice in a row: a key that changes faster than it is
  * fetched would never arrive. That fetch goes on, and brings an *interim* value.
  */
-import { bytesOf, isInline, type HeldValue, type Value } from '../value.ts';
+import { bytesOf, isInline, type HeldValue, type Value } from '../entries/value.ts';
 import type { Content, ContentReference, Peer } from '../../../core/index.ts';
-import type { Entry, StateEntry } from '../entry.ts';
-import type { StateEnv } from '../env.ts';
+import type { Entry, StateEntry } from '../entries/entry.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { ProcessSharedData } from '../../../membership/contract/process-shared-data.ts';
 import { decodeTags, isReserved, TAGS_KEY } from '../../../membership/wire/tags.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
-import type { OwnerNames } from '../owner-names.ts';
-import type { EntryRow, KeySpace } from '../entry-table.ts';
+import type { OwnerNames } from '../entries/owner-names.ts';
+import type { EntryRow, KeySpace } from '../table/entry-table.ts';
 import { LargeValues } from './large-values.ts';
 import { PendingRows } from './pending-rows.ts';
 

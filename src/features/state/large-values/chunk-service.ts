@@ -6,7 +6,7 @@
  * behind many chunks. Members take turns, one chunk each.
  */
 import type { Peer } from '../../../core/index.ts';
-import { CHUNK_BYTES, contentKey, type ContentReference } from './content.ts';
+import { CHUNK_BYTES, contentKey, type ContentReference } from '../entries/content.ts';
 
 export interface ChunkToSend {
   readonly to: Peer;

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { chunkCount, CONTENT_BYTES_MAX } from './content.ts';
+import { chunkCount, CONTENT_BYTES_MAX } from '../entries/content.ts';
 import { ChunkSet } from './chunk-set.ts';
 import { HASH_LIST } from './content-fetch.ts';
 import { STREAM_BYTES_MAX, ByteReader, ByteWriter } from '../../../core/index.ts';
 import { chunkCodec } from './codec.ts';
-import type { ChunkMessage } from './messages.ts';
+import type { ChunkMessage } from '../wire/value-messages.ts';
 
 const hash = '0123456789abcdef'.repeat(4);
 const of = { hash, length: 16 * 2 ** 20 };

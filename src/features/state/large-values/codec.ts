@@ -20,7 +20,7 @@ import {
   HASH_BYTES,
   readHash,
   writeHash,
-} from './content.ts';
+} from '../entries/content.ts';
 import { ChunkSet } from './chunk-set.ts';
 import { HASH_LIST } from './content-fetch.ts';
 import { readList, varintBytes } from '../../../core/index.ts';
@@ -31,7 +31,7 @@ import {
   REQUESTED_CHUNKS_MAX,
   type BatchMessage,
   type ChunkMessage,
-} from './messages.ts';
+} from '../wire/value-messages.ts';
 
 export const chunkCodec: FeatureCodec<ChunkMessage> = {
   numbers: { want: 14, chunk: 15, lack: 16 },

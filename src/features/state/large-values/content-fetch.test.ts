@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Xoshiro128, type Peer } from '../../../core/index.ts';
 import { pureCrypto } from '../../../sim/sha256.ts';
 import { ChunkSet } from './chunk-set.ts';
-import { CHUNK_BYTES, contentOf, joinChunks, type Content } from './content.ts';
+import { CHUNK_BYTES, contentOf, joinChunks, type Content } from '../entries/content.ts';
 import { ContentFetch, HASH_LIST } from './content-fetch.ts';
 
 const random = new Xoshiro128(7);

@@ -12,8 +12,14 @@
  */
 import type { Crypto, Peer, Random } from '../../../core/index.ts';
 import { ChunkSet } from './chunk-set.ts';
-import { chunkCount, chunkLength, HASH_BYTES, contentHash, matchesHashList } from './content.ts';
-import type { Content, ContentReference } from './content.ts';
+import {
+  chunkCount,
+  chunkLength,
+  HASH_BYTES,
+  contentHash,
+  matchesHashList,
+} from '../entries/content.ts';
+import type { Content, ContentReference } from '../entries/content.ts';
 import { DIAL_TIMEOUT_MS } from '../../../core/transport/connection-rules.ts';
 
 /** Index that stands for the list of chunk hashes. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { pureCrypto } from '../../../sim/sha256.ts';
-import { contentOf, type Content } from './content.ts';
+import { contentOf, type Content } from '../entries/content.ts';
 import { ContentStore } from './content-store.ts';
 
 const content = (fill: number, length = 1000): Content =>

@@ -7,7 +7,7 @@
  */
 import { groupBy } from '../../../core/group-by.ts';
 import type { Peer } from '../../../core/index.ts';
-import { contentKey, type Content, type ContentReference } from './content.ts';
+import { contentKey, type Content, type ContentReference } from '../entries/content.ts';
 
 export class ContentStore {
   readonly #bytesMax: number;

@@ -1,7 +1,7 @@
 /** Large values in whole clusters. */
 import { expect, test } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
-import { bytesOf } from '../value.ts';
+import { bytesOf } from '../entries/value.ts';
 import {
   startStateCluster,
   nodeAt,

@@ -2,7 +2,7 @@
  * Large values of this node, which its entries refer to. Other members get chunks of them, also
  * while this node still fetches the rest.
  */
-import { chunkCount, contentKey, contentOf, wholeOf } from './content.ts';
+import { chunkCount, contentKey, contentOf, wholeOf } from '../entries/content.ts';
 import { ChunkService, REQUESTERS_MAX } from './chunk-service.ts';
 import { ChunkSet } from './chunk-set.ts';
 import { ContentStore } from './content-store.ts';
@@ -15,18 +15,18 @@ import type {
   Peer,
   ResourceUsage,
 } from '../../../core/index.ts';
-import { type StateEnv, Timer } from '../env.ts';
+import { type StateEnv, Timer } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { ANSWER_MS } from '../../channel/way.ts';
-import { MAILED_BYTES_MAX } from '../value.ts';
-import { BATCH_BYTES_MAX, BATCH_VALUES_MAX } from './messages.ts';
-import type { BatchMessage, ChunkMessage, ChunkRequest } from './messages.ts';
+import { MAILED_BYTES_MAX } from '../entries/value.ts';
+import { BATCH_BYTES_MAX, BATCH_VALUES_MAX } from '../wire/value-messages.ts';
+import type { BatchMessage, ChunkMessage, ChunkRequest } from '../wire/value-messages.ts';
 import { ValueBatches } from './value-batches.ts';
 import { preparedPages } from '../../../membership/wire/pages.ts';
 import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import { FETCHES_MAX, NO_CHUNKS, ValueFetcher, type LargeValueListener } from './value-fetcher.ts';
-import { servesData } from '../serves-data.ts';
+import { servesData } from '../entries/serves-data.ts';
 
 export class LargeValues {
   readonly fetcher: ValueFetcher;

@@ -1,4 +1,4 @@
-import { contentKey } from './content.ts';
+import { contentKey } from '../entries/content.ts';
 import type { ContentReference, Peer } from '../../../core/index.ts';
 
 export interface MissingValue {

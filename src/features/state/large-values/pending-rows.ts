@@ -1,6 +1,6 @@
-import { contentKey } from './content.ts';
+import { contentKey } from '../entries/content.ts';
 import type { ContentReference } from '../../../core/index.ts';
-import type { EntryRow } from '../entry-table.ts';
+import type { EntryRow } from '../table/entry-table.ts';
 
 /** Rows that still wait for their newest value. */
 export class PendingRows {

@@ -5,8 +5,8 @@
 import { Alarm, type ContentReference, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { Channels } from '../../channel/protocol.ts';
-import { type StateEnv, Timer } from '../env.ts';
-import { BATCH_BYTES_MAX } from './messages.ts';
+import { type StateEnv, Timer } from '../wire/env.ts';
+import { BATCH_BYTES_MAX } from '../wire/value-messages.ts';
 import type { ValueFetcher } from './value-fetcher.ts';
 
 export class ValueBatches {

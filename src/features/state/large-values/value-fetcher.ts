@@ -5,16 +5,16 @@
  * that no member has, stays missing and is tried again.
  */
 import { NO_REPLY_MS, ContentFetch } from './content-fetch.ts';
-import { contentKey } from './content.ts';
+import { contentKey } from '../entries/content.ts';
 import type { ChunkSet } from './chunk-set.ts';
 import { coverageMark } from '../../../core/index.ts';
 import type { Content, ContentReference, Crypto, Peer } from '../../../core/index.ts';
 import type { ContentStore } from './content-store.ts';
-import type { StateEnv } from '../env.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import type { Chunk, ChunkUnavailable } from './messages.ts';
+import type { Chunk, ChunkUnavailable } from '../wire/value-messages.ts';
 import { MissingValues, type MissingValue } from './missing-values.ts';
-import { servesData } from '../serves-data.ts';
+import { servesData } from '../entries/serves-data.ts';
 
 export interface LargeValueListener {
   /** A missing value is in memory now. */

@@ -4,9 +4,9 @@
  */
 import { readList, ByteWriter, proofBytes, type Reader } from '../../../core/index.ts';
 import type { FeatureCodec } from '../../../membership/wire/feature-codec.ts';
-import { readEntry, writeEntry } from '../codec.ts';
-import { mailedLengthOf } from '../value.ts';
-import type { MailMessage, ParcelItem, StateParcel } from './messages.ts';
+import { readEntry, writeEntry } from '../wire/codec.ts';
+import { mailedLengthOf } from '../entries/value.ts';
+import type { MailMessage, ParcelItem, StateParcel } from '../wire/mail-messages.ts';
 
 export const mailCodec: FeatureCodec<MailMessage> = {
   numbers: { 'data-missed': 57, 'data-parcel': 58 },

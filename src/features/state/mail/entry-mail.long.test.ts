@@ -7,7 +7,7 @@ import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { hearsayConfig, type HearsayConfig } from '../../../membership/contract/config.ts';
 import type { Message } from '../../../membership/wire/messages.ts';
 import { addressOf } from '../../../sim/simulation.ts';
-import { contentOf } from '../large-values/content.ts';
+import { contentOf } from '../entries/content.ts';
 import { pureCrypto } from '../../../sim/sha256.ts';
 import { unbatched } from '../../channel/messages.ts';
 

@@ -4,8 +4,8 @@
  */
 import type { Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
-import type { EntryRow } from '../entry-table.ts';
-import { mailedLengthOf } from '../value.ts';
+import type { EntryRow } from '../table/entry-table.ts';
+import { mailedLengthOf } from '../entries/value.ts';
 
 export interface OutboxItem {
   readonly row: EntryRow;

@@ -2,7 +2,7 @@
 import { STALL_MS } from '../../channel/way.ts';
 import { BoundedMap, type NodeId } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
-import type { EntryRow } from '../entry-table.ts';
+import type { EntryRow } from '../table/entry-table.ts';
 
 export class RecentMail {
   readonly #byWriter = new BoundedMap<NodeId, Mailed>(WRITERS_MAX);

@@ -2,13 +2,13 @@
  * Reports map entries with a stamp far in the future: to their author, because its clock is wrong,
  * and to the application of this node.
  */
-import type { MapEntry } from '../entry.ts';
+import type { MapEntry } from '../entries/entry.ts';
 import { RateLimit, ReportLimit, type Peer } from '../../../core/index.ts';
 import { AGE_MS_MAX } from '../../../membership/members/member-info.ts';
-import type { StateEnv } from '../env.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { ProcessSharedData } from '../../../membership/contract/process-shared-data.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import type { OwnerNames } from '../owner-names.ts';
+import type { OwnerNames } from '../entries/owner-names.ts';
 
 export class ClockSkewReports {
   readonly #view: FeatureView;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeAt, startStateCluster } from '../../../../test/state/state-cluster.ts';
-import { bytesOf } from '../value.ts';
+import { bytesOf } from '../entries/value.ts';
 import { Xoshiro128 } from '../../../core/index.ts';
 
 type Cluster = ReturnType<typeof startStateCluster>;

@@ -5,11 +5,11 @@
  * members reject such an entry until its time has come, and then it would win over later writes. So
  * a node corrects the stamps that it holds as soon as two clocks agree that they are in the future.
  */
-import { HybridClock, STAMP_AHEAD_MS_MAX, type Stamp } from './hybrid-clock.ts';
-import type { MapEntry } from '../entry.ts';
-import type { StateEnv } from '../env.ts';
+import { HybridClock, STAMP_AHEAD_MS_MAX, type Stamp } from '../entries/hybrid-clock.ts';
+import type { MapEntry } from '../entries/entry.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import type { EntryRow } from '../entry-table.ts';
+import type { EntryRow } from '../table/entry-table.ts';
 
 export class MapClock {
   readonly #view: FeatureView;

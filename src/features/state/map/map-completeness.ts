@@ -7,10 +7,10 @@
  * after a stop of the whole cluster, nothing is removed, and a deleted value may return.
  */
 import { coverageMark } from '../../../core/index.ts';
-import type { MapStatus } from '../messages.ts';
-import type { StateEnv } from '../env.ts';
-import { encodeMapStatus } from '../saved-entries.ts';
-import type { EntryRow } from '../entry-table.ts';
+import type { MapStatus } from '../wire/messages.ts';
+import type { StateEnv } from '../wire/env.ts';
+import { encodeMapStatus } from '../wire/saved-entries.ts';
+import type { EntryRow } from '../table/entry-table.ts';
 
 export class MapCompleteness {
   readonly #stale = new Set<EntryRow>();

@@ -4,10 +4,10 @@
  * Such an entry is accepted when its time has come. But it was written before this node rejected
  * it, so a value that this node has written since is newer, although its stamp is lower.
  */
-import { compareStamps, type Stamp } from './hybrid-clock.ts';
-import type { MapEntry } from '../entry.ts';
+import { compareStamps, type Stamp } from '../entries/hybrid-clock.ts';
+import type { MapEntry } from '../entries/entry.ts';
 import { BoundedMap } from '../../../core/index.ts';
-import type { EntryRow } from '../entry-table.ts';
+import type { EntryRow } from '../table/entry-table.ts';
 
 export class RejectedStamps {
   readonly #rejections = new BoundedMap<string, Rejection>(REJECTIONS_MAX);

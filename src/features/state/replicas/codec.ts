@@ -1,8 +1,8 @@
 /** Messages of waiting writes as bytes: an id, or a count and ids; in a request also the entry. */
 import { readList, proofBytes } from '../../../core/index.ts';
 import { extendedCodec, type FeatureCodec } from '../../../membership/wire/feature-codec.ts';
-import type { ReplicaMessage } from './messages.ts';
-import { readEntry, writeEntry } from '../codec.ts';
+import type { ReplicaMessage } from '../wire/replica-messages.ts';
+import { readEntry, writeEntry } from '../wire/codec.ts';
 
 const unsignedCodec = extendedCodec<ReplicaMessage>({
   numbers: { 'replica-request': 39, 'replica-ack': 40, 'replica-receipt': 59 },

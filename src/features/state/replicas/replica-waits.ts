@@ -5,17 +5,17 @@
  * again in each round. A write that waits long also looks for a relay.
  */
 import { isGuest } from '../../../membership/members/guest.ts';
-import { compareEntries, type Entry } from '../entry.ts';
+import { compareEntries, type Entry } from '../entries/entry.ts';
 import { Alarm, type NodeId, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
-import { type StateEnv, Timer } from '../env.ts';
+import { type StateEnv, Timer } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels, Use } from '../../channel/protocol.ts';
 import type { EntryMail } from '../mail/entry-mail.ts';
-import type { StateParcel } from '../mail/messages.ts';
-import type { ReplicaRequest } from './messages.ts';
-import type { EntryRow } from '../entry-table.ts';
-import type { StateReplica } from '../state-replica.ts';
+import type { StateParcel } from '../wire/mail-messages.ts';
+import type { ReplicaRequest } from '../wire/replica-messages.ts';
+import type { EntryRow } from '../table/entry-table.ts';
+import type { StateReplica } from '../store/state-replica.ts';
 
 interface ReplicaWait {
   readonly id: number;

@@ -3,7 +3,7 @@
  *
  * `SyncInterval` decides when. `SyncInitiator` and `SyncResponder` are the two sides of a sync.
  */
-import { compareEntries } from '../entry.ts';
+import { compareEntries } from '../entries/entry.ts';
 import { SyncInterval } from '../../../membership/contract/sync-interval.ts';
 import type { ResourceUsage, Peer } from '../../../core/index.ts';
 import type {
@@ -12,14 +12,14 @@ import type {
   StateEqual,
   StateRequest,
   StateSymbols,
-} from '../messages.ts';
-import { type StateEnv, Timer } from '../env.ts';
+} from '../wire/messages.ts';
+import { type StateEnv, Timer } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { PACKETS_MAX, SyncResponder, RESPONDER_SESSIONS_MAX } from './sync-responder.ts';
 import { removeOldSessions } from './sync-responder.ts';
 import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-initiator.ts';
-import type { ApplyResult, StateReplica } from '../state-replica.ts';
-import type { EntryRow } from '../entry-table.ts';
+import type { ApplyResult, StateReplica } from '../store/state-replica.ts';
+import type { EntryRow } from '../table/entry-table.ts';
 import { isEmptySet } from '../reconcile/reconciliation-set.ts';
 import { SymbolPreparation } from './symbol-preparation.ts';
 

@@ -16,8 +16,8 @@ import { coverageMark, hashText, type NodeId, type Peer } from '../../../core/in
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
-import type { Entry } from '../entry.ts';
-import { hasLeft } from '../serves-data.ts';
+import type { Entry } from '../entries/entry.ts';
+import { hasLeft } from '../entries/serves-data.ts';
 
 export class LostSeed {
   readonly #view: FeatureView;

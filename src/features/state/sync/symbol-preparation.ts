@@ -1,7 +1,7 @@
 /** Prepares the symbols of large sets in several handlers, so that pings do not wait for a sync. */
 import type { SymbolEncoder } from '../reconcile/symbol-encoder.ts';
 import type { Peer } from '../../../core/index.ts';
-import { type StateEnv, Timer } from '../env.ts';
+import { type StateEnv, Timer } from '../wire/env.ts';
 
 /** A `SymbolEncoder` or `SymbolDecoder`. */
 type Preparable = Pick<SymbolEncoder, 'prepare'>;

@@ -2,13 +2,13 @@
 import type { Peer } from '../../../core/index.ts';
 import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import type { StateEnv } from '../env.ts';
-import type { StateMessage } from '../messages.ts';
+import type { StateEnv } from '../wire/env.ts';
+import type { StateMessage } from '../wire/messages.ts';
 import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
-import type { StateReplica } from '../state-replica.ts';
+import type { StateReplica } from '../store/state-replica.ts';
 import type { AntiEntropy } from './anti-entropy.ts';
 import type { SyncPlan } from './sync-sources.ts';
-import { hasLeft } from '../serves-data.ts';
+import { hasLeft } from '../entries/serves-data.ts';
 
 export class SyncAttempts {
   readonly #view: FeatureView;

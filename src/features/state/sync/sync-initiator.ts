@@ -13,13 +13,13 @@ import type {
   StateEntries,
   StateSymbols,
   MapStatus,
-} from '../messages.ts';
-import type { StateEnv } from '../env.ts';
+} from '../wire/messages.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import { removeOldSessions, type SyncResponder } from './sync-responder.ts';
-import type { StateReplica } from '../state-replica.ts';
-import type { EntryRow } from '../entry-table.ts';
+import type { StateReplica } from '../store/state-replica.ts';
+import type { EntryRow } from '../table/entry-table.ts';
 import type { SymbolPreparation } from './symbol-preparation.ts';
 
 /** Result of a completed sync. */

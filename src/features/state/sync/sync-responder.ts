@@ -9,14 +9,14 @@ import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
 import { SymbolEncoder } from '../reconcile/symbol-encoder.ts';
 import { SYMBOLS_FIRST } from '../reconcile/symbol-plan.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
-import { entryBytes, STATE_MESSAGE_BYTES, stateCodec } from '../codec.ts';
-import type { StateRequest, StateChecksum, StateEntries, StateSymbols } from '../messages.ts';
-import type { StateEnv } from '../env.ts';
+import { entryBytes, STATE_MESSAGE_BYTES, stateCodec } from '../wire/codec.ts';
+import type { StateRequest, StateChecksum, StateEntries, StateSymbols } from '../wire/messages.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
-import type { StateReplica } from '../state-replica.ts';
+import type { StateReplica } from '../store/state-replica.ts';
 import type { SymbolPreparation } from './symbol-preparation.ts';
-import { entryWithAge, type EntryRow } from '../entry-table.ts';
+import { entryWithAge, type EntryRow } from '../table/entry-table.ts';
 
 export class SyncResponder {
   readonly sessions = new Map<Peer, ResponderSession>();

@@ -1,9 +1,9 @@
 /** The last step of the first sync: the entries are here, but their large values may not be. */
-import { compareEntries, type Entry } from '../entry.ts';
-import type { EntryRow } from '../entry-table.ts';
-import type { StateEnv } from '../env.ts';
+import { compareEntries, type Entry } from '../entries/entry.ts';
+import type { EntryRow } from '../table/entry-table.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { ValueFetcher } from '../large-values/value-fetcher.ts';
-import type { StateReplica } from '../state-replica.ts';
+import type { StateReplica } from '../store/state-replica.ts';
 
 export class ValueWait {
   readonly #fetcher: ValueFetcher;

@@ -7,12 +7,12 @@
 import { HearsayError, stoppedError } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import { queueShare } from '../backpressure.ts';
-import type { TopicEnv } from '../env.ts';
-import type { EventToPublish } from '../event-publisher.ts';
+import { queueShare } from '../sending/backpressure.ts';
+import type { TopicEnv } from '../wire/env.ts';
+import type { EventToPublish } from '../sending/event-publisher.ts';
 import type { TopicFeature } from '../protocol.ts';
-import { streamedBytesMax } from '../published-event.ts';
-import { QUEUE_FULL_TEXT } from '../publish-backpressure.ts';
+import { streamedBytesMax } from '../events/published-event.ts';
+import { QUEUE_FULL_TEXT } from '../sending/publish-backpressure.ts';
 
 interface Waiter {
   /** Undefined for a call of `drained`. */

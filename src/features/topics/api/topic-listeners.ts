@@ -1,8 +1,8 @@
 /** Listeners of all topics. They stay when the node leaves and joins again. */
 import type { NodeId } from '../../../core/index.ts';
-import { EMPTY_KEY } from '../published-event.ts';
-import { valuesOf } from '../event-pack.ts';
-import type { PackPublished, TopicEvent } from '../env.ts';
+import { EMPTY_KEY } from '../events/published-event.ts';
+import { valuesOf } from '../events/event-pack.ts';
+import type { PackPublished, TopicEvent } from '../wire/env.ts';
 import { fromValue } from '../../kit/content.ts';
 import type { TopicNotice } from './topic-notice.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';

@@ -8,7 +8,7 @@ import { isTraced } from '../../../membership/api/diagnostics.ts';
 import { toValue, type Json } from '../../kit/content.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { TopicFeature } from '../protocol.ts';
-import { checkTopic } from '../published-event.ts';
+import { checkTopic } from '../events/published-event.ts';
 import {
   signalOf,
   untilAborted,

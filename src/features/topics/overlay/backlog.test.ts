@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { OriginLog } from '../origin-log.ts';
-import { makePublishedEvent } from '../published-event.ts';
+import { OriginLog } from '../origins/origin-log.ts';
+import { makePublishedEvent } from '../events/published-event.ts';
 import { Backlog } from './backlog.ts';
 
 const PLAIN = { form: 'whole', topic: 't', key: '', format: 'bytes', trace: undefined } as const;

@@ -1,7 +1,7 @@
 /** The events that a link has still to send, as positions in the logs of their publishers. */
-import type { OriginLog } from '../origin-log.ts';
-import type { PublishedEvent } from '../published-event.ts';
-import type { SeqRange } from '../publisher-event-log.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
+import type { PublishedEvent } from '../events/published-event.ts';
+import type { SeqRange } from '../events/publisher-event-log.ts';
 
 interface Position {
   readonly origin: OriginLog;

@@ -17,7 +17,7 @@
  */
 import { ROUNDING_MS } from '../../../core/index.ts';
 import { OUTAGE_MS } from '../../channel/remote.ts';
-import { LINK_CHECK_MS } from '../times.ts';
+import { LINK_CHECK_MS } from '../events/times.ts';
 
 /** In each state, an open channel takes as many events as it has room for. */
 const STATES = {

@@ -1,11 +1,11 @@
-import { ReceiveWindow, SendWindow } from './send-window.ts';
+import { ReceiveWindow, SendWindow } from '../wire/send-window.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { Alarm, type Peer } from '../../../core/index.ts';
 import { Traffic } from '../../channel/traffic.ts';
 import type { Delivery } from '../../channel/waiting.ts';
-import { Timer } from '../env.ts';
-import type { EventRun } from '../messages.ts';
-import type { OriginLog } from '../origin-log.ts';
+import { Timer } from '../wire/env.ts';
+import type { EventRun } from '../wire/messages.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
 import { Backlog } from './backlog.ts';
 import { LinkProgress } from './link-progress.ts';
 

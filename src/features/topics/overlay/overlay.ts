@@ -13,11 +13,11 @@ import {
   MESH_MAX,
   shouldBridge,
 } from './active-view-policy.ts';
-import { type TopicEnv, Timer } from '../env.ts';
+import { type TopicEnv, Timer } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { OverlayLink } from './overlay-link.ts';
-import type { LinkStep, TopicLink } from '../messages.ts';
-import { LINK_CHECK_MS } from '../times.ts';
+import type { LinkStep, TopicLink } from '../wire/messages.ts';
+import { LINK_CHECK_MS } from '../events/times.ts';
 
 export interface OverlayListener {
   handleLinkOpened(env: TopicEnv, link: OverlayLink): void;

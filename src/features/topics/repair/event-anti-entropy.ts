@@ -4,17 +4,17 @@
  */
 import { coverageMark } from '../../../core/index.ts';
 import type { NodeId, Peer } from '../../../core/index.ts';
-import { type TopicEnv, Timer } from '../env.ts';
+import { type TopicEnv, Timer } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import { LIST_BYTES, EVENT_RANGE_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
+import { LIST_BYTES, EVENT_RANGE_BYTES, PAGE_BYTES_MAX } from '../wire/codec.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
 import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import type { EventFetcher } from './event-fetcher.ts';
-import type { EventRange, TopicDigest } from '../messages.ts';
-import type { OriginLogs } from '../origin-logs.ts';
+import type { EventRange, TopicDigest } from '../wire/messages.ts';
+import type { OriginLogs } from '../store/origin-logs.ts';
 import type { StartFinder } from '../start/start-finder.ts';
-import type { TopicContext } from '../topic-context.ts';
-import { ANTI_ENTROPY_MS } from '../times.ts';
+import type { TopicContext } from '../store/topic-context.ts';
+import { ANTI_ENTROPY_MS } from '../events/times.ts';
 
 export class EventAntiEntropy {
   readonly #topics: TopicContext;

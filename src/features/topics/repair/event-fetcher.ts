@@ -7,17 +7,17 @@
  * otherwise after two minutes.
  */
 import { Alarm, RateLimit, coverageMark, type Peer, ROUNDING_MS } from '../../../core/index.ts';
-import type { SeqRange } from '../publisher-event-log.ts';
-import { type TopicEnv, Timer } from '../env.ts';
-import type { EventRange, EventRun, TopicFetch } from '../messages.ts';
-import { isLarge } from '../published-event.ts';
+import type { SeqRange } from '../events/publisher-event-log.ts';
+import { type TopicEnv, Timer } from '../wire/env.ts';
+import type { EventRange, EventRun, TopicFetch } from '../wire/messages.ts';
+import { isLarge } from '../events/published-event.ts';
 import { RANGE_EVENTS_MAX, RANGES_MAX } from './fetch-responder.ts';
-import type { LinkSender } from '../overlay/link-sender.ts';
-import type { OriginLog } from '../origin-log.ts';
+import type { LinkSender } from '../sending/link-sender.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
 import type { PublisherRangeRequests } from './publisher-range-requests.ts';
 import type { StartFinder } from '../start/start-finder.ts';
-import type { TopicContext } from '../topic-context.ts';
-import { ANTI_ENTROPY_MS, GAP_MS, REPLY_MS_MAX } from '../times.ts';
+import type { TopicContext } from '../store/topic-context.ts';
+import { ANTI_ENTROPY_MS, GAP_MS, REPLY_MS_MAX } from '../events/times.ts';
 
 export class EventFetcher {
   readonly #topics: TopicContext;

@@ -8,15 +8,15 @@ import { BoundedMap, RateLimit } from '../../../core/index.ts';
 import type { Peer } from '../../../core/index.ts';
 import type { Delivery } from '../../channel/waiting.ts';
 import { STALL_MS } from '../../channel/way.ts';
-import type { TopicEnv } from '../env.ts';
-import { isLarge, LARGE_LIFETIME_MS, type PublishedEvent } from '../published-event.ts';
-import { unpack } from '../event-pack.ts';
-import { LIST_BYTES, EVENT_RANGE_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
-import type { EventRange, FetchRange, TopicFetchReply, TopicFetch } from '../messages.ts';
+import type { TopicEnv } from '../wire/env.ts';
+import { isLarge, LARGE_LIFETIME_MS, type PublishedEvent } from '../events/published-event.ts';
+import { unpack } from '../events/event-pack.ts';
+import { LIST_BYTES, EVENT_RANGE_BYTES, PAGE_BYTES_MAX } from '../wire/codec.ts';
+import type { EventRange, FetchRange, TopicFetchReply, TopicFetch } from '../wire/messages.ts';
 import { preparedPages } from '../../../membership/wire/pages.ts';
-import type { OriginLog } from '../origin-log.ts';
-import { RunList } from '../run-list.ts';
-import type { TopicContext } from '../topic-context.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
+import { RunList } from '../wire/run-list.ts';
+import type { TopicContext } from '../store/topic-context.ts';
 import type { PublisherRangeRequests } from './publisher-range-requests.ts';
 
 interface RepeatedRequest {

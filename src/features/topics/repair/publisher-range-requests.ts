@@ -3,10 +3,10 @@
  * reported at once.
  */
 import { BoundedMap, coverageMark, type NodeId, type Peer } from '../../../core/index.ts';
-import type { TopicEnv } from '../env.ts';
-import type { LogRangeRequest, LogRange } from '../messages.ts';
-import type { OriginLog } from '../origin-log.ts';
-import type { TopicContext } from '../topic-context.ts';
+import type { TopicEnv } from '../wire/env.ts';
+import type { LogRangeRequest, LogRange } from '../wire/messages.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
+import type { TopicContext } from '../store/topic-context.ts';
 
 export class PublisherRangeRequests {
   readonly #topics: TopicContext;

@@ -1,7 +1,7 @@
 /** What a new process fetches in the background and from whom. */
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
-import type { LogStart } from '../messages.ts';
+import type { LogStart } from '../wire/messages.ts';
 
 type Offer = Pick<LogStart, 'first' | 'last' | 'isCut'>;
 

@@ -8,14 +8,14 @@
 import { type Alarm, ROUNDING_MS, type Peer } from '../../../core/index.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
 import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
-import type { TopicEnv } from '../env.ts';
-import { runsBytes } from '../event-codec.ts';
-import type { FetchRange, TopicFetch, TopicFetchReply } from '../messages.ts';
-import type { OriginLog, Replay } from '../origin-log.ts';
-import { isLarge } from '../published-event.ts';
-import type { TopicContext } from '../topic-context.ts';
+import type { TopicEnv } from '../wire/env.ts';
+import { runsBytes } from '../wire/event-codec.ts';
+import type { FetchRange, TopicFetch, TopicFetchReply } from '../wire/messages.ts';
+import type { OriginLog, Replay } from '../origins/origin-log.ts';
+import { isLarge } from '../events/published-event.ts';
+import type { TopicContext } from '../store/topic-context.ts';
 import { RANGE_EVENTS_MAX, RANGES_MAX } from './fetch-responder.ts';
-import { GAP_MS, REPLY_MS_MAX } from '../times.ts';
+import { GAP_MS, REPLY_MS_MAX } from '../events/times.ts';
 
 interface Request {
   readonly peer: Peer;

@@ -1,7 +1,7 @@
 /** Replies that transcripts can't stage. The node joins at time 0, and `p` is the publisher. */
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
-import { makePublishedEvent } from '../published-event.ts';
+import { makePublishedEvent } from '../events/published-event.ts';
 
 function newcomer(...others: string[]) {
   const node = new IsolatedNode({ channels: false }).startAmong('p', ...others);

@@ -18,11 +18,11 @@
  */
 import { Alarm, BoundedMap, coverageMark, type Peer } from '../../../core/index.ts';
 import type { Member } from '../../../membership/contract/events.ts';
-import { type TopicEnv, Timer } from '../env.ts';
-import type { EventRange, LogStart, TopicStarts } from '../messages.ts';
-import type { OriginLog } from '../origin-log.ts';
-import { CLOSED_MS, WAITED_MS_MAX } from '../times.ts';
-import type { TopicContext } from '../topic-context.ts';
+import { type TopicEnv, Timer } from '../wire/env.ts';
+import type { EventRange, LogStart, TopicStarts } from '../wire/messages.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
+import { CLOSED_MS, WAITED_MS_MAX } from '../events/times.ts';
+import type { TopicContext } from '../store/topic-context.ts';
 import { ASKED_MAX, MEETING_MS, SilentPublishers } from './silent-publishers.ts';
 import { StartQuestions } from './start-questions.ts';
 import { StartSearch, type PublisherStatus } from './start-search.ts';

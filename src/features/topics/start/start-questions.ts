@@ -5,10 +5,10 @@
  * all searches share, so many departed publishers cost no more questions than one.
  */
 import { BoundedMap, ROUNDING_MS, type NodeId, type Peer } from '../../../core/index.ts';
-import type { TopicEnv } from '../env.ts';
-import { AGE_MS_MAX, type StartScope } from '../messages.ts';
-import type { OriginLog } from '../origin-log.ts';
-import type { TopicContext } from '../topic-context.ts';
+import type { TopicEnv } from '../wire/env.ts';
+import { AGE_MS_MAX, type StartScope } from '../wire/messages.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
+import type { TopicContext } from '../store/topic-context.ts';
 import { ASKED_MAX, MEMBERS_MAX } from './silent-publishers.ts';
 
 export interface RoundProgress {

@@ -6,11 +6,11 @@
 import { BoundedMap, isLive, type NodeId, type Peer } from '../../../core/index.ts';
 import type { Member } from '../../../membership/contract/events.ts';
 import { ListPages } from '../../../membership/wire/pages.ts';
-import { LIST_BYTES, LOG_START_BYTES, PAGE_BYTES_MAX } from '../codec.ts';
-import type { TopicEnv } from '../env.ts';
-import type { LogStart, StartQuestion, TopicStarts } from '../messages.ts';
-import type { OriginLog } from '../origin-log.ts';
-import type { TopicContext } from '../topic-context.ts';
+import { LIST_BYTES, LOG_START_BYTES, PAGE_BYTES_MAX } from '../wire/codec.ts';
+import type { TopicEnv } from '../wire/env.ts';
+import type { LogStart, StartQuestion, TopicStarts } from '../wire/messages.ts';
+import type { OriginLog } from '../origins/origin-log.ts';
+import type { TopicContext } from '../store/topic-context.ts';
 import { ASKING_MEMBERS_MAX } from './silent-publishers.ts';
 
 export class StartResponder {

@@ -21,7 +21,7 @@
  * states. `known` and `assumed` end it, and are stored in `OriginLog.start`.
  */
 import { ROUNDING_MS } from '../../../core/index.ts';
-import type { EventRange } from '../messages.ts';
+import type { EventRange } from '../wire/messages.ts';
 import type { RoundProgress } from './start-questions.ts';
 import { MEETING_MS } from './silent-publishers.ts';
 

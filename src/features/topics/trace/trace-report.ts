@@ -5,7 +5,7 @@
  */
 import { ByteReader, ByteWriter, readNodeId, writeNodeId } from '../../../core/index.ts';
 import type { NodeId } from '../../../core/index.ts';
-import { EVENT_PATHS, type EventPath } from '../published-event.ts';
+import { EVENT_PATHS, type EventPath } from '../events/published-event.ts';
 
 export interface TraceReport {
   /** The sender's nodeId, or this node's if it published the event. */

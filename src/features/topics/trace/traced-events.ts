@@ -1,9 +1,9 @@
 /** The latest traced events: when each arrived, and from which member. */
 import { BoundedMap, type NodeId } from '../../../core/index.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import { HOPS_MAX, makePublishedEvent } from '../published-event.ts';
-import type { EventPath, Hop, Origin, PublishedEvent } from '../published-event.ts';
-import type { TopicEnv } from '../env.ts';
+import { HOPS_MAX, makePublishedEvent } from '../events/published-event.ts';
+import type { EventPath, Hop, Origin, PublishedEvent } from '../events/published-event.ts';
+import type { TopicEnv } from '../wire/env.ts';
 import type { TraceQuestion, TraceReport } from './trace-report.ts';
 
 /** A traced event that this node has received or published. */

@@ -10,7 +10,7 @@ import { simulatedIdentity } from '../../../membership/trust/simulated-identity.
 import type { HearsayEnv, HearsayMessage } from '../../../cluster/protocol/features.ts';
 import type { HearsayProtocol } from '../../../cluster/protocol/protocol.ts';
 import type { Member } from '../../../membership/contract/events.ts';
-import { makePublishedEvent } from '../../../features/topics/published-event.ts';
+import { makePublishedEvent } from '../../../features/topics/events/published-event.ts';
 import { pureCrypto } from '../../../sim/sha256.ts';
 
 export const FORGED = 'forged by a member';

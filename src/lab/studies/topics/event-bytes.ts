@@ -5,7 +5,7 @@
 import { ENVELOPE_BYTES, ByteWriter } from '../../../core/index.ts';
 import { hearsay } from '../../../cluster/protocol/index.ts';
 import { unbatched, type Batch } from '../../../features/channel/messages.ts';
-import { isOfTopics, type TopicMessage } from '../../../features/topics/messages.ts';
+import { isOfTopics, type TopicMessage } from '../../../features/topics/wire/messages.ts';
 
 /** Encoded bytes. Envelopes are counted separately. */
 export interface EventBytes {

@@ -2,7 +2,7 @@
  * Sequences in which processes that stand by must take over from the candidates or the voters.
  * Their faults last, so they check recovery themselves.
  */
-import { hasSeat } from '../../../features/locks/voters/record.ts';
+import { hasSeat } from '../../../features/locks/contract/voter-record.ts';
 import type { DnsSource } from './list-sources.ts';
 import type { LockProcess } from './lock-process.ts';
 import type { LockWorld } from './lock-world.ts';

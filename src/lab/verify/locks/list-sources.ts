@@ -1,7 +1,7 @@
 /** The sources of the list of processes, each as bad as the conditions of locks allow. */
 import type { Address } from '../../../core/index.ts';
-import { POLL_MS, PolledList } from '../../../features/locks/polled-list.ts';
-import { settleMsOf, type ProcessList } from '../../../features/locks/process-list.ts';
+import { POLL_MS, PolledList } from '../../../features/locks/lists/polled-list.ts';
+import { settleMsOf, type ProcessList } from '../../../features/locks/contract/process-list.ts';
 import type { Choices } from '../../basics/scenario-choices.ts';
 import type { Timers } from '../../designs/hearsay/audits/sim-referee.ts';
 import type { Ending, LockProcess, Machine } from './lock-process.ts';

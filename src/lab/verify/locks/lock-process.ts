@@ -1,6 +1,6 @@
 /** Machines and processes of a {@link LockWorld}. */
 import type { Peer } from '../../../core/index.ts';
-import type { LockEnv } from '../../../features/locks/env.ts';
+import type { LockEnv } from '../../../features/locks/contract/env.ts';
 import type { LockFeature } from '../../../features/locks/protocol.ts';
 import type { RefereeOutcome } from '../../../features/locks/referee/keeper.ts';
 import { WALL_START_MS } from '../../../sim/engine/sim-env.ts';

@@ -1,7 +1,7 @@
 /** The program in each process: a singleton, a job each second, and locks that all want. */
 import type { LockRequest } from '../../../features/locks/caller/calls.ts';
-import type { LockEvent } from '../../../features/locks/env.ts';
-import { abortMarginOf, LEASE_MS } from '../../../features/locks/limits.ts';
+import type { LockEvent } from '../../../features/locks/contract/env.ts';
+import { abortMarginOf, LEASE_MS } from '../../../features/locks/contract/limits.ts';
 import type { Choices } from '../../basics/scenario-choices.ts';
 import type { Holding, LockHistory } from '../../designs/hearsay/audits/lock-history.ts';
 import type { LockProcess } from './lock-process.ts';

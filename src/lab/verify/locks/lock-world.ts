@@ -1,6 +1,6 @@
 /** Processes that take locks and run jobs on the simulator's machines, and the faults of both. */
 import { Xoshiro128, type HostEvent } from '../../../core/index.ts';
-import type { LockEvent, LockMembers, LockMessage } from '../../../features/locks/env.ts';
+import type { LockEvent, LockMembers, LockMessage } from '../../../features/locks/contract/env.ts';
 import { LockFeature } from '../../../features/locks/protocol.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 import { Simulation } from '../../../sim/simulation.ts';

@@ -1,9 +1,14 @@
 /** A design with the product's locks and nothing else. Without probes, a run takes few events. */
 import type { Design, Env, MemberView, Membership, Peer } from '../../../core/index.ts';
 import type { Codec, Protocol, SendFailure } from '../../../core/index.ts';
-import { callCodec } from '../../../features/locks/codec.ts';
-import type { LockEnv, LockEvent, LockMembers, LockMessage } from '../../../features/locks/env.ts';
-import { isCallMessage } from '../../../features/locks/local-node.ts';
+import { callCodec } from '../../../features/locks/contract/codec.ts';
+import type {
+  LockEnv,
+  LockEvent,
+  LockMembers,
+  LockMessage,
+} from '../../../features/locks/contract/env.ts';
+import { isCallMessage } from '../../../features/locks/node/local-node.ts';
 import type { LockFeature } from '../../../features/locks/protocol.ts';
 import type { RefereeOutcome } from '../../../features/locks/referee/keeper.ts';
 import { voterCodec } from '../../../features/locks/voters/codec.ts';

@@ -1,5 +1,5 @@
 /** Sequences of faults around a referee that random ones reach too rarely. */
-import { ABORT_MARGIN_MS } from '../../../features/locks/limits.ts';
+import { ABORT_MARGIN_MS } from '../../../features/locks/contract/limits.ts';
 import type { LockProcess } from './lock-process.ts';
 import { SINGLETON } from './lock-program.ts';
 import type { LockWorld } from './lock-world.ts';

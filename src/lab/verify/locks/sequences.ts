@@ -1,7 +1,7 @@
 /** Sequences of faults that random ones reach too rarely. */
-import { POLL_MS } from '../../../features/locks/polled-list.ts';
-import { ABORT_MARGIN_MS } from '../../../features/locks/limits.ts';
-import { hasSeat } from '../../../features/locks/voters/record.ts';
+import { POLL_MS } from '../../../features/locks/lists/polled-list.ts';
+import { ABORT_MARGIN_MS } from '../../../features/locks/contract/limits.ts';
+import { hasSeat } from '../../../features/locks/contract/voter-record.ts';
 import type { DnsSource, TableSource } from './list-sources.ts';
 import type { LockProcess, Machine, Release } from './lock-process.ts';
 import { SINGLETON } from './lock-program.ts';

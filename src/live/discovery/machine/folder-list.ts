@@ -1,7 +1,7 @@
 /** The folder of a cluster as the list of processes that locks need. */
 import fs from 'node:fs';
 import type { Address } from '../../../core/index.ts';
-import type { ProcessList } from '../../../features/locks/process-list.ts';
+import type { ProcessList } from '../../../features/locks/contract/process-list.ts';
 import { unusableError, type ClusterFolder } from './cluster-folder.ts';
 import type { OwnFacts, OwnFiles, ProcessEntry, ProcessFiles } from './process-files.ts';
 

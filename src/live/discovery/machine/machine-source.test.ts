@@ -11,7 +11,7 @@ import { SILENT } from '../../../core/logger.ts';
 import type { GuestRole } from '../../../membership/members/guest.ts';
 import { joinCluster } from '../../join-cluster.ts';
 import { LiveCluster } from '../../live-cluster.ts';
-import type { ProcessList } from '../../../features/locks/process-list.ts';
+import type { ProcessList } from '../../../features/locks/contract/process-list.ts';
 import { MachineSource } from './machine-source.ts';
 import { ProcessFiles } from './process-files.ts';
 import { discover } from '../discover.ts';

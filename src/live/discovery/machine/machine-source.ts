@@ -2,8 +2,8 @@
 import type { DiscoveryOptions } from '../../../cluster/options/join-cluster-options.ts';
 import { HearsayError } from '../../../core/index.ts';
 import { locksFeature } from '../../../features/locks/index.ts';
-import { LEASE_MS } from '../../../features/locks/limits.ts';
-import type { NoProcessList, ProcessList } from '../../../features/locks/process-list.ts';
+import { LEASE_MS } from '../../../features/locks/contract/limits.ts';
+import type { NoProcessList, ProcessList } from '../../../features/locks/contract/process-list.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
 import type { LiveHost } from '../../advertised-address.ts';
 import { drawSecret } from '../../net/secret.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { contentOf } from '../../../../features/state/large-values/content.ts';
+import { contentOf } from '../../../../features/state/entries/content.ts';
 import type { Content } from '../../../../core/index.ts';
-import type { Entry } from '../../../../features/state/entry.ts';
-import type { HeldValue } from '../../../../features/state/value.ts';
+import type { Entry } from '../../../../features/state/entries/entry.ts';
+import type { HeldValue } from '../../../../features/state/entries/value.ts';
 import { pureCrypto, type Observed, type ObservedNode } from '../../../../entries/sim.ts';
 import { largeBytes } from '../large-bytes.ts';
 import { LargeValueAudit } from './large-value-audit.ts';

@@ -8,14 +8,10 @@
  *
  * A value that no node has any more stays missing. The state of a departed member may give way.
  */
-import {
-  HASH_BYTES,
-  contentHash,
-  contentKey,
-} from '../../../../features/state/large-values/content.ts';
-import { isInline, type HeldValue, type Value } from '../../../../features/state/value.ts';
+import { HASH_BYTES, contentHash, contentKey } from '../../../../features/state/entries/content.ts';
+import { isInline, type HeldValue, type Value } from '../../../../features/state/entries/value.ts';
 import { isLive, type Content, type NodeId } from '../../../../core/index.ts';
-import type { Entry } from '../../../../features/state/entry.ts';
+import type { Entry } from '../../../../features/state/entries/entry.ts';
 import { membersFor } from '../../../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../../../sim/checkers/checker.ts';
 import { pureCrypto } from '../../../../sim/sha256.ts';

@@ -7,9 +7,9 @@
  * break the other conditions in the manual: see `#isExcused`.
  */
 import { withoutStream, Xoshiro128, type NodeId } from '../../../../core/index.ts';
-import type { LockEnv } from '../../../../features/locks/env.ts';
+import type { LockEnv } from '../../../../features/locks/contract/env.ts';
 import { locksFeature } from '../../../../features/locks/index.ts';
-import type { ProcessList } from '../../../../features/locks/process-list.ts';
+import type { ProcessList } from '../../../../features/locks/contract/process-list.ts';
 import type { LockFeature } from '../../../../features/locks/protocol.ts';
 import {
   healthyFor,

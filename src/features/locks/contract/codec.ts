@@ -1,0 +1,155 @@
+/**
+ * Messages between callers and the leader as bytes. Each starts with its term, of 6 bytes. Times
+ * have 6 bytes, ids and tokens 8. Other numbers are varints, and a list starts with its length.
+ *
+ * | part         | bytes                                                                          |
+ * | ------------ | ------------------------------------------------------------------------------ |
+ * | lock-request | session, sentMs, isLeaving 1, parcel of changes                                |
+ * | lock-reply   | mandate 1, session, sentMs, coveredMs + 1 or 0, waitMs, parcel of results      |
+ * | lock-notice  | mandate 1 (2: none), session                                                   |
+ * | parcel       | first, ack, wantsAck 1, items, each after its type 1                           |
+ * | acquire      | call, names, leaseMs, ifAvailable 1, waitedMs, token                           |
+ * | job          | call, key, dueMs                                                               |
+ * | granted      | call, token, sentMs                                                            |
+ * | listed       | name, holder, token, waiters                                                   |
+ * | other items  | call, and dueMs or ms, if they have them                                       |
+ */
+import { readListUpTo } from '../../../core/index.ts';
+import type { Reader, Writer } from '../../../core/index.ts';
+import { extendedCodec } from '../../../membership/wire/feature-codec.ts';
+import { readChoice, readReportedLock, readTerm, readToken } from './fields.ts';
+import { writeList, writeReportedLock } from './fields.ts';
+import { JOB_KEY_BYTES_MAX, LEASE_MS_MAX, LOCK_NAME_BYTES_MAX, NAMES_MAX } from './limits.ts';
+import { MANDATES } from './messages.ts';
+import type { CallMessage, Change, Parcel, Result } from './messages.ts';
+
+export const callCodec = extendedCodec<CallMessage>({
+  numbers: { 'lock-request': 73, 'lock-reply': 74, 'lock-notice': 75 },
+
+  isReply: ({ type }) => type === 'lock-reply',
+  write(message, to) {
+    to.u48(message.term);
+    if (message.type !== 'lock-request') to.u8(ANY_MANDATE.indexOf(message.mandate));
+    to.varint(message.session);
+    if (message.type === 'lock-notice') return;
+    to.u48(message.sentMs);
+    if (message.type === 'lock-request') {
+      to.u8(Number(message.isLeaving));
+      return writeParcel(to, message.parcel, writeChange);
+    }
+    to.u48((message.coveredMs ?? -1) + 1);
+    to.varint(message.waitMs);
+    writeParcel(to, message.parcel, writeResult);
+  },
+  read(type, from) {
+    const term = readTerm(from);
+    if (type === 'lock-notice') {
+      return { type, term, mandate: readChoice(from, ANY_MANDATE), session: from.varint() };
+    }
+    if (type === 'lock-request') {
+      const session = from.varint();
+      const sentMs = from.u48();
+      const isLeaving = from.u8() > 0;
+      return { type, term, session, sentMs, isLeaving, parcel: readParcel(from, readChange) };
+    }
+    const mandate = readChoice(from, MANDATES);
+    const session = from.varint();
+    const sentMs = from.u48();
+    const covered = from.u48();
+    const waitMs = from.varint();
+    const parcel = readParcel(from, readResult);
+    const coveredMs = covered === 0 ? undefined : covered - 1;
+    return { type, term, mandate, session, sentMs, coveredMs, waitMs, parcel };
+  },
+});
+
+/** At least the encoded size, and much quicker to find. */
+export function changeBytes(change: Change): number {
+  if (change.type === 'job') return ITEM_BYTES + 3 * change.key.length;
+  let bytes = ITEM_BYTES;
+  if (change.type !== 'acquire') return bytes;
+  for (const { length } of change.names) bytes += 2 + Math.min(3 * length, LOCK_NAME_BYTES_MAX);
+  return bytes;
+}
+
+export function resultBytes(result: Result): number {
+  if (result.type !== 'listed') return ITEM_BYTES;
+  return ITEM_BYTES + 3 * result.lock.name.length + 8 * result.lock.waiters.length;
+}
+
+function writeParcel<T>(to: Writer, parcel: Parcel<T>, write: (to: Writer, item: T) => void): void {
+  to.varint(parcel.first);
+  to.varint(parcel.ack);
+  to.u8(Number(parcel.wantsAck));
+  writeList(to, parcel.items, (item) => write(to, item));
+}
+
+function readParcel<T>(from: Reader, read: (from: Reader) => T): Parcel<T> {
+  const first = from.varint();
+  const ack = from.varint();
+  const wantsAck = from.u8() > 0;
+  return { first, ack, wantsAck, items: readListUpTo(ITEMS_MAX, from, read) };
+}
+
+function writeChange(to: Writer, change: Change): void {
+  to.u8(CHANGES.indexOf(change.type));
+  if ('call' in change) to.varint(change.call);
+  if (change.type === 'job') {
+    to.text(change.key);
+    to.u48(change.dueMs);
+  } else if (change.type === 'acquire') {
+    writeList(to, change.names, (name) => to.text(name));
+    to.varint(change.leaseMs);
+    to.u8(Number(change.ifAvailable));
+    to.varint(change.waitedMs);
+    to.f64(change.token);
+  }
+}
+
+function readChange(from: Reader): Change {
+  const type = readChoice(from, CHANGES);
+  if (type === 'reported' || type === 'list') return { type };
+  const call = from.varint();
+  if (type === 'release') return { type, call };
+  if (type === 'job') return { type, call, key: from.text(JOB_KEY_BYTES_MAX), dueMs: from.u48() };
+  const names = readListUpTo(NAMES_MAX, from, () => from.text(LOCK_NAME_BYTES_MAX));
+  const leaseMs = from.varint();
+  const ifAvailable = from.u8() > 0;
+  const waitedMs = from.varint();
+  const isSorted = names.every((name, i) => name > (names[i - 1] ?? ''));
+  if (names.length === 0 || !isSorted || leaseMs > LEASE_MS_MAX) from.fail();
+  return { type, call, names, leaseMs, ifAvailable, waitedMs, token: readToken(from) };
+}
+
+function writeResult(to: Writer, result: Result): void {
+  to.u8(RESULTS.indexOf(result.type));
+  if (result.type === 'listed') return writeReportedLock(to, result.lock);
+  if (result.type !== 'list-ended') to.varint(result.call);
+  if (result.type === 'granted') {
+    to.f64(result.token);
+    to.u48(result.sentMs);
+  } else if ('dueMs' in result) to.u48(result.dueMs);
+  else if ('ms' in result) to.u48(result.ms);
+}
+
+function readResult(from: Reader): Result {
+  const type = readChoice(from, RESULTS);
+  if (type === 'list-ended') return { type };
+  if (type === 'listed') return { type, lock: readReportedLock(from) };
+  const call = from.varint();
+  if (type === 'granted') return { type, call, token: readToken(from), sentMs: from.u48() };
+  if (type === 'busy' || type === 'full' || type === 'again') return { type, call };
+  if (type === 'reserved') return { type, call, ms: from.u48() };
+  return { type, call, dueMs: from.u48() };
+}
+
+const ANY_MANDATE = [...MANDATES, undefined];
+const CHANGES = ['acquire', 'release', 'job', 'reported', 'list'] as const;
+const RESULTS = [
+  ...(['granted', 'busy', 'full', 'again'] as const),
+  ...(['ran', 'elsewhere', 'unknown', 'left', 'listed', 'list-ended', 'reserved'] as const),
+];
+/** The fields of an item besides its texts and lists. */
+const ITEM_BYTES = 32;
+/** More than a parcel has room for. */
+const ITEMS_MAX = 2048;

@@ -1,0 +1,132 @@
+/**
+ * Decides which stored entries a node uses: at its start, and after a change of role or trust.
+ *
+ * Only a revocation removes a value of the map. Other entries that the node does not accept are set
+ * aside, see `EntryLog`. Limits do not apply to what a node has saved.
+ */
+import type { Content, LogRecord } from '../../../core/index.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import type { Entry, MapEntry } from '../entries/entry.ts';
+import type { StateEnv } from '../wire/env.ts';
+import { referenceOf } from '../large-values/available-values.ts';
+import { contentKey } from '../entries/content.ts';
+import { encodeDropped, loadState, type SavedState } from '../wire/saved-entries.ts';
+import { restoredEntry, revalidatedEntry, signedEntry } from '../wire/signed-entries.ts';
+import type { StateReplica } from './state-replica.ts';
+import { isPermitted } from '../../../membership/node-identity.ts';
+
+interface RestoredNode {
+  readonly view: FeatureView;
+  readonly replica: StateReplica;
+}
+
+/**
+ * Restores the entries that this node saved before a restart.
+ *
+ * @param absentMs time since this node last ran
+ */
+export function restoreEntries(
+  env: StateEnv,
+  node: RestoredNode,
+  records: readonly LogRecord[],
+  absentMs: number,
+): void {
+  const { replica, view } = node;
+  const { completeness, log, ownNodeId: owner, table } = replica;
+  const { tombstoneMs } = view.config;
+  const saved = loadState(records, env.wallMs);
+  log.readClock(env);
+  for (const entry of acceptedEntries(env, node, saved)) replica.restoreEntry(env, entry);
+  completeness.restore(saved.mapStatus, absentMs > tombstoneMs, table.map.rows.values());
+  completeness.saveStatus(env);
+  // The new instance counts its versions from 1, and needs no tombstones of the previous one.
+  for (const entry of saved.state) {
+    if (entry.value === undefined) continue;
+    // The key of an adapter only announces an instance, and members would refuse it now.
+    if (!isPermitted(view, view.self.name, 'adapters', entry.key)) continue;
+    restoreContent(env, replica, contentIn(saved, entry));
+    const ownEntry = { ...entry, owner, version: ++replica.version };
+    replica.restoreEntry(env, signedEntry(ownEntry, view.self.signer));
+  }
+  replica.restoredMs = env.now;
+  replica.staleAtMs = env.now + tombstoneMs - absentMs;
+  log.reportUnused(env);
+}
+
+/**
+ * Takes out the entries that new members would refuse after a change of identity, and brings back
+ * those that are accepted now. Returns the number of values that it has taken out of the map.
+ */
+export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
+  const { replica, view } = node;
+  const { log, owners, table, visible } = replica;
+  const signer = view.self.signer!;
+  const aside = loadState([...log.aside.values()].flat(), env.wallMs);
+  log.aside.clear();
+  let removed = 0;
+  for (const row of table.rows()) {
+    const { entry } = row;
+    const valid = revalidatedEntry(entry, signer, replica.ownNodeId);
+    if (valid === entry) continue;
+    if (valid !== undefined) replica.replaceEntry(env, valid);
+    else if (entry.type === 'state') replica.dropRow(env, row, owners.nameOf(entry.owner));
+    else {
+      if (visible.entryOf(row) !== undefined) removed++;
+      const isRevoked = signer.authorOf(entry.proof!.certificate) === 'revoked';
+      if (isRevoked) env.save(encodeDropped(entry.key));
+      else log.setRowAside(row, 'untrusted');
+      replica.dropRow(env, row);
+    }
+  }
+  for (const entry of acceptedEntries(env, node, aside)) {
+    const result = replica.applyEntry(env, entry, env.self, true);
+    if (result !== 'new' && result !== 'old') log.setAside(env, entry, contentIn(aside, entry));
+  }
+  log.reportUnused(env);
+  return removed;
+}
+
+/**
+ * Yields the saved map entries that this node may use, with their large values in memory. When the
+ * caller has stored them, it saves the removals and the new signatures.
+ */
+function* acceptedEntries(
+  env: StateEnv,
+  { replica, view }: RestoredNode,
+  saved: SavedState,
+): Generator<MapEntry> {
+  const { log } = replica;
+  const changedKeys = new Set<string>();
+  for (const entry of saved.map) {
+    const content = contentIn(saved, entry);
+    const result = restoredEntry(entry, view);
+    if (typeof result === 'object') {
+      if (entry.proof && !result.proof) log.unusedProofs.set(result, entry.proof);
+      if (result.proof && result.proof.signature !== entry.proof?.signature) {
+        changedKeys.add(entry.key);
+      }
+      restoreContent(env, replica, content);
+      yield result;
+      continue;
+    }
+    if (result === 'forged') view.refusals.reject(env, env.self, result);
+    if (entry.value !== undefined) {
+      log.countUnused(result === 'revoked' || result === 'unsigned' ? result : 'untrusted');
+    }
+    if (result === 'revoked') {
+      env.save(encodeDropped(entry.key));
+      // The key may also have an entry of another writer.
+      changedKeys.add(entry.key);
+    } else if (entry.ageMs <= view.config.tombstoneMs) log.setAside(env, entry, content);
+  }
+  for (const key of changedKeys) log.saveAgain(env, key);
+}
+
+function contentIn({ contents }: SavedState, entry: Entry): Content | undefined {
+  const reference = referenceOf(entry);
+  return reference && contents.get(contentKey(reference));
+}
+
+function restoreContent(env: StateEnv, replica: StateReplica, content: Content | undefined): void {
+  if (content !== undefined) replica.visible.largeValues.restore(env, content);
+}

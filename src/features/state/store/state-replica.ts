@@ -1,0 +1,424 @@
+/**
+ * The entries that a node has: its own state, the state of other members, and the shared map.
+ *
+ * A node writes only its own state; all nodes write the map. A new entry is stored, broadcast,
+ * reported to the application and, for own state and the map, saved. An entry from another node is
+ * rejected if its owner is unknown, its stamp is in the future, or there is no room.
+ */
+import { compareEntries, type Entry, type MapEntry, type StateEntry } from '../entries/entry.ts';
+import { lengthOf, type HeldValue, type Value } from '../entries/value.ts';
+import { ReportLimit, coverageMark, UsageError } from '../../../core/index.ts';
+import type { ContentReference, NodeId, Peer } from '../../../core/index.ts';
+import type { MapStatus } from '../wire/messages.ts';
+import type { StateEnv } from '../wire/env.ts';
+import type { ProcessSharedData } from '../../../membership/contract/process-shared-data.ts';
+import { isReserved } from '../../../membership/wire/tags.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import type { Channels } from '../../channel/protocol.ts';
+import { ClockSkewReports } from '../map/clock-skew-reports.ts';
+import { AvailableValues, referenceOf } from '../large-values/available-values.ts';
+import { OwnerNames } from '../entries/owner-names.ts';
+import { MapClock } from '../map/map-clock.ts';
+import { MapCompleteness } from '../map/map-completeness.ts';
+import { encodeDropped } from '../wire/saved-entries.ts';
+import { DeletionMarks } from '../table/deletion-marks.ts';
+import { DepartedState } from './departed-state.ts';
+import { EntryLog } from './entry-log.ts';
+import { RejectedStamps } from '../map/rejected-stamps.ts';
+import { EntryBroadcast } from './entry-broadcast.ts';
+import { EntryTable, type EntryRow } from '../table/entry-table.ts';
+import { adoptedEntry, signedEntry } from '../wire/signed-entries.ts';
+
+export class StateReplica {
+  readonly table: EntryTable;
+  readonly owners: OwnerNames;
+  readonly broadcast: EntryBroadcast;
+  readonly visible: AvailableValues;
+  readonly log: EntryLog;
+  readonly departed: DepartedState;
+  readonly marks: DeletionMarks;
+  readonly completeness = new MapCompleteness();
+  readonly clockSkew: ClockSkewReports;
+  readonly rejectedStamps = new RejectedStamps();
+  /** Number of rejected entries by reason. */
+  readonly rejected: Record<string, number> = {};
+  /** Number of writes to own state so far. */
+  version = 0;
+  /** Time at which this node restored its saved entries. */
+  restoredMs = 0;
+  /** Time at which the restored map becomes stale, if this node has not joined by then. */
+  staleAtMs = Infinity;
+  readonly #view: FeatureView;
+  readonly #mail: Mail;
+  readonly #mapClock: MapClock;
+  readonly #noRoomReports = new ReportLimit(NO_ROOM_REPORT_MS);
+  #joinedMs = -Infinity;
+
+  constructor(view: FeatureView, shared: ProcessSharedData, channels: Channels, mail: Mail) {
+    this.#view = view;
+    this.#mail = mail;
+    this.#mapClock = new MapClock(view);
+    this.table = new EntryTable(shared.crypto, view.config);
+    this.owners = new OwnerNames(view);
+    this.broadcast = new EntryBroadcast(view, this.completeness);
+    this.visible = new AvailableValues(view, shared, channels, this.owners);
+    this.log = new EntryLog(this.table, this.visible);
+    this.departed = new DepartedState(view, this.table, this.visible.largeValues);
+    this.marks = new DeletionMarks(view, this);
+    this.clockSkew = new ClockSkewReports(view, this.owners, shared);
+  }
+
+  get ownNodeId(): NodeId {
+    return this.#view.self.info.nodeId;
+  }
+
+  /** Completeness of this node's map. */
+  get mapStatus(): MapStatus {
+    return this.completeness.status;
+  }
+
+  /** Stores an entry of the data directory, whatever the limits are, and without an event. */
+  restoreEntry(env: StateEnv, entry: Entry): void {
+    if (entry.type === 'map') this.#mapClock.update(entry.stamp);
+    if (entry.ageMs > this.#view.config.tombstoneMs) return;
+    this.visible.restoreEntry(env, this.table.put(entry, env.now));
+    this.#dropExcessTombstones(env, entry);
+  }
+
+  /** Marks the map as stale if the join took too long, and broadcasts the own state. */
+  handleJoined(env: StateEnv): void {
+    if (env.now > this.staleAtMs) this.markMapStale(env);
+    this.staleAtMs = Infinity;
+    this.#joinedMs = env.now;
+    for (const row of this.table.stateOf(this.ownNodeId)?.rows.values() ?? []) {
+      this.broadcast.enqueue(env, row);
+    }
+    this.broadcast.startGossip(env);
+  }
+
+  /**
+   * Writes a key of own state, or deletes it.
+   *
+   * @throws UsageError DATA_FULL
+   */
+  writeState(env: StateEnv, key: string, value: Value | undefined): void {
+    const entry = this.#nextStateEntry(key, value);
+    this.#checkRoom(entry);
+    this.version = entry.version;
+    this.#storeEntry(env, entry, env.self);
+  }
+
+  /**
+   * Writes a key of the map, or deletes it.
+   *
+   * @throws UsageError DATA_FULL
+   */
+  writeMap(env: StateEnv, key: string, value: Value | undefined): void {
+    const stamp = this.#mapClock.next(env);
+    const entry = signedEntry({ type: 'map', key, stamp, value, ageMs: 0 }, this.#view.self.signer);
+    this.#checkRoom(entry);
+    this.#storeEntry(env, entry, env.self);
+  }
+
+  stateHasRoom(key: string, value: Value | undefined): boolean {
+    const entry = this.#nextStateEntry(key, value);
+    return this.table.exceededLimit(entry, this.ownNodeId) === undefined;
+  }
+
+  /** Also false if the role of this node does not allow the write. */
+  mapHasRoom(key: string, value: Value | undefined): boolean {
+    const stamp = { wallMs: 0, count: 0, by: this.ownNodeId };
+    const entry = adoptedEntry({ type: 'map', key, stamp, value, ageMs: 0 }, this.#view);
+    return entry !== undefined && this.table.exceededLimit(entry, this.ownNodeId) === undefined;
+  }
+
+  /**
+   * Applies entries that a member sent in a sync. Returns the number of new ones.
+   *
+   * @param theirStatus completeness of the sender's map
+   */
+  applyEntries(
+    env: StateEnv,
+    entries: readonly Entry[],
+    from: Peer,
+    mayBroadcast: boolean,
+    theirStatus: MapStatus,
+  ): number {
+    const shouldBroadcast = mayBroadcast && env.now - this.#joinedMs >= JOINING_MS;
+    let added = 0;
+    for (const entry of entries) {
+      const isStale = theirStatus === 'doubtful' && entry.type === 'map';
+      if (isStale && this.mapStatus === 'whole') continue; // The sender checks these itself.
+      if (this.applyEntry(env, entry, from, shouldBroadcast) !== 'new') continue;
+      added++;
+      if (isStale) this.completeness.markStale([this.table.rowOf(entry) as EntryRow]);
+    }
+    this.completeness.saveStatus(env);
+    return added;
+  }
+
+  /**
+   * Applies an entry from another node, if it is newer than the known one.
+   *
+   * @param bytes its large value, if that has come with it
+   */
+  applyEntry(
+    env: StateEnv,
+    entry: Entry,
+    from: Peer,
+    shouldBroadcast: boolean,
+    bytes?: Uint8Array,
+  ): ApplyResult {
+    const known = this.table.rowOf(entry);
+    const order = known === undefined ? 1 : compareEntries(entry, known.entry);
+    if (known !== undefined && order === 0) {
+      this.table.backdateDeletion(known, env.now - entry.ageMs);
+      if (bytes) this.visible.largeValues.receive(env, referenceOf(entry)!, bytes, from);
+    }
+    if (order <= 0) return 'old';
+    if (this.marks.refuses(entry)) return 'old';
+    const rejection = this.#rejectionOf(env, entry, known);
+    if (rejection === undefined) {
+      if (entry.type === 'map') {
+        this.#mapClock.update(entry.stamp);
+        if (known !== undefined && this.#isOlderThanOwn(entry, known as EntryRow<MapEntry>)) {
+          coverageMark('rejected-write-replaced');
+          const stamp = this.#mapClock.next(env);
+          this.#replaceStamp(env, { ...(known.entry as MapEntry), stamp });
+          return 'old';
+        }
+      }
+      this.#storeEntry(env, entry, from, shouldBroadcast, bytes);
+      return 'new';
+    }
+    const reason = `data-${rejection}`;
+    coverageMark(reason);
+    this.rejected[reason] = (this.rejected[reason] ?? 0) + 1;
+    if (rejection === 'not-mine' && known === undefined) {
+      this.#repeatDeletion(env, entry as StateEntry);
+    }
+    if (rejection === 'no-room') this.#reportNoRoom(env, entry);
+    if (rejection === 'stamp-ahead') {
+      this.rejectedStamps.add(entry as MapEntry, env.now);
+      this.clockSkew.handleFutureStamp(env, entry as MapEntry, from);
+    }
+    return rejection;
+  }
+
+  /** Corrects stamps in the future, see `MapClock`. Returns true if there were any. */
+  correctStamps(env: StateEnv): boolean {
+    if (!this.#mapClock.isAhead(env)) return false;
+    const corrected = this.#mapClock.correctStamps(env, this.table.map.rows.values());
+    for (const entry of corrected) this.#replaceStamp(env, entry);
+    if (corrected.length === 0) return false;
+    coverageMark('stamps-corrected');
+    this.log.reportUnused(env);
+    return true;
+  }
+
+  /** Removes the state of an instance that has ended or is no longer known. */
+  forgetOwner(env: StateEnv, owner: NodeId, name: string): void {
+    for (const row of this.table.stateOf(owner)?.rows.values() ?? []) {
+      this.dropRow(env, row, name);
+    }
+  }
+
+  /** Drops state of departed members until live ones have room, also for this large value. */
+  makeRoom(env: StateEnv, reference?: ContentReference): void {
+    if (this.departed.isEmpty) return;
+    const isMissing = reference && this.visible.largeValues.get(reference) === undefined;
+    const bytes = isMissing ? reference.length : 0;
+    for (let member; (member = this.departed.takeExcess(bytes)) !== undefined;) {
+      this.forgetOwner(env, member.nodeId, member.name);
+    }
+  }
+
+  /** Removes a stale key of the map that a member with a complete map does not have. */
+  dropStale(env: StateEnv, row: EntryRow): void {
+    coverageMark('map-dismissed');
+    if (row.entry.value !== undefined) this.log.countUnused('stale');
+    env.save(encodeDropped(row.entry.key));
+    this.dropRow(env, row);
+  }
+
+  /**
+   * Removes an entry from memory, without a tombstone.
+   *
+   * @param name owner of a state entry
+   */
+  dropRow(env: StateEnv, row: EntryRow, name = ''): void {
+    const before = this.#removeRow(env, row);
+    const { key, type } = row.entry;
+    if (before === undefined || isReserved(key)) return;
+    const change = { key, value: undefined, before };
+    if (type === 'map') env.emit({ type: 'map-changed', ...change, stamp: undefined });
+    else env.emit({ type: 'state-changed', name, ...change, version: 0 });
+  }
+
+  /** Replaces an entry with one of the same value, without an event. */
+  replaceEntry(env: StateEnv, entry: Entry): void {
+    const { entry: before, visible, writtenMs } = this.table.rowOf(entry)!;
+    const row = this.table.put(entry, env.now);
+    row.writtenMs = writtenMs;
+    if (visible === before) row.visible = entry;
+    this.broadcast.enqueue(env, row);
+    this.log.save(env, row);
+  }
+
+  /** Call after an absence in which other members have dropped their tombstones. */
+  markMapStale(env: StateEnv): void {
+    this.completeness.markStale(this.table.map.rows.values());
+    this.completeness.saveStatus(env);
+  }
+
+  expireTombstones(env: StateEnv): void {
+    this.log.readClock(env);
+    const { tombstoneMs } = this.#view.config;
+    this.completeness.updateStatus(env.now, tombstoneMs);
+    this.completeness.saveStatus(env);
+    for (const row of this.table.deletedBefore(env.now - tombstoneMs)) {
+      coverageMark('tombstone-expired');
+      this.#removeRow(env, row);
+    }
+    for (const { nodeId, name } of this.departed.takeExpired(env.now)) {
+      this.forgetOwner(env, nodeId, name);
+    }
+    this.visible.largeValues.deleteExpired(env);
+  }
+
+  #rejectionOf(
+    env: StateEnv,
+    entry: Entry,
+    known: EntryRow | undefined,
+  ): EntryRejection | undefined {
+    if (entry.type === 'state') {
+      if (entry.owner === this.ownNodeId) return 'not-mine';
+      if (this.owners.nameOf(entry.owner) === undefined) return 'unknown-life';
+      if (this.departed.refuses(entry, env.now)) return 'departed';
+    } else if (!this.#view.admitWriteTime(env, entry.stamp.wallMs)) {
+      return 'stamp-ahead';
+    }
+    // An old tombstone still deletes an older value.
+    if (known === undefined && !this.#remembersDeletion(entry)) return 'too-old';
+    const length = referenceOf(entry)?.length ?? 0;
+    if (length > this.#view.config.valueBytesMax) return 'value-too-large';
+    if (this.table.exceededLimit(entry, this.ownNodeId) === undefined) return undefined;
+    return this.departed.includes(entry) ? 'departed' : 'no-room';
+  }
+
+  #reportNoRoom(env: StateEnv, { key, value, ...entry }: Entry): void {
+    if (value === undefined || this.#noRoomReports.add(env.now) === 0) return;
+    const name = entry.type === 'map' ? undefined : this.owners.nameOf(entry.owner);
+    env.emit({ type: 'value-refused', name, key, length: lengthOf(value) });
+  }
+
+  #remembersDeletion(entry: Entry): boolean {
+    if (entry.value !== undefined) return true;
+    return entry.ageMs <= this.#view.config.tombstoneMs && this.table.remembersDeletion(entry);
+  }
+
+  /** Stores an entry that is newer than the known one. */
+  #storeEntry(
+    env: StateEnv,
+    entry: Entry,
+    from: Peer,
+    shouldBroadcast = true,
+    bytes?: Uint8Array,
+  ): void {
+    const reference = referenceOf(entry);
+    if (reference !== undefined && !this.departed.includes(entry)) this.makeRoom(env, reference);
+    if (bytes) this.visible.largeValues.receive(env, reference!, bytes, from);
+    const before = this.table.rowOf(entry)?.entry;
+    const row = this.table.put(entry, env.now);
+    if (before !== undefined) this.completeness.unmarkStale(row);
+    // The map must count as complete by the time that this tombstone expires.
+    if (entry.value === undefined)
+      this.completeness.updateStatus(env.now, this.#view.config.tombstoneMs);
+    const isMailed = from === env.self && this.#mail(env, row);
+    if (shouldBroadcast && !isMailed) this.broadcast.enqueue(env, row);
+    else if (before !== undefined) this.broadcast.dequeue(row);
+    this.log.save(env, row);
+    this.visible.replaceEntry(env, row, before, from);
+    this.departed.noteStored(entry);
+    this.marks.noteStored(entry);
+    this.makeRoom(env);
+    if (this.table.tombstoneBytes > 0) this.#dropExcessTombstones(env, entry);
+  }
+
+  #dropExcessTombstones(env: StateEnv, entry: Entry): void {
+    for (;;) {
+      const row = this.table.excessTombstone(entry);
+      if (row === undefined) return;
+      coverageMark('tombstone-dropped');
+      this.#removeRow(env, row);
+    }
+  }
+
+  #isOlderThanOwn(entry: MapEntry, row: EntryRow<MapEntry>): boolean {
+    return row.entry.stamp.by === this.ownNodeId && this.rejectedStamps.isNewer(row, entry);
+  }
+
+  #replaceStamp(env: StateEnv, restamped: MapEntry): void {
+    const entry = adoptedEntry(restamped, this.#view);
+    if (entry !== undefined) return this.replaceEntry(env, entry);
+    const row = this.table.rowOf(restamped)!;
+    this.log.setRowAside(row, 'future');
+    this.dropRow(env, row);
+  }
+
+  /**
+   * Deletes a key of this node's own state again. Its tombstone has expired here, but a member that
+   * was offline for longer still has the value.
+   */
+  #repeatDeletion(env: StateEnv, { key, value, version }: StateEntry): void {
+    if (value === undefined || version > this.version) return;
+    this.writeState(env, key, undefined);
+  }
+
+  #nextStateEntry(key: string, value: Value | undefined): StateEntry {
+    const version = this.version + 1;
+    const owner = this.ownNodeId;
+    return signedEntry(
+      { type: 'state', owner, key, version, value, ageMs: 0 },
+      this.#view.self.signer,
+    );
+  }
+
+  /** Returns the value that was visible. */
+  #removeRow(env: StateEnv, row: EntryRow): HeldValue | undefined {
+    this.completeness.unmarkStale(row);
+    this.table.remove(row);
+    this.broadcast.dequeue(row);
+    return this.visible.removeEntry(env, row);
+  }
+
+  #checkRoom(entry: Entry): void {
+    const limit = this.table.exceededLimit(entry, this.ownNodeId);
+    if (limit === undefined) return;
+    const where = entry.type === 'map' ? 'the map' : 'the state';
+    throw new UsageError(
+      'DATA_FULL',
+      `${where} has no room for ${entry.key}: the limit is ${limit}`,
+    );
+  }
+}
+
+/** Sends a write of this node directly to other members. Returns false if it needs gossip. */
+type Mail = (env: StateEnv, row: EntryRow) => boolean;
+
+/** `old`: the known entry is the same or newer. */
+export type ApplyResult = 'new' | 'old' | EntryRejection;
+
+type EntryRejection =
+  | 'stamp-ahead'
+  | 'unknown-life'
+  | 'not-mine'
+  | 'no-room'
+  | 'departed'
+  | 'too-old'
+  | 'value-too-large';
+
+/** One report a minute, because each sync brings the entry again. */
+const NO_ROOM_REPORT_MS = 60_000;
+/** Time after joining in which the received entries are not broadcast: other members have them. */
+const JOINING_MS = 5000;

@@ -1,0 +1,147 @@
+/**
+ * Log records of own state and the shared map.
+ *
+ * A later record of a key replaces an earlier one. A tombstone is saved with the wall clock time of
+ * the deletion. Large values have records of their own, see `Content`.
+ */
+import { contentKey } from '../entries/content.ts';
+import { isInline } from '../entries/value.ts';
+import { KEY_BYTES_MAX, type Entry, type MapEntry, type StateEntry } from '../entries/entry.ts';
+import {
+  isContent,
+  type Content,
+  type ContentReference,
+  type LogRecord,
+  ByteReader,
+  ByteWriter,
+} from '../../../core/index.ts';
+import { BytePool } from '../../../core/bytes/byte-pool.ts';
+import { readEntry, writeEntry } from './codec.ts';
+import type { MapStatus } from './messages.ts';
+import { readProof, writeProof } from '../../../membership/wire/identity-codec.ts';
+
+/** @param deletedMs wall clock time of the deletion; ignored for a value */
+export function encodeEntry(entry: Entry, deletedMs: number): Uint8Array {
+  const to = scratch;
+  to.clear();
+  to.u8(entry.proof === undefined ? ENTRY : SIGNED_ENTRY);
+  to.u48(Math.min(WALL_MS_MAX, Math.max(0, Math.floor(deletedMs))));
+  writeEntry(entry, to);
+  if (entry.proof !== undefined) writeProof(entry.proof, to);
+  const record = pool.take(to.length);
+  record.set(to.view());
+  return record;
+}
+
+/** Record of a map key that was removed without a tombstone. */
+export function encodeDropped(key: string): Uint8Array {
+  const to = new ByteWriter(8);
+  to.u8(DROPPED);
+  to.text(key);
+  return to.copy();
+}
+
+/** Record of a large value that is not in memory. It cancels the earlier records of that value. */
+export function encodeMissingValue(reference: ContentReference): Uint8Array {
+  const to = new ByteWriter(8);
+  to.u8(MISSING_VALUE);
+  to.text(contentKey(reference));
+  return to.copy();
+}
+
+export function encodeMapStatus(status: 'whole' | 'doubtful'): Uint8Array {
+  return Uint8Array.of(status === 'whole' ? MAP_COMPLETE : MAP_STALE);
+}
+
+export function isSignedRecord(record: Uint8Array): boolean {
+  return record[0] === SIGNED_ENTRY;
+}
+
+/** Number of map keys whose newest value has no signature. */
+export function countUnsignedKeys(records: readonly LogRecord[]): number {
+  const newest = new Map(loadState(records, 0).map.map((entry) => [entry.key, entry]));
+  return [...newest.values()].filter(({ proof, value }) => value !== undefined && !proof).length;
+}
+
+export interface SavedState {
+  /** Own state. The owner is the previous instance. */
+  readonly state: readonly StateEntry[];
+  /**
+   * For each key the newest entry. If its large value was not saved, the one before precedes it.
+   */
+  readonly map: readonly MapEntry[];
+  readonly mapStatus: MapStatus;
+  /** Large values by `contentKey`, also those of replaced entries. */
+  readonly contents: ReadonlyMap<string, Content>;
+}
+
+/** Reads records, oldest first. Ignores damaged ones. */
+export function loadState(records: readonly LogRecord[], wallMs: number): SavedState {
+  const state = new Map<string, readonly StateEntry[]>();
+  const map = new Map<string, readonly MapEntry[]>();
+  const contents = loadContents(records);
+  let mapStatus: MapStatus = 'fresh';
+  for (const record of records) {
+    if (isContent(record)) continue;
+    const from = new ByteReader(record);
+    const kind = from.u8();
+    if (kind === MAP_COMPLETE) mapStatus = 'whole';
+    if (kind === MAP_STALE) mapStatus = 'doubtful';
+    if (kind === DROPPED) {
+      const key = from.text(KEY_BYTES_MAX);
+      if (from.ok) map.delete(key);
+    } else if (kind === ENTRY || kind === SIGNED_ENTRY) {
+      const entry = readSavedEntry(from, wallMs, kind === SIGNED_ENTRY);
+      if (entry?.type === 'state') addEntry(state, entry, contents);
+      else if (entry !== undefined) addEntry(map, entry, contents);
+    }
+  }
+  return { state: [...state.values()].flat(), map: [...map.values()].flat(), mapStatus, contents };
+}
+
+function loadContents(records: readonly LogRecord[]): SavedState['contents'] {
+  const contents = new Map<string, Content>();
+  for (const record of records) {
+    if (isContent(record)) contents.set(contentKey(record.reference), record);
+    else if (record[0] === MISSING_VALUE) {
+      const from = new ByteReader(record.subarray(1));
+      const key = from.text(KEY_BYTES_MAX);
+      if (from.ok) contents.delete(key);
+    }
+  }
+  return contents;
+}
+
+function addEntry<E extends Entry>(
+  entries: Map<string, readonly E[]>,
+  entry: E,
+  contents: SavedState['contents'],
+): void {
+  const isSaved = ({ value }: E): boolean =>
+    value === undefined || isInline(value) || contents.has(contentKey(value));
+  const before = isSaved(entry) ? [] : (entries.get(entry.key) ?? []).filter(isSaved);
+  entries.set(entry.key, [...before, entry]);
+}
+
+function readSavedEntry(from: ByteReader, wallMs: number, isSigned: boolean): Entry | undefined {
+  const deletedMs = from.u48();
+  const entry = isSigned ? { ...readEntry(from), proof: readProof(from) } : readEntry(from);
+  if (!from.ok || from.left > 0) return undefined;
+  if (entry.value !== undefined) return entry;
+  return { ...entry, ageMs: Math.max(0, Math.floor(wallMs - deletedMs)) };
+}
+
+const scratch = new ByteWriter();
+/** Records are dropped in order, when they are on disk. */
+const pool = new BytePool();
+
+const ENTRY = 16;
+const DROPPED = 17;
+const MAP_COMPLETE = 18;
+const MAP_STALE = 20;
+/** Releases up to 0.4 skip this kind, and drop it when they compact the log. */
+const MISSING_VALUE = 21;
+const SIGNED_ENTRY = 33;
+const WALL_MS_MAX = 2 ** 48 - 1;
+
+export const STATE_RECORDS = ['content', 16, 17, 18, 19, 20, 21, 22, 23, SIGNED_ENTRY] as const;
