@@ -95,6 +95,13 @@ const LAB_SUBLAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = 
   ],
 };
 
+/** The folders of the largest features, lowest first. Each has a README that explains them. */
+const FEATURE_LAYERS: Readonly<Record<string, string>> = {
+  state: 'reconcile entries wire table map large-values store sync mail replicas . api',
+  topics: 'events wire trace origins overlay store sending start repair . api',
+  locks: 'contract lists leader node caller upgrade voters referee . api',
+};
+
 /** A file belongs to the first part that matches, or else to its top folder. */
 const INNER_PARTS: readonly (readonly [RegExp, string])[] = [
   [/^features\/(?!(kit|channel)\/)/, 'features/*'],
@@ -197,7 +204,10 @@ function objection(path: string, from: string, imported: Import): string | undef
   const [own, other] = [path, target].map((file) => file.split('/')[2]);
   if (to === 'features/*' && from === to && own !== other) return `${own} may not import ${other}`;
   return (
-    membershipObjection(path, target) ?? labObjection(path, target) ?? cliObjection(path, target)
+    membershipObjection(path, target) ??
+    featureObjection(path, target) ??
+    labObjection(path, target) ??
+    cliObjection(path, target)
   );
 }
 
@@ -215,6 +225,17 @@ function membershipObjection(path: string, target: string): string | undefined {
   }
   if (isBelow(MEMBERSHIP_LAYERS, to, from)) return undefined;
   return `membership/${from} may not import membership/${to}`;
+}
+
+function featureObjection(path: string, target: string): string | undefined {
+  const [own, other] = [path, target].map((file) =>
+    /^src\/features\/([^/]+)\/(?:([^/]+)\/)?/.exec(file),
+  );
+  if (!own || !other || own[1] !== other[1]) return undefined;
+  const [[, feature = '', from = '.'], [, , to = '.']] = [own, other];
+  const layers = FEATURE_LAYERS[feature]?.split(' ').map((folder) => [folder]);
+  if (layers === undefined || from === to || isBelow(layers, to, from)) return undefined;
+  return `${feature}/${from} may not import ${feature}/${to}`;
 }
 
 function labObjection(path: string, target: string): string | undefined {

@@ -59,6 +59,10 @@ describe('imports', () => {
     ['membership/crash-evidence/a.ts', typeFrom('../mass-failure/b.ts')],
     ['membership/list/a.ts', typeFrom('../b.ts')],
     ['features/send/a.ts', typeFrom('../../membership/swim/b.ts')],
+    ['features/state/table/a.ts', typeFrom('../sync/b.ts')],
+    ['features/topics/overlay/a.ts', typeFrom('../b.ts')],
+    ['features/locks/a.ts', typeFrom('./api/b.ts')],
+    ['features/locks/unlisted/a.ts', typeFrom('../contract/b.ts')],
     ['other/a.ts', ``],
   ])('%s may not have: %s', (path, text) => {
     expect(complaints(forbiddenImports, `src/${path}`, text)).toHaveLength(1);
