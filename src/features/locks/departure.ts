@@ -32,7 +32,7 @@ export class Departure {
     const { node, keeper, client, isRefereed } = this.#parts;
     if (this.isDone) return;
     const hasClaims = node.mandate !== undefined && client.mayHaveClaims(env.now);
-    const hasRecord = keeper !== undefined && (node.office !== undefined || keeper.isWriting);
+    const hasRecord = keeper !== undefined && (node.leaderState !== undefined || keeper.isWriting);
     const isNeeded = hasClaims || hasRecord || (this.hasDuty && !isRefereed);
     // Only the timeout of `leave()` ends this wait.
     if (client.isReleasing(env.now) && node.mandate !== undefined) return;

@@ -66,7 +66,7 @@ export class LockFeature implements Feature {
   #departure: Departure | undefined;
 
   constructor(members: LockMembers) {
-    this.node = new LocalVoter(members, () => this.voters.resign());
+    this.node = new LocalVoter(members, () => this.voters.stepDown());
     this.client = new Client(this.node);
     this.outdated = new OutdatedMembers(this.node);
     this.voters = new Voters(this.node, this.client, this.outdated);
@@ -77,7 +77,7 @@ export class LockFeature implements Feature {
   }
 
   get isLeader(): boolean {
-    return this.node.office !== undefined;
+    return this.node.leaderState !== undefined;
   }
 
   /** True if the referee decides for this node. False while it obeys voters. */
@@ -200,7 +200,7 @@ export class LockFeature implements Feature {
 
   /** A process has probably crashed. If it has led, the wait for its record begins now. */
   handleFailure(env: LockEnv, nodeId: string): void {
-    this.node.office?.handleFailure(nodeId);
+    this.node.leaderState?.handleFailure(nodeId);
     this.client.handleFailure(nodeId);
     this.keeper?.look();
     this.#checkStanding(env);
@@ -228,7 +228,7 @@ export class LockFeature implements Feature {
       { what: 'jobs without voters', count: this.calls.jobs.size, countMax: JOBS_MAX },
       {
         what: 'callers of locks',
-        count: this.node.office?.callers.size ?? 0,
+        count: this.node.leaderState?.callers.size ?? 0,
         countMax: CALLERS_MAX,
       },
     ];
@@ -249,7 +249,7 @@ export class LockFeature implements Feature {
     const hasLapsed = env.now >= node.listedUntilMs;
     if (node.checkStanding(env)) {
       if (hasLapsed) this.voters.refereeSwitch?.turn(env, false);
-      if (!this.isRefereed) node.resign();
+      if (!this.isRefereed) node.stepDown();
     }
     if (env.now >= node.listedUntilMs && this.#needsList) calls.invalidate(env.now);
     this.voters.refereeSwitch?.update(env, this.keeper!.reading?.record);
@@ -290,31 +290,31 @@ export class LockFeature implements Feature {
   #loseLeader({ nodeId }: Route): void {
     this.keeper?.look();
     if (this.node.leader?.nodeId !== nodeId || this.node.mandate !== 'referee') return;
-    this.node.leader = undefined;
+    this.node.forgetLeader();
     this.#tickMs = -Infinity;
   }
 
   #handleRequest(env: LockEnv, from: Route, request: Request, isStale: boolean): void {
     const { node } = this;
-    const { office, term } = node;
-    if (office === undefined) {
+    const { leaderState, term } = node;
+    if (leaderState === undefined) {
       if (this.keeper?.holdBack(from) === true || node.isSelf(env, from)) return;
       node.send(env, from, { type: 'lock-notice', term, mandate: undefined, session: 0 });
-    } else if (isStale) node.send(env, from, office.notice());
-    else if (!office.handleRequest(env, from, request)) {
-      node.send(env, from, office.notice(request.session));
+    } else if (isStale) node.send(env, from, leaderState.notice());
+    else if (!leaderState.handleRequest(env, from, request)) {
+      node.send(env, from, leaderState.notice(request.session));
     }
   }
 
   #handleSync(env: LockEnv, from: Route, sync: Sync): void {
     const { node } = this;
-    const { office, term } = node;
+    const { leaderState, term } = node;
     const { council, refereeSwitch } = this.voters;
     if (!sync.hasSessions) return this.outdated.note(env, from);
-    if (office !== undefined) refereeSwitch?.handleSync(env, sync);
+    if (leaderState !== undefined) refereeSwitch?.handleSync(env, sync);
     if (council !== undefined) return council.handleSync(env, from, sync);
-    if (office === undefined) return;
-    office.neededMs = env.now;
+    if (leaderState === undefined) return;
+    leaderState.neededMs = env.now;
     const { sentMs, isLeaving: mayExit } = sync;
     node.send(env, from, { type: 'lock-grant', term, sentMs, mayExit, mandate: 'referee' });
   }
@@ -348,7 +348,8 @@ export class LockFeature implements Feature {
       const isTick = env.now >= this.#tickMs && (isVoting || client.isActive(env.now));
       if (isTick) this.#tick(env, isVoting);
       const checkMs = node.nextBeat(env.now, TICK_MS / 2);
-      for (const [to, reply] of node.office?.advance(env, checkMs) ?? []) node.send(env, to, reply);
+      for (const [to, reply] of node.leaderState?.advance(env, checkMs) ?? [])
+        node.send(env, to, reply);
       voters.advance(env);
       if (isVoting && (isTick || voters.isSyncDue)) voters.sendSync(env);
       if (node.mandate !== undefined && this.#mayCall)
@@ -358,7 +359,7 @@ export class LockFeature implements Feature {
     this.#updateState(env);
     this.#departure?.check(env);
     const ticks = this.#isVoting(env.now) || client.isActive(env.now);
-    const ownMs = Math.min(ticks ? this.#tickMs : Infinity, node.office?.nextMs ?? Infinity);
+    const ownMs = Math.min(ticks ? this.#tickMs : Infinity, node.leaderState?.nextMs ?? Infinity);
     node.wakeAt(env, Math.min(ownMs, this.calls.checkLeases(env)));
     if (this.keeper && client.isServed(env.now)) node.wakeAt(env, client.servedUntilMs);
   }

@@ -38,9 +38,9 @@ export const ELECTION_MUTATIONS: readonly Mutation[] = [
     id: 'term-without-clock',
     what: 'a new term is only one more than the last',
     kind: 'one-machine',
-    file: 'features/locks/voters/election.ts',
-    text: 'Math.max(node.term + 1, timeMs)',
-    instead: 'node.term + 1',
+    file: 'features/locks/node/leadership.ts',
+    text: 'Math.max(this.#term + 1, termMin)',
+    instead: 'this.#term + 1',
   },
   {
     id: 'term-of-old-answers',
@@ -64,7 +64,7 @@ export const ELECTION_MUTATIONS: readonly Mutation[] = [
     kind: 'links',
     file: 'features/locks/voters/council.ts',
     text: 'this.#owed.clear();',
-    instead: 'this.#owed.clear(); office?.confirmWrite(env);',
+    instead: 'this.#owed.clear(); leaderState?.confirmWrite(env);',
   },
   {
     id: 'many-changes',

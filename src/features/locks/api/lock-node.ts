@@ -225,7 +225,7 @@ export class LockNode {
     const locks = this.handle.isRunning ? this.handle.feature : undefined;
     if (locks === undefined) return { state: 'idle', ...nothing };
     const { state, calls, node, isRefereed, nowMs } = locks;
-    const isLed = !isRefereed || node.office !== undefined || locks.client.isActive(nowMs);
+    const isLed = !isRefereed || node.leaderState !== undefined || locks.client.isActive(nowMs);
     const leader = state === 'ready' && isLed ? node.leader : undefined;
     const hasVoters = !isRefereed && node.mandate !== 'referee';
     return {

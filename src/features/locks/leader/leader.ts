@@ -19,7 +19,7 @@ import { LockTable } from './lock-table.ts';
 import { LAPSED_TOKEN } from '../contract/messages.ts';
 import { HolderCheck } from './holder-check.ts';
 
-export interface Office {
+export interface LeaderOptions {
   readonly term: number;
   readonly mandate: Mandate;
   /** Its claims count from the start of the leader. */
@@ -32,7 +32,7 @@ export interface Office {
 }
 
 export class Leader {
-  readonly office: Office;
+  readonly options: LeaderOptions;
   readonly callers = new Map<NodeId, Caller>();
   /** True if a call waits for a write. */
   needsWrite = false;
@@ -67,12 +67,12 @@ export class Leader {
   #calls = 0;
   #toldMs: number;
 
-  constructor(office: Office, now: number) {
-    const { ledger, term } = office;
-    this.office = office;
+  constructor(options: LeaderOptions, now: number) {
+    const { ledger, term } = options;
+    this.options = options;
     this.#sinceMs = this.#toldMs = this.neededMs = now;
     const isLive = (owner: NodeId): boolean =>
-      office.liveRoutes().some(({ nodeId }) => nodeId === owner);
+      options.liveRoutes().some(({ nodeId }) => nodeId === owner);
     this.#claims = new Claims(ledger.claims, now, isLive);
     this.#jobs = new JobTable(ledger);
     this.#token = this.#writtenToken = Math.max(ledger.token, term * TOKENS_PER_TERM);
@@ -84,7 +84,7 @@ export class Leader {
 
   /** Says that this node leads. @param session one that must start again */
   notice(session = 0): Notice {
-    return { type: 'lock-notice', term: this.office.term, mandate: this.office.mandate, session };
+    return { type: 'lock-notice', term: this.options.term, mandate: this.options.mandate, session };
   }
 
   /** Returns false if the session is unknown, so that the caller must start another one. */
@@ -158,7 +158,7 @@ export class Leader {
     const reserve = Math.max(this.#leastReserve(env), 3 * (this.#token - this.#writtenToken));
     this.#reserving = Math.max(this.#reserving, this.#token + reserve);
     this.#writtenToken = this.#token;
-    return { token: this.#reserving, claims, ...this.#jobs.forLedger(this.office.timeMs(env)) };
+    return { token: this.#reserving, claims, ...this.#jobs.forLedger(this.options.timeMs(env)) };
   }
 
   /** The ledger of the last `beginWrite` is safe, and no other leader had begun before that. */
@@ -179,7 +179,7 @@ export class Leader {
     }
     for (const call of this.#unwritten) this.#grant(call, now);
     for (const caller of this.#applicants) this.#decideJobs(env, caller);
-    this.#jobs.forget(this.office.timeMs(env), this.#claims.confirmed);
+    this.#jobs.forget(this.options.timeMs(env), this.#claims.confirmed);
   }
 
   /** Returns all locks that are held, and with token 0 those that are reserved. */
@@ -205,8 +205,8 @@ export class Leader {
   /** A member that cannot read the referee learns only in this way to whom it must report. */
   #reminders(now: number): [Route, Notice][] {
     const ageMs = now - this.#sinceMs;
-    if (this.office.mandate !== 'referee' || ageMs < SILENCE_MS || ageMs > LEASE_MS) return [];
-    const awaited = this.office.liveRoutes().filter(({ nodeId }) => this.#claims.awaits(nodeId));
+    if (this.options.mandate !== 'referee' || ageMs < SILENCE_MS || ageMs > LEASE_MS) return [];
+    const awaited = this.options.liveRoutes().filter(({ nodeId }) => this.#claims.awaits(nodeId));
     return awaited.map((route) => [route, this.notice()]);
   }
 
@@ -233,16 +233,16 @@ export class Leader {
 
   /** A founding may know only the clock, so the voters' tokens must not run ahead of it. */
   #leastReserve(env: LockEnv): number {
-    if (this.office.mandate === 'referee') return TOKENS_RESERVED;
-    const untilNow = wholeMs(this.office.timeMs(env)) * TOKENS_PER_TERM - this.#token;
+    if (this.options.mandate === 'referee') return TOKENS_RESERVED;
+    const untilNow = wholeMs(this.options.timeMs(env)) * TOKENS_PER_TERM - this.#token;
     return Math.min(Math.max(untilNow, TOKENS_PER_TERM), TOKENS_RESERVED);
   }
 
   /** A holder that reports to a leader without claims shows that the referee has lost a write. */
   #isUnclaimed(change: Change, now: number): boolean {
     if (change.type !== 'acquire' || change.token <= LAPSED_TOKEN) return false;
-    const isEarly = this.office.mandate === 'referee' && now - this.#sinceMs < SILENCE_MS;
-    return isEarly && this.office.ledger.claims.length === 0;
+    const isEarly = this.options.mandate === 'referee' && now - this.#sinceMs < SILENCE_MS;
+    return isEarly && this.options.ledger.claims.length === 0;
   }
 
   #addCaller(route: Route, session: number, now: number): Caller | undefined {
@@ -250,7 +250,7 @@ export class Leader {
     if (before !== undefined) this.#removeCaller(before, now);
     if (this.callers.size >= CALLERS_MAX) return undefined;
     const caller = new Caller(route, session);
-    caller.isWatched = this.office.isRunning(route.nodeId) === true;
+    caller.isWatched = this.options.isRunning(route.nodeId) === true;
     this.callers.set(route.nodeId, caller);
     return caller;
   }
@@ -399,7 +399,7 @@ export class Leader {
 
   #decideJobs(env: LockEnv, caller: Caller): void {
     const claims = this.#claims;
-    const timeMs = this.office.timeMs(env);
+    const timeMs = this.options.timeMs(env);
     for (const job of caller.jobs.values()) {
       const { call, dueMs } = job;
       let result = this.#jobs.resultOf(caller.nodeId, job, claims.confirmed);
@@ -420,7 +420,7 @@ export class Leader {
 
   #tick(env: LockEnv, nextMs: number): void {
     const { now } = env;
-    const hasEnded = (nodeId: NodeId): boolean => this.office.isRunning(nodeId) === false;
+    const hasEnded = (nodeId: NodeId): boolean => this.options.isRunning(nodeId) === false;
     this.nextMs = nextMs;
     for (const owner of this.#claims.watchedOwners) {
       if (hasEnded(owner) && this.#claims.resolve(owner)) this.#table.recheck();
@@ -449,7 +449,7 @@ export class Leader {
   }
 
   #replyTo({ session, sentMs, covered, exchange }: Caller, now: number): Reply {
-    const { term, mandate } = this.office;
+    const { term, mandate } = this.options;
     const waitMs = wholeMs(this.#claims.allBlockedUntilMs - now);
     const coveredMs = covered?.sentMs;
     const parcel = exchange.pack();

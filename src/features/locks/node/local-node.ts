@@ -1,64 +1,27 @@
-/** What one node knows of the leader. Its roles as caller, leader and voter share this. */
+/** What a node's roles as caller, leader and voter share: its leadership, timers and messages. */
 import { ROUNDING_MS, type Peer } from '../../../core/index.ts';
 import type { Use } from '../../channel/protocol.ts';
 import { untilBeat } from '../../../membership/contract/beat.ts';
 import { callCodec } from '../contract/codec.ts';
 import { type LockEnv, type LockMembers, type LockMessage, Timer } from '../contract/env.ts';
-import type { Leader } from '../leader/leader.ts';
-import { SILENCE_MS } from '../contract/limits.ts';
-import type { CallMessage, Mandate, Route } from '../contract/messages.ts';
+import type { CallMessage, Route } from '../contract/messages.ts';
 import type { ProcessList } from '../contract/process-list.ts';
+import { Leadership } from './leadership.ts';
 
-export class LocalNode {
+export class LocalNode extends Leadership {
   readonly members: LockMembers;
   list = NO_LIST;
-  term = 0;
-  /** The last known leader. */
-  leader: Route | undefined;
-  /** Undefined until that leader itself has answered. */
-  mandate: Mandate | undefined;
-  /** Time of the last sign of a leader. */
-  heardMs = -Infinity;
-  /** Set while this node leads. */
-  office: Leader | undefined;
   /** Time at which this node may drop out of the lists of other processes. */
   listedUntilMs = -Infinity;
   isLeaving = false;
   /** Messages to this node itself. It handles them at the end of the handler. */
   readonly inbox: LockMessage[] = [];
-  readonly #onResign: () => void;
-  #leaderTerm = 0;
   /** Times of the timers that have not fired, earliest first. */
   readonly #wakesMs: number[] = [];
 
-  /** @param onResign ends all that this node does as a leader or a candidate */
-  constructor(members: LockMembers, onResign: () => void) {
+  constructor(members: LockMembers, onStepDown: () => void) {
+    super(onStepDown);
     this.members = members;
-    this.#onResign = onResign;
-  }
-
-  hasLeader(now: number): boolean {
-    return this.leader !== undefined && now - this.heardMs < SILENCE_MS;
-  }
-
-  /** A node adopts every higher term, and from then on ignores the leaders of older ones. */
-  adoptTerm(term: number): void {
-    if (term <= this.term) return;
-    this.term = term;
-    this.resign();
-  }
-
-  resign(): void {
-    this.office = undefined;
-    this.#onResign();
-  }
-
-  /** Notes whom to call. A late message does not undo what is known of the same leader. */
-  pointTo(leader: Route, mandate: Mandate | undefined): void {
-    const isSame = this.#leaderTerm === this.term && leader.nodeId === this.leader?.nodeId;
-    this.mandate = mandate ?? (isSame ? this.mandate : undefined);
-    this.leader = leader;
-    this.#leaderTerm = this.term;
   }
 
   /** Returns the time of periodic work that last ran at `sinceMs`. */

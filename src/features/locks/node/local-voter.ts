@@ -1,25 +1,15 @@
-/** What a node has promised as a voter. */
+/** Whether a node may vote, and under which voter ID. */
 import { ANYONE, coverageMark, hashText, nodeId } from '../../../core/index.ts';
 import type { LockEnv } from '../contract/env.ts';
 import { LocalNode } from './local-node.ts';
-import { NO_RECORD } from '../contract/voter-record.ts';
 
 export class LocalVoter extends LocalNode {
-  /** The node that has this node's vote in `term`. */
-  votedFor = ANYONE;
-  record = NO_RECORD;
-  /** Time at which this node got or wrote the record. Its claims count from then. */
-  recordMs = 0;
+  /** Its voter ID. A new one makes its earlier votes and acks void. */
   seat = ANYONE;
   /** True while discovery covers this node, and its role allows every lock. */
   mayVote = false;
   /** Time at which this node got its seat. */
   seatedMs = Infinity;
-
-  override adoptTerm(term: number): void {
-    if (term > this.term) this.votedFor = ANYONE;
-    super.adoptTerm(term);
-  }
 
   /**
    * Reads the standing of this node in the list. Returns true if it has changed or was interrupted.

@@ -115,7 +115,7 @@ export class Keeper {
 
   /** Reads the record soon, because something suggests that it has changed. */
   look(): void {
-    this.#mustRead ||= this.#office === undefined;
+    this.#mustRead ||= this.#leaderState === undefined;
   }
 
   /** Returns true if a write decides whether this node leads. The caller is then told later. */
@@ -134,20 +134,20 @@ export class Keeper {
   advance(env: LockEnv, { wantsLeader, hasLeft }: Needs): void {
     if (this.#request !== undefined || this.#isStopped) return;
     const { now } = env;
-    const office = this.#office;
+    const leaderState = this.#leaderState;
     const isRetry = this.failure !== undefined;
     let atMs = Infinity;
-    if (isRetry) atMs = this.#sentMs + (office || wantsLeader ? RETRY_MS : IDLE_RETRY_MS);
+    if (isRetry) atMs = this.#sentMs + (leaderState || wantsLeader ? RETRY_MS : IDLE_RETRY_MS);
     else if (this.#mustRead) atMs = now;
-    else if (office !== undefined) {
-      if (hasLeft || office.isIdle(now)) return this.#free(env, office);
+    else if (leaderState !== undefined) {
+      if (hasLeft || leaderState.isIdle(now)) return this.#free(env, leaderState);
       atMs = this.#writeMs;
-      if (office.needsWrite) atMs = Math.min(atMs, this.#spentMs - BURST_MS);
+      if (leaderState.needsWrite) atMs = Math.min(atMs, this.#spentMs - BURST_MS);
     } else if (wantsLeader || this.#mustDoubt(now) || this.#switch.isHeir(now)) {
       atMs = this.#sentMs + (this.#node.isLeaving || !wantsLeader ? QUICK_READ_MS : READ_MS);
     }
     if (atMs > now) return this.#node.wakeAt(env, atMs);
-    if (office !== undefined && !this.#mustRead) return this.#write(env, office);
+    if (leaderState !== undefined && !this.#mustRead) return this.#write(env, leaderState);
     this.#mustRead = false;
     this.#ask(env, { sentMs: now });
   }
@@ -172,9 +172,9 @@ export class Keeper {
     if (record !== undefined) this.#tellWaiting(env);
   }
 
-  get #office(): Leader | undefined {
-    const { office } = this.#node;
-    return office?.office.mandate === 'referee' ? office : undefined;
+  get #leaderState(): Leader | undefined {
+    const { leaderState } = this.#node;
+    return leaderState?.options.mandate === 'referee' ? leaderState : undefined;
   }
 
   /** What the voters grant is not in the record. A node that starts later must not trust that. */
@@ -201,20 +201,20 @@ export class Keeper {
       sinceMs,
     });
     const isOwn = leader !== undefined && node.isSelf(env, leader);
-    const hasLed = this.#office !== undefined;
+    const hasLed = this.#leaderState !== undefined;
     if (hasLed) {
       if (isOwn && record.term === node.term) {
         this.#writeMs = -Infinity;
         return;
       }
-      node.resign();
+      node.stepDown();
     }
     if (this.#switch.followsVoters(env.now) && record.term <= node.term)
       return this.#doubt(env, record);
     if (leader !== undefined && !isOwn) {
       node.adoptTerm(record.term);
       // An earlier process at this address has ended, and a twin cannot be reached.
-      if (leader.address !== node.routeOf(env.self).address) node.pointTo(leader, 'referee');
+      if (leader.address !== node.routeOf(env.self).address) node.learnOfLeader(leader, 'referee');
     }
     this.#switch.update(env, record);
     if (!this.#switch.isOn || !needs.mayLead || needs.hasLeft) return;
@@ -311,8 +311,8 @@ export class Keeper {
   /** Stops granting, and then frees the record. So an idle cluster sends nothing for locks. */
   #free(env: LockEnv, leader: Leader): void {
     const ledger = leader.beginWrite(env, true);
-    this.#node.resign();
-    this.#node.leader = undefined;
+    this.#node.stepDown();
+    this.#node.forgetLeader();
     for (const caller of leader.callers.values()) {
       if (!caller.isSilent(env.now)) this.#waiting.set(caller.nodeId, caller.route);
     }
@@ -320,7 +320,7 @@ export class Keeper {
     this.#ask(env, { sentMs: env.now, record });
   }
 
-  #headOf({ office: { term } }: Leader): Omit<RefereeRecord, 'leader' | 'ledger'> {
+  #headOf({ options: { term } }: Leader): Omit<RefereeRecord, 'leader' | 'ledger'> {
     const { record } = this.reading!;
     const isMixed = this.#node.list.isRefereed === false || undefined;
     return { term, write: record.term === term ? record.write + 1 : 1, isMixed };
@@ -328,17 +328,17 @@ export class Keeper {
 
   #confirm(env: LockEnv, leader: Leader): void {
     const node = this.#node;
-    const { term } = leader.office;
+    const { term } = leader.options;
     const isFirst = this.reading!.record.write === 1;
     if (isFirst && term >= node.term && this.#switch.isOn) {
       node.adoptTerm(term);
-      node.office = leader;
-      node.pointTo(node.routeOf(env.self), 'referee');
+      node.becomeLeader(leader);
+      node.learnOfLeader(node.routeOf(env.self), 'referee');
       this.#mustRead = false;
       this.#switch.handleTaken();
       env.emit({ type: 'lock-referee-taken', term });
     }
-    if (node.office === leader) leader.confirmWrite(env);
+    if (node.leaderState === leader) leader.confirmWrite(env);
   }
 
   #tellWaiting(env: LockEnv): void {
@@ -346,7 +346,7 @@ export class Keeper {
     const none = { type: 'lock-notice', term: node.term, mandate: undefined, session: 0 } as const;
     this.#waiting.delete(node.routeOf(env.self).nodeId);
     for (const route of this.#waiting.values())
-      node.send(env, route, node.office?.notice() ?? none);
+      node.send(env, route, node.leaderState?.notice() ?? none);
     this.#waiting.clear();
   }
 

@@ -29,7 +29,7 @@ export class OutdatedMembers {
 
   /** Takes a message of such a process. A guest or a limited role stops no lock of the others. */
   note(env: LockEnv, route: Route): void {
-    const { members, office } = this.#node;
+    const { members, leaderState } = this.#node;
     const name = members.nameOf(route.nodeId);
     const peer = this.#node.peerOf(route);
     this.#known.setNewest(route.nodeId, true);
@@ -37,7 +37,7 @@ export class OutdatedMembers {
     env.emit({ type: 'lock-member-outdated', name });
     if (members.isGuest(peer) || !members.permits(env, peer, '*')) return;
     this.#blocker = { name, untilMs: env.now + SILENCE_MS };
-    office?.suspend(env.now);
+    leaderState?.suspend(env.now);
   }
 }
 

@@ -69,7 +69,7 @@ export class RefereeSwitch {
   handleVictory(env: LockEnv, ledger: Ledger): void {
     coverageMark('lock-voters-dissolved');
     this.turn(env, true);
-    this.#node.heardMs = -Infinity;
+    this.#node.expireLeader();
     this.#victory = { ledger, atMs: env.now };
   }
 
@@ -101,6 +101,6 @@ export class RefereeSwitch {
     this.sinceMs = env.now;
     this.#victory = undefined;
     this.#node.changeSeat(env);
-    this.#node.resign();
+    this.#node.stepDown();
   }
 }

@@ -31,7 +31,7 @@ interface OpenWrite {
 export class Council {
   /** Time at which a majority last had the record. */
   committedMs: number;
-  /** True once this node has given up its seat, and so must resign. */
+  /** True once this node has given up its seat, and so must step down. */
   hasHandedOver = false;
   readonly #node: LocalVoter;
   readonly #sinceMs: number;
@@ -81,7 +81,7 @@ export class Council {
   advance(env: LockEnv): void {
     const write = this.#write;
     if (write === undefined) {
-      if (this.#isDirty || this.#node.office?.needsWrite === true) this.#startWrite(env);
+      if (this.#isDirty || this.#node.leaderState?.needsWrite === true) this.#startWrite(env);
     } else if (env.now >= write.sentMs + RETRY_MS) this.#sendWrite(env, write);
     if (this.#write !== undefined) this.#node.wakeAt(env, this.#write.sentMs + RETRY_MS);
   }
@@ -129,17 +129,16 @@ export class Council {
 
   #startWrite(env: LockEnv): void {
     const node = this.#node;
-    const { record, term, office } = node;
+    const { record, term, leaderState } = node;
     for (const [nodeId, { heardMs }] of this.#followers) {
       if (env.now - heardMs > 2 * LEASE_MS) this.#followers.delete(nodeId);
     }
     // The first write changes no voter, because an earlier leader may have half added another.
     const isFirst = this.#quorum.size === 0;
-    const voters = isFirst ? record.voters : this.#nextVoters(office, env.now);
+    const voters = isFirst ? record.voters : this.#nextVoters(leaderState, env.now);
     const hasChangedVoters = voters !== record.voters;
-    const fields = office && fieldsOf(office.beginWrite(env));
-    node.record = { ...record, term, version: record.version + 1, voters, ...fields };
-    node.recordMs = env.now;
+    const fields = leaderState && fieldsOf(leaderState.beginWrite(env));
+    node.writeRecord({ ...record, term, version: record.version + 1, voters, ...fields }, env.now);
     const owed = [...this.#followers.values()].filter(
       ({ route, sync }) => this.#owed.has(route.nodeId) || (sync.isLeaving && hasChangedVoters),
     );
@@ -151,9 +150,9 @@ export class Council {
     this.#sendWrite(env, this.#write);
   }
 
-  #nextVoters(office: Leader | undefined, now: number): readonly Voter[] {
+  #nextVoters(leaderState: Leader | undefined, now: number): readonly Voter[] {
     const { record, seat } = this.#node;
-    if (office === undefined) return withoutOneVoter(record.voters, seat, this.#quorum);
+    if (leaderState === undefined) return withoutOneVoter(record.voters, seat, this.#quorum);
     return nextVoters(record.voters, this.#followers, { seat, sinceMs: this.#sinceMs }, now);
   }
 
@@ -169,13 +168,13 @@ export class Council {
 
   #confirm(env: LockEnv, { acks, owed, hasChangedVoters }: OpenWrite): void {
     const node = this.#node;
-    const { record, term, office } = node;
+    const { record, term, leaderState } = node;
     const isLastVoter = record.voters.length === 1 && !hasChangedVoters && this.#quorum.size > 0;
     this.#write = undefined;
     this.#quorum = acks;
     this.committedMs = env.now;
-    if (office === undefined) return;
-    office.confirmWrite(env);
+    if (leaderState === undefined) return;
+    leaderState.confirmWrite(env);
     for (const { route, sync } of owed) {
       const mayExit = sync.isLeaving && (!hasSeat(record, sync.seat) || isLastVoter);
       const { sentMs } = sync;

@@ -111,9 +111,7 @@ export class Election {
 
   /** @param timeMs a term is at least the time, so that tokens rise after the loss of all nodes */
   askForVotes(env: LockEnv, kind: 'election' | 'founding', timeMs = 0): void {
-    const node = this.#node;
-    node.term = Math.max(node.term + 1, timeMs);
-    node.votedFor = node.routeOf(env.self).nodeId;
+    this.#node.becomeCandidate(this.#node.routeOf(env.self).nodeId, timeMs);
     this.#ask(env, kind);
   }
 

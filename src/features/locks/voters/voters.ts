@@ -4,7 +4,7 @@
  *
  * A node adopts every newer record, and votes once in a term.
  */
-import { ANYONE, unreachable, type Address } from '../../../core/index.ts';
+import { unreachable, type Address } from '../../../core/index.ts';
 import type { Client } from '../caller/client.ts';
 import type { LockEnv } from '../contract/env.ts';
 import { Leader } from '../leader/leader.ts';
@@ -17,7 +17,7 @@ import { Council } from './council.ts';
 import { Election, type Victory } from './election.ts';
 import type { LocalVoter } from '../node/local-voter.ts';
 import type { Ack, Answer, Ask, Handover, Sync, Write } from '../contract/voter-messages.ts';
-import { hasSeat, isNewer, ledgerOf, unknownLedger, VOTERS_MAX } from '../contract/voter-record.ts';
+import { hasSeat, ledgerOf, unknownLedger, VOTERS_MAX } from '../contract/voter-record.ts';
 
 /** The ledger of an election, and the time from which its claims count. */
 interface Won {
@@ -27,7 +27,7 @@ interface Won {
 
 export class Voters {
   readonly election: Election;
-  /** Set from an election of this node until it resigns. */
+  /** Set from an election of this node until it steps down. */
   council: Council | undefined;
   /** True if the leader should get a sync before the next tick. */
   isSyncDue = false;
@@ -50,14 +50,14 @@ export class Voters {
     this.election = new Election(node);
   }
 
-  resign(): void {
+  stepDown(): void {
     this.council = this.#won = undefined;
     this.election.withdraw();
   }
 
   handleTick(env: LockEnv): void {
     const node = this.#node;
-    if (this.council && env.now - this.council.committedMs > SILENCE_MS) node.resign();
+    if (this.council && env.now - this.council.committedMs > SILENCE_MS) node.stepDown();
     if (this.council !== undefined) this.council.handleTick(env);
     else if (!node.hasLeader(env.now)) this.election.poll(env);
   }
@@ -65,7 +65,7 @@ export class Voters {
   advance(env: LockEnv): void {
     const { council } = this;
     const won = this.#won;
-    if (council?.hasHandedOver === true) this.#node.resign();
+    if (council?.hasHandedOver === true) this.#node.stepDown();
     else if (won !== undefined && council?.isAlone === true) {
       this.#open(env, council, won);
     }
@@ -105,11 +105,7 @@ export class Voters {
     isStale: boolean,
   ): void {
     const node = this.#node;
-    if ('record' in message && isNewer(message.record, node.record)) {
-      node.record = message.record;
-      node.recordMs = env.now;
-      this.election.withdraw();
-    }
+    if ('record' in message && node.adoptRecord(message.record, env.now)) this.election.withdraw();
     switch (message.type) {
       case 'lock-ask':
         return this.#sendAnswer(env, from, message, isStale);
@@ -136,8 +132,7 @@ export class Voters {
   follow(env: LockEnv, leader: Route, mandate: Mandate | undefined): void {
     const node = this.#node;
     this.isSyncDue ||= leader.nodeId !== node.leader?.nodeId || !node.hasLeader(env.now);
-    node.pointTo(leader, mandate);
-    node.heardMs = env.now;
+    node.hearFromLeader(leader, mandate, env.now);
     this.election.stop();
   }
 
@@ -155,8 +150,7 @@ export class Voters {
     const obeysReferee = this.refereeSwitch?.isOn === true;
     const isOutdated = this.#outdated.has(to);
     if (isOutdated) this.#outdated.note(env, to);
-    else if (ask.isVote && !isStale && node.votedFor === ANYONE) {
-      node.votedFor = to.nodeId;
+    else if (ask.isVote && !isStale && node.vote(to.nodeId)) {
       // A poll of this node would end in a higher term, and depose the winner at once.
       this.election.stop();
     }
@@ -175,7 +169,7 @@ export class Voters {
       listHash: node.listHash,
       seat: node.seat,
       wallMs: wholeMs(env.wallMs),
-      leader: hasLeader || node.office ? node.leader : undefined,
+      leader: hasLeader || node.leaderState ? node.leader : undefined,
       record: node.record,
     });
   }
@@ -185,7 +179,7 @@ export class Voters {
     const { leader } = answer;
     const isNews = leader !== undefined && leader.nodeId !== node.leader?.nodeId;
     if (isNews && answer.term === node.term && !node.hasLeader(env.now)) {
-      node.pointTo(leader, undefined);
+      node.learnOfLeader(leader, undefined);
       this.isSyncDue = true;
     }
     if (this.refereeSwitch?.isOn === true) return;
@@ -206,7 +200,8 @@ export class Voters {
     const { record, isFounding } = victory;
     const council = (this.council = new Council(node, env.now));
     const ledger = ledgerOf(record);
-    node.record = record;
+    // An election's winner already has the record. Its claims count from when it got them.
+    if (isFounding) node.bootstrapRecord(record);
     env.emit({ type: 'lock-leader-elected', term: node.term, isFounding });
     this.follow(env, node.routeOf(env.self), undefined);
     const won = { ledger: ledger ?? unknownLedger(record), atMs: node.recordMs };
@@ -223,12 +218,9 @@ export class Voters {
     if (this.refereeSwitch !== undefined) return this.refereeSwitch.handleVictory(env, ledger);
     const node = this.#node;
     const timeMs = ({ now }: LockEnv): number => council.timeMs(now);
-    const office = { term: node.term, mandate: 'voters', ledger, timeMs } as const;
-
-    node.office = new Leader(
-      { ...office, liveRoutes: () => node.liveRoutes(), isRunning: () => undefined },
-      env.now,
-    );
+    const options = { term: node.term, mandate: 'voters', ledger, timeMs } as const;
+    const lookups = { liveRoutes: () => node.liveRoutes(), isRunning: () => undefined };
+    node.becomeLeader(new Leader({ ...options, ...lookups }, env.now));
     this.isSyncDue = true;
     council.announce(env, this.#inherited);
     this.#inherited = [];
