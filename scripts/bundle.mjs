@@ -20,6 +20,7 @@ import {
   relativePaths,
 } from './bundle/plugins.mjs';
 import { sourceNames, traceHint, usedPartsOfZod } from './bundle/plugins.mjs';
+import { checkReplacements } from './bundle/replacements.mjs';
 import { root } from './checkout.mjs';
 import { entryPoints } from './entry-points.mjs';
 import { licences } from './licences.mjs';
@@ -59,6 +60,7 @@ await writeBundle(
   },
   oneFile(),
 );
+checkReplacements();
 for (const name of ['vega.js', 'LICENSES.txt'])
   copyFileSync(join(dist, 'lab', 'cli', 'charts', name), join(bundle, name));
 appendFileSync(join(bundle, 'LICENSES.txt'), licences(chunks.flatMap((chunk) => chunk.moduleIds)));

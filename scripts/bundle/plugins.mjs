@@ -1,7 +1,8 @@
-// The changes that bundling makes to the code.
+// The changes that bundling makes to the code. A change that finds nothing fails the build.
 import { writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { between, bundle, dist, pathOf } from './paths.mjs';
+import { expected, noteFound, replacer } from './replacements.mjs';
 
 /** Modules that `hearsay` imports at their first use. */
 export const LATER = [
@@ -44,9 +45,8 @@ Object.assign(exports, load('./${entry.fileName}'));
 
 /** Lets the bundler follow a module's own `require`. Its target is still evaluated on first use. */
 export function plainRequire() {
-  const line = 'const require = createRequire(import.meta.url);';
-  const handler = (code) => code.replace(line, '');
-  return { name: 'plain-require', transform: { filter: { code: line }, handler } };
+  const handler = replacer('plain-require', 'const require = createRequire(import.meta.url);', '');
+  return { name: 'plain-require', transform: { filter: { code: 'createRequire' }, handler } };
 }
 
 /**
@@ -54,23 +54,29 @@ export function plainRequire() {
  * runtime would create one from `import.meta.url`, which a user's CommonJS bundle doesn't have.
  */
 export function builtInsWithoutRequire() {
-  const handler = (code) =>
-    code.replaceAll(/\brequire(?=\(['"]node:)/g, 'globalThis.process.getBuiltinModule');
+  const call = /\brequire(?=\(['"]node:)/g;
+  const handler = replacer('built-ins', call, 'globalThis.process.getBuiltinModule');
   return { name: 'built-ins', transform: { filter: { id: /node_modules/ }, handler } };
 }
 
 /** Lets the bundle leave out most of zod, which has about 100 files and 64 languages. */
 export function usedPartsOfZod() {
   const whole = "import { z } from 'zod'";
-  const handler = (code) => code.replace(whole, "import * as z from 'zod'");
-  return { name: 'used-parts-of-zod', transform: { filter: { code: whole }, handler } };
+  const replace = replacer('used-parts-of-zod', whole, "import * as z from 'zod'");
+  const handler = (code, file) => {
+    // One module that imports it in another way would bring all of it back.
+    if (!code.includes(whole)) throw new Error(`${file}: write \`${whole}\``);
+    return replace(code);
+  };
+  const filter = { code: /^import .* from ['"]zod['"]/m, id: { exclude: /node_modules/ } };
+  return { name: 'used-parts-of-zod', transform: { filter, handler } };
 }
 
 /** Names the source file in the comment above the code of each module. */
 export function sourceNames() {
   return {
     name: 'source-names',
-    renderChunk: (code) => code.replaceAll(/^\/\/ dist\/(.*)\.js$/gm, '// src/$1.ts'),
+    renderChunk: replacer('source-names', /^\/\/ dist\/(.*)\.js$/gm, '// src/$1.ts'),
   };
 }
 
@@ -89,12 +95,15 @@ export function laterImports() {
   }
 }
 ${LATER.map(loaderOf).join('')}`;
+  for (const path of LATER) expected('later-imports', path);
   return {
     name: 'later-imports',
     transform(code, file) {
       const changed = code.replaceAll(/\bimport\(['"](\..*?)['"]\)/g, (call, name) => {
         const path = pathOf(join(dirname(file), name));
-        return LATER.includes(path) ? `later['${path}']()` : call;
+        if (!LATER.includes(path)) return call;
+        noteFound('later-imports', path);
+        return `later['${path}']()`;
       });
       return changed === code ? null : `import later from './later.cjs';\n${changed}`;
     },
@@ -116,21 +125,21 @@ function loaderOf(path) {
 
 /** Keeps relative paths correct: those of `APART`, and `new URL('../…', import.meta.url)`. */
 export function relativePaths() {
+  for (const name of Object.keys(APART)) expected('relative-paths', name);
+  // A path within dist/ then leads into the bundle.
+  const handler = replacer('relative-paths', /(?<=new URL\(['`])(?:\.\.?\/)+/g, (steps, file) => {
+    const folder = join(dirname(file), steps).replace(dist, () => bundle);
+    return `<bundle>/${between(bundle, folder)}/`;
+  });
   return {
     name: 'relative-paths',
     resolveId(name) {
       const file = APART[basename(name)];
-      return file && { id: `<bundle>/${file}`, external: true };
+      if (file === undefined) return undefined;
+      noteFound('relative-paths', basename(name));
+      return { id: `<bundle>/${file}`, external: true };
     },
-    transform: {
-      filter: { code: 'import.meta.url' },
-      // A path within dist/ then leads into the bundle.
-      handler: (code, file) =>
-        code.replaceAll(/(?<=new URL\(['`])(?:\.\.?\/)+/g, (steps) => {
-          const folder = join(dirname(file), steps).replace(dist, () => bundle);
-          return `<bundle>/${between(bundle, folder)}/`;
-        }),
-    },
+    transform: { filter: { code: 'import.meta.url' }, handler },
     renderChunk: (code, { fileName }) =>
       code.replaceAll('<bundle>', between(dirname(join(bundle, fileName)), bundle)),
   };
