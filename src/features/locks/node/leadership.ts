@@ -1,8 +1,12 @@
 /**
  * A node's term, vote, record and leader. Only this class changes them.
  *
- * The rules are those of Raft (Ongaro and Ousterhout 2014, figure 2), with one record in place of a
- * log. With a referee, its compare-and-set replaces the vote, and the other rules stay the same.
+ * The rules follow Raft (Ongaro and Ousterhout 2014, figure 2), with one record in place of a log.
+ * With a referee, its compare-and-set replaces the vote. Unlike in Raft:
+ *
+ * - A voter doesn't refuse an outdated candidate. Its answer has the newer record, which ends the
+ *   candidacy.
+ * - Nothing is saved to disk, because a restarted node has a new voter ID.
  */
 import { ANYONE, type NodeId } from '../../../core/index.ts';
 import { SILENCE_MS } from '../contract/limits.ts';
@@ -23,9 +27,9 @@ export class Leadership {
   #leader: Route | undefined;
   /** The term in which `#leader` was last set. Never above `#term`. */
   #leaderTerm = 0;
-  /** Who chose `#leader`. Undefined until that leader or the referee has confirmed it. */
+  /** Who chose `#leader`. Only naming a leader changes it, and a mere report leaves it unknown. */
   #mandate: Mandate | undefined;
-  /** When a leader of the then current term last sent a message. Reports by others don't count. */
+  /** When this node last heard from a leader, itself included. Reports by others don't count. */
   #heardMs = -Infinity;
   /** Set while this node grants locks. Any higher term that it sees clears it. */
   #leaderState: Leader | undefined;
@@ -46,7 +50,7 @@ export class Leadership {
     this.stepDown();
   }
 
-  /** Starts a new term, at least `termMin`, and votes for this node. */
+  /** Starts a new term, at least `termMin`, and votes for this node. It must not be leading. */
   becomeCandidate(self: NodeId, termMin: number): void {
     this.#term = Math.max(this.#term + 1, termMin);
     this.#votedFor = self;
@@ -79,15 +83,15 @@ export class Leadership {
     return true;
   }
 
-  /** Stores the next version that this node writes as the leader. */
+  /** Stores a record that the caller knows to be newer, as a leader's next version is. */
   writeRecord(record: LockRecord, now: number): void {
     this.#record = record;
     this.#recordMs = now;
   }
 
   /**
-   * Starts over with this node as the only voter. Such a record has no claims, so there is no time
-   * to note. A bootstrap has already waited for all leases to end.
+   * Starts over after a bootstrap (a "founding"), with this node as the only voter. The record has
+   * no claims, because all leases have ended, so its time doesn't matter.
    */
   bootstrapRecord(record: LockRecord): void {
     this.#record = record;
@@ -95,7 +99,7 @@ export class Leadership {
 
   // The leader
 
-  /** Notes whom to call. A late message doesn't undo what is known of the same leader. */
+  /** Notes whom to call. It keeps the known mandate if the leader and term are unchanged. */
   learnOfLeader(leader: Route, mandate: Mandate | undefined): void {
     const isSame = this.#leaderTerm === this.#term && leader.nodeId === this.#leader?.nodeId;
     this.#mandate = mandate ?? (isSame ? this.#mandate : undefined);
