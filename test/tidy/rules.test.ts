@@ -71,7 +71,8 @@ describe('imports', () => {
   test.each([
     ['core/a.ts', `// import 'node:fs'\nconst b = "import '../live/b.ts'";`],
     ['core/a.test.ts', `import { b } from '../sim/b.ts'; import 'node:fs';`],
-    ['features/topics/overlay/a.ts', typeFrom('../b.ts') + typeFrom('../../kit/c.ts')],
+    ['features/topics/overlay/a.ts', typeFrom('../wire/b.ts') + typeFrom('../../kit/c.ts')],
+    ['features/services/api/a.ts', typeFrom('../b.ts') + typeFrom('../../kit/c.ts')],
     ['sim/testing/a.ts', typeFrom('../../cluster/b.ts')],
     ['systems/x/live/a.ts', typeFrom('../../../live/net/b.ts') + typeFrom('../../observe/c.ts')],
     ['lab/pool/a.ts', `import { Worker } from 'node:worker_threads'; import '../b.ts';`],
