@@ -2,7 +2,7 @@ import type { RequestListener, Server } from 'node:http';
 import type { Hono } from 'hono';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { describeError } from '../../core/logger.ts';
-import { loadHono, loadHttp } from '../api/load-http.ts';
+import { loadHttp, requestListener } from '../api/load-http.ts';
 import type { ApiEnv, Caller } from '../api/route.ts';
 
 /** The file mode of the control socket is its protection, so each caller may do everything. */
@@ -27,8 +27,5 @@ export function controlServer(
 }
 
 function listenerOf(api: Hono<ApiEnv>): RequestListener {
-  const listener = loadHono().getRequestListener((request, env) =>
-    api.fetch(request, { ...env, caller: CALLER }),
-  );
-  return (request, response) => void listener(request, response);
+  return requestListener((request, env) => api.fetch(request, { ...env, caller: CALLER }));
 }

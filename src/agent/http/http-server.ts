@@ -4,12 +4,10 @@ import { isIPv6, type AddressInfo } from 'node:net';
 import { UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
-import { loadHono } from '../api/load-http.ts';
+import { loadHttp, requestListener, type FetchCallback } from '../api/load-http.ts';
 import { listenError } from '../options/listen-address.ts';
 import type { HttpSettings } from './http-options.ts';
 import { CertificateChain } from '../../live/net/certificate-chain.ts';
-
-type FetchCallback = (request: Request, env: object) => Response | Promise<Response>;
 
 /** Listens for HTTP or HTTPS requests at an IP address. */
 export class HttpServer {
@@ -66,12 +64,10 @@ export async function closeServer(server: Server): Promise<void> {
 /** @throws UsageError BAD_OPTION */
 function createServer(settings: HttpSettings, fetch: FetchCallback): Server {
   const { tls } = settings;
-  const { createAdaptorServer } = loadHono();
-  if (tls === undefined) return createAdaptorServer({ fetch, serverOptions: TIMEOUTS }) as Server;
+  const listener = requestListener(fetch);
+  if (tls === undefined) return loadHttp().createServer(TIMEOUTS, listener);
   checkCertificate(settings);
-  const serverOptions = { ...TIMEOUTS, ...tls };
-  const { createServer: createTlsServer } = process.getBuiltinModule('node:https');
-  return createAdaptorServer({ fetch, createServer: createTlsServer, serverOptions }) as Server;
+  return process.getBuiltinModule('node:https').createServer({ ...TIMEOUTS, ...tls }, listener);
 }
 
 /** @throws UsageError BAD_OPTION if the certificate is damaged or has another key */
