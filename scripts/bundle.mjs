@@ -61,11 +61,21 @@ await writeBundle(
   oneFile(),
 );
 checkReplacements();
+const { output: widthChunks } = await build({
+  cwd: root,
+  input: 'string-width',
+  output: { ...COMMON_JS, file: join(bundle, 'string-width.cjs'), comments: false },
+});
 for (const name of ['vega.js', 'LICENSES.txt'])
   copyFileSync(join(dist, 'lab', 'cli', 'charts', name), join(bundle, name));
-appendFileSync(join(bundle, 'LICENSES.txt'), licences(chunks.flatMap((chunk) => chunk.moduleIds)));
+const modules = [...chunks, ...widthChunks].flatMap((chunk) => chunk.moduleIds);
+appendFileSync(join(bundle, 'LICENSES.txt'), licences(modules));
 // A plain `require`, because the bundlers of users do not follow `createRequire`.
 writeFileSync(join(bundle, 'load-yaml.cjs'), `exports.loadYaml = () => require('yaml');\n`);
+writeFileSync(
+  join(bundle, 'load-string-width.cjs'),
+  `exports.loadStringWidth = () => require('./string-width.cjs');\n`,
+);
 
 function inChunks(extension) {
   return {

@@ -12,7 +12,12 @@ export const LATER = [
   'systems/serf/live/start-node',
 ];
 /** Modules that are not joined with others, and the files that replace them. */
-const APART = { 'vega.js': 'vega.js', 'load-yaml.js': 'load-yaml.cjs', 'later.cjs': 'later.cjs' };
+const APART = {
+  'vega.js': 'vega.js',
+  'load-yaml.js': 'load-yaml.cjs',
+  'load-string-width.js': 'load-string-width.cjs',
+  'later.cjs': 'later.cjs',
+};
 
 /**
  * Puts all CommonJS chunks into the entry's file, so that `import()` defers their evaluation but

@@ -85,6 +85,13 @@ test.each(['--experimental-require-module', '--no-experimental-require-module'])
   },
 );
 
+test("Chinese tables line up where require can't load an ES module", () => {
+  const line = 'node_modules/hearsay/dist/cli/main.js sim rumor --nodes 10,20 --runs 1 --lang zh';
+  expect(project.run('node', '--no-experimental-require-module', ...line.split(' '))).toMatch(
+    /^-{6} {2}-/m, // Under 节点数, which is six columns wide.
+  );
+});
+
 test('import and require share their classes across import paths', () => {
   project.writeSharingProgram();
   expect(project.run('node', 'same.cjs')).toBe('true\n');

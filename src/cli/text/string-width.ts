@@ -1,11 +1,10 @@
 /** The string-width package, loaded on first use: its tables cost more than a whole command. */
-import type * as Package from 'string-width';
+import { loadStringWidth } from './load-string-width.ts';
 
 /** Latin letters, punctuation, arrows, boxes and check marks, which are all one column wide. */
 const NARROW =
   /^[\u0020-\u007E\u00AE-\u02FF\u2010-\u2027\u2190-\u22FF\u2500-\u25FC\u2713-\u2718]*$/;
 
-const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);
 let measure: ((text: string) => number) | undefined;
 
 export function stringWidth(text: string): number {
@@ -14,7 +13,7 @@ export function stringWidth(text: string): number {
 
 function load(): (text: string) => number {
   try {
-    return (require('string-width') as typeof Package).default;
+    return loadStringWidth();
   } catch {
     // The package may have been removed under a running watch. Columns then merely misalign.
     return (text) => text.length;
