@@ -273,3 +273,15 @@ test('series that never change are summed up by their value', () => {
   const rows = ['a', 'b'].flatMap((mode) => [1, 2].map((k): Row => [{ mode, k }, 0, 0]));
   expect(finding('error', rows)).toBe('The error in percent is 0.0 on average.');
 });
+
+test.for([
+  ['allDeadMs', 120_000, 170_000, /\b2 min.*2\.8 min/],
+  ['allDeadMs', 600_000, 620_000, /\b10 min.*10\.3 min/],
+  ['share', 0.004, 0.04, /0\.004.*0\.04\b/],
+] as const)('rounding hides no difference: %s of %d and %d', ([key, least, most, expected]) => {
+  const rows: Row[] = [
+    [{ mode: 'push' }, least],
+    [{ mode: 'pull' }, most],
+  ];
+  expect(finding(key, rows)).toMatch(expected);
+});

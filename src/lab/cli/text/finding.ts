@@ -21,6 +21,8 @@ interface Data {
   readonly units: Units;
   /** The settings that a range should compare. Empty for any. */
   readonly asked: readonly string[];
+  /** True if the usual rounding would hide a real difference between the means. */
+  readonly needsMoreDigits: boolean;
 }
 
 /** The settings that differ only along the x axis of the chart. */
@@ -35,6 +37,8 @@ const NAMED_SERIES_MAX = 4;
 const ENOUGH_RUNS = 5;
 /** A smaller gap between the means isn't worth naming the settings, or more runs. */
 const WIDE_RATIO = 1.1;
+/** Means this close count as the same. Three figures can tell any others apart. */
+const SAME_RATIO = 1.01;
 /** Well above a half, so that noise can't make "most" false. */
 const MOST_OF_THE_DROP = 0.8;
 
@@ -48,7 +52,7 @@ export function sweepSummary(
   texts: SimTexts,
   asked: readonly string[] = [],
 ): string {
-  const data = { summaries, measure, texts, asked, units: unitsOf(summaries, texts) };
+  const data = dataOf(summaries, measure, texts, asked);
   const runs = summaries.reduce((sum, one) => sum + one.runs, 0);
   const found = summaries.reduce((sum, one) => sum + one.found, 0);
   if (found === runs) return noiseText(data) ?? trendText(data) ?? rangeText(data);
@@ -63,7 +67,7 @@ export function findingText(
   texts: SimTexts,
   asked: readonly string[] = [],
 ): string {
-  const data = { summaries, measure, texts, asked, units: unitsOf(summaries, texts) };
+  const data = dataOf(summaries, measure, texts, asked);
   const found = summaries.filter((one) => one.found > 0);
   if (found.length === 0) return texts.sweep.unmeasured(measure.label);
   const compared = sweepSummary(summaries, measure, texts, asked);
@@ -72,6 +76,21 @@ export function findingText(
   const where = summaries.length > 1 ? settingsWithUnits(settings, data.units) : '';
   const value = texts.finding.value(subjectOf(data), valueText(data, mean), runs > 1, where);
   return sentences([value, compared]);
+}
+
+function dataOf(
+  summaries: readonly SettingSummary[],
+  measure: ShownMeasure,
+  texts: SimTexts,
+  asked: readonly string[],
+): Data {
+  const units = unitsOf(summaries, texts);
+  const data = { summaries, measure, texts, asked, units, needsMoreDigits: false };
+  const found = summaries.filter((one) => one.found > 0).toSorted((a, b) => a.mean - b.mean);
+  const [least, most] = [found[0], found.at(-1)];
+  if (!least || !most || most.mean <= SAME_RATIO * least.mean) return data;
+  if (least.found > 1 && most.found > 1 && couldBeNoise([least, most])) return data;
+  return { ...data, needsMoreDigits: valueText(data, least.mean) === valueText(data, most.mean) };
 }
 
 function trendText(data: Data): string | undefined {
@@ -222,7 +241,9 @@ export function subjectOf({
   return Object.hasOwn(finding.subjects, key) ? finding.subjects[key]! : finding.quoted(label);
 }
 
-function valueText({ measure: { digits, key }, texts }: Data, value: number): string {
-  if (digits !== ANY_SCALE && key.endsWith('Ms')) return texts.duration(value);
-  return numberText(value, digits < 5 ? digits : ANY_SCALE)!;
+function valueText({ measure, needsMoreDigits, texts }: Data, value: number): string {
+  const { digits, key } = measure;
+  if (digits !== ANY_SCALE && key.endsWith('Ms'))
+    return texts.duration(value, needsMoreDigits ? 3 : 2);
+  return numberText(value, digits < 5 && !needsMoreDigits ? digits : ANY_SCALE)!;
 }
