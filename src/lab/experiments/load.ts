@@ -1,4 +1,5 @@
 /** What a node of an idle cluster sends, by cluster size. */
+import { sizeFactor } from '../../membership/contract/sync-interval.ts';
 import { choice, LOSS, NODES_MAX, sizes } from '../basics/parameter.ts';
 import { DESIGN_NAMES, openTrial, type DesignName } from '../designs/trial.ts';
 import { DESIGN } from '../runner/common-settings.ts';
@@ -11,10 +12,10 @@ type LoadSetting = ClusterSetting & { readonly design: DesignName };
 type Load = LoadSetting &
   Readonly<Record<'seed' | 'bytesPerNodePerSecond' | 'messagesPerNodePerSecond', number>>;
 
-/** Lets the nodes open their connections. */
-const WARM_UP_MS = 10_000;
-/** One push-pull interval of a small cluster. */
-const OBSERVED_MS = 30_000;
+/** The push-pull interval of a small cluster. The other protocols repeat their work more often. */
+const PERIOD_MS = 30_000;
+/** Lets the nodes open their connections, and start their staggered timers. */
+const WARM_UP_MS = PERIOD_MS;
 
 export const load: Experiment<LoadSetting, Load> = {
   parameters: {
@@ -29,18 +30,24 @@ export const load: Experiment<LoadSetting, Load> = {
   runs: 3,
   measures: { bytesPerNodePerSecond: 0, messagesPerNodePerSecond: 1 },
   run(setting) {
+    const observedMs = periodMs(setting);
     const trial = openTrial({ ...setting, start: 'converged' });
     trial.runUntil(WARM_UP_MS);
     const before = trafficOf(trial, trial.size);
-    trial.runUntil(WARM_UP_MS + OBSERVED_MS);
+    trial.runUntil(WARM_UP_MS + observedMs);
     const after = trafficOf(trial, trial.size);
     const rate = (key: 'bytesPerNode' | 'messagesPerNode'): number =>
-      (1000 * (after[key] - before[key])) / OBSERVED_MS;
+      (1000 * (after[key] - before[key])) / observedMs;
     return {
       ...setting,
       bytesPerNodePerSecond: rate('bytesPerNode'),
       messagesPerNodePerSecond: rate('messagesPerNode'),
     };
   },
-  cost: (setting) => detectCost(setting, (WARM_UP_MS + OBSERVED_MS) / 1000),
+  cost: (setting) => detectCost(setting, (WARM_UP_MS + periodMs(setting)) / 1000),
 };
+
+/** The time in which each node does all of its periodic work, including one push-pull. */
+function periodMs({ design, nodes }: LoadSetting): number {
+  return PERIOD_MS * (design === 'hearsay' || design === 'serf' ? sizeFactor(nodes) : 1);
+}

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { mean } from '../basics/statistics.ts';
+import { DESIGN_NAMES, openTrial } from '../designs/trial.ts';
 import { measureClusters } from './clusters.ts';
 import { exchangeRounds } from './exchange.ts';
 import { spreadBlock } from './fabric.ts';
+import { load } from './load.ts';
 import { measureQuorum, type QuorumAttempt } from './quorum.ts';
 import { measureRedis } from './redis.ts';
 
@@ -69,4 +71,13 @@ test('several clusters divide state and its traffic, but not the idle traffic', 
   expect(one!.stateBytes / four!.stateBytes).toBeCloseTo(4, 1);
   expect(one!.writingBytesPerSecond).toBeGreaterThan(2 * four!.writingBytesPerSecond);
   expect(one!.idleBytesPerSecond / four!.idleBytesPerSecond).toBeCloseTo(1, 0);
+});
+
+test.for(DESIGN_NAMES)('%s: the load is that of a long idle run', (design) => {
+  const setting = { ...base, design, nodes: design === 'serf' || design === 'hearsay' ? 130 : 20 };
+  const trial = openTrial({ ...setting, start: 'converged' });
+  const bytesAt = (ms: number) => (trial.runUntil(ms), trial.counters.bytes / setting.nodes);
+  const [from, to] = [bytesAt(120_000), bytesAt(480_000)];
+  const { bytesPerNodePerSecond } = load.run(setting, { cpuMs: () => 0 });
+  expect(bytesPerNodePerSecond / ((to - from) / 360)).toBeCloseTo(1, 1);
 });
