@@ -4,6 +4,7 @@
 //
 //   hearsay sim run --design flood.mjs --nodes 25 --topology line,grid,tree \
 //     --latency 100ms --rate 10 --rounds 20
+//   hearsay sim converge --design flood.mjs --nodes 25,100 --topology line,grid,tree
 
 /** @type {import('hearsay/lab').LabProgram} */
 export default function flood(node) {

@@ -5,6 +5,7 @@
 //
 //   hearsay sim sweep --design hierarchy.mjs --vary layout=tree,flat \
 //     --nodes 341 --rounds 20 --rate 2
+//   hearsay sim converge --design hierarchy.mjs --nodes 21,85,341
 //   hearsay playground --open --design hierarchy.mjs --topology tree
 
 const CHILDREN = 4; // The same tree as `--topology tree`, with n0 at the root.
@@ -13,6 +14,11 @@ const CHILDREN = 4; // The same tree as `--topology tree`, with n0 at the root.
 export default function hierarchy(node, { intervalMs = 500, layout = 'tree' }) {
   if (!['tree', 'flat'].includes(layout)) throw new Error('layout must be tree or flat');
   const parent = node.index === 0 ? undefined : `n${Math.floor((node.index - 1) / CHILDREN)}`;
+  const children = Array.from({ length: CHILDREN }, (_, i) => CHILDREN * node.index + i + 1);
+  const links = children.filter((index) => index < node.count).map((index) => `n${index}`);
+  if (parent !== undefined) links.push(parent);
+  // If the topology lacks one of its links in the tree, a node gossips with random neighbors.
+  const isInTree = layout === 'tree' && links.every((name) => node.peers.includes(name));
   const records = new Map();
   const contacts = new Set();
   let latencyMs = 0; // The longest that any record took to get here.
@@ -26,7 +32,7 @@ export default function hierarchy(node, { intervalMs = 500, layout = 'tree' }) {
   }
 
   node.every(intervalMs, () => {
-    const partner = layout === 'tree' ? parent : node.pickPeers(1)[0];
+    const partner = isInTree ? parent : node.pickPeers(1)[0];
     if (partner !== undefined) sendRecords(partner, 'push');
   });
 

@@ -2,6 +2,7 @@
 // Each record has a key, a value and a version. In each round, a node compares its records with
 // those of a random other. It can push what the other lacks, pull what it lacks itself, or do both.
 //
+//   hearsay sim converge --design replicas.mjs --nodes 16,64 --topology ring,grid,full
 //   hearsay sim run --design replicas.mjs --mode pull
 //   hearsay sim sweep --design replicas.mjs --vary set.mode=push,pull,push-pull
 

@@ -1,5 +1,6 @@
 /** The examples reproduce published results, pass the search, and have checks that can fail. */
 import { expect, test } from 'vitest';
+import { experiment } from '../../src/lab/api/experiment.ts';
 import { search, simulate } from '../../src/lab/api/own-protocols.ts';
 import { mean } from '../../src/lab/basics/statistics.ts';
 import { example } from './edited-example.ts';
@@ -102,4 +103,20 @@ test.for([
 ] as const)('a bug planted in %s is reported as "%s"', async ([name, message, ...edit]) => {
   const { violations } = await search({ design: await example(name, edit), seeds: 60 });
   expect(violations[0]?.message).toContain(message);
+});
+
+test.for(['flood', 'hierarchy', 'replicas'])('%s spreads one write on any graph', async (name) => {
+  const design = await example(name);
+  const topology = ['full', 'tree', 'grid', 'ring'] as const;
+  const rows = await experiment('converge', { design, nodes: 36, topology, runs: 3 });
+  expect(rows.filter(({ converged }) => converged)).toHaveLength(12);
+  const timeOn = (graph: string) =>
+    mean(rows.filter((row) => row.topology === graph).map(({ timeMs }) => timeMs!));
+  expect(timeOn('ring')).toBeGreaterThan(1.5 * timeOn('full'));
+});
+
+test("a write that some nodes never get doesn't count as spread", async () => {
+  const design = await example('flood', ['peer !== from', "peer !== 'n3'"]);
+  const rows = await experiment('converge', { design, nodes: 4, runs: 1 });
+  expect(rows).toMatchObject([{ converged: false, timeMs: null }]);
 });

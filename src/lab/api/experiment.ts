@@ -3,7 +3,7 @@ import { definedOnly } from '../../core/defined-only.ts';
 import type { ConvergeRow, ConvergeSetting } from '../experiments/converge.ts';
 import { EXPERIMENTS } from '../experiments/registry.ts';
 import { EXAMPLES_ADVICE, isExample, type ExampleName } from '../own/examples.ts';
-import type { Goal } from '../own/goal.ts';
+import { isOwnGoal, type Goal } from '../own/goal.ts';
 import type { GossipModule, LabProgram } from '../own/gossip-program.ts';
 import type { OwnDesign } from '../own/own-design.ts';
 import { cpuMs } from '../pool/cpu-time.ts';
@@ -96,7 +96,7 @@ export async function experiment(name: keyof All, options: object = {}): Promise
 
 function withGoal(given: { readonly goal?: readonly Goal[] }, own: OwnDesign): object {
   const goal = own.chooseGoals(given.goal);
-  if (goal.includes('done')) return { ...given, goal };
+  if (goal.some(isOwnGoal)) return { ...given, goal };
   if (own.exportsDone && !given.goal)
     warnOnce(
       `${own.name}: done() is ignored: it requires state() and must read the world synchronously`,

@@ -195,7 +195,9 @@ test.for([
   [{ latency: 5, nodes: 20_000 }, 'latency'],
   [{ topology: 'ring' }, 'topology'],
   [{ goal: 'done' }, 'goal'],
-  [{ design: 'flood' }, 'function done'],
+  [{ design: 'cyclon' }, 'function done'],
+  [{ design: 'flood', goal: 'done' }, 'function done'],
+  [{ design: 'cyclon', goal: 'values' }, 'write()'],
   [{ design: 'swimm' }, 'push-sum, replicas, swim'],
 ] as const)('%j is refused', async ([options, named]) => {
   await expect(experiment('converge', options as object)).rejects.toThrow(

@@ -1,6 +1,6 @@
 /**
  * Rounds until every node knows every other, by simulating each packet or with a bitset model. A
- * user's file can set another goal with `done`.
+ * user's file can set another goal with `done`, or have one write spread.
  */
 import { ln } from '../../core/index.ts';
 import type { Row } from '../../core/table.ts';
@@ -9,7 +9,7 @@ import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { converge as simulate, estimateConverge } from '../studies/membership/converge.ts';
 import type { ObservedConvergeResult } from '../studies/membership/converge.ts';
 import { ROUNDS_MAX } from '../studies/membership/converge-rounds.ts';
-import { GOALS, type Goal } from '../own/goal.ts';
+import { GOALS, isOwnGoal, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
 import type { Lists, Output, Results, Run } from '../runner/experiment.ts';
@@ -90,7 +90,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
     classic: toggle('the classic experiment: agents push heartbeat tables'),
     design: DESIGN,
     mode: TUNING.mode,
-    goal: choice('what to wait for (default: done, if your file exports it)', GOALS),
+    goal: choice('what to wait for (default: depends on your file)', GOALS),
     topology: choice('sets node.peers in your own protocol; a file of edges, or', TOPOLOGIES),
     loss: LOSS,
     failed: share('nodes that lose power after 500ms, such as 30%; never the seed'),
@@ -199,7 +199,7 @@ function complete(setting: ConvergeSetting): ConvergeSetting {
       `${unmodelled}: not supported by the model engine: ` +
         `use --engine packets (up to ${NODES_MAX} nodes)`,
     );
-  if (engine === 'packets' && nodes > NODES_MAX && !(isOwn(design) && setting.goal === 'done'))
+  if (engine === 'packets' && nodes > NODES_MAX && !(isOwn(design) && isOwnGoal(setting.goal)))
     refuse(`nodes: for more than ${NODES_MAX}, use --design heartbeat --engine model`);
   return checkSetting({
     ...setting,
@@ -232,19 +232,18 @@ function run(setting: ConvergeSetting & { seed: number }, { own }: ExperimentHos
   const config = designConfig(setting);
   // `heartbeat` also sets the time limit of the run.
   const heartbeat = setting.interval === undefined ? {} : { gossipIntervalMs: intervalMs };
-  const { observedMs, ...result } =
-    setting.goal === 'done'
-      ? own!.convergeUntilDone(
-          {
-            ...options,
-            faults: plainTimeline(own!, {}),
-            untilMs: untilMs ?? doneRoundsMax(setting) * intervalMs,
-          },
-          config,
-        )
-      : isOwn(design)
-        ? own!.converge(options, config)
-        : simulate({ ...options, heartbeat, tuning: { [design]: config } });
+  const { observedMs, ...result } = isOwnGoal(setting.goal)
+    ? own!.convergeUntilDone(
+        {
+          ...options,
+          faults: plainTimeline(own!, {}),
+          untilMs: untilMs ?? doneRoundsMax(setting) * intervalMs,
+        },
+        config,
+      )
+    : isOwn(design)
+      ? own!.converge(options, config)
+      : simulate({ ...options, heartbeat, tuning: { [design]: config } });
   return { ...result, peers, intervalMs, engine: 'packets', couldTimeOut: false, observedMs };
 }
 
@@ -254,7 +253,7 @@ function doneRoundsMax({ peers, topology = 'full' }: ConvergeSetting): number {
 }
 
 function cost(setting: ConvergeSetting): RunCost {
-  if (setting.goal !== 'done')
+  if (!isOwnGoal(setting.goal))
     return (setting.engine === 'model' ? modelCost : convergeCost)(setting);
   // Without member lists, the cost is linear. The number of rounds is a guess, based on averaging.
   const { maxRounds = doneRoundsMax(setting), nodes, topology = 'full' } = setting;

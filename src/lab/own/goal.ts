@@ -2,9 +2,14 @@ import type { GossipDone, GossipWorld } from './gossip-program.ts';
 import { kindOf } from './json-text.ts';
 import type { OwnFile } from './own-file.ts';
 
-/** What `converge` waits for: complete member lists, or the file's `done`. */
-export const GOALS = ['members', 'done'] as const;
+/** What `converge` waits for: complete member lists, the file's `done`, or one write everywhere. */
+export const GOALS = ['members', 'done', 'values'] as const;
 export type Goal = (typeof GOALS)[number];
+
+/** True for the goals that need no member list. */
+export function isOwnGoal(goal: Goal | undefined): boolean {
+  return goal === 'done' || goal === 'values';
+}
 
 const WORLD_FIELDS: readonly (keyof GossipWorld)[] = [
   'states',

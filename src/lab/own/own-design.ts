@@ -114,7 +114,7 @@ export class OwnDesign implements ScenarioDesign {
 
   /**
    * Decides what `converge` waits for. If the file has a member list, a `done` that doesn't read
-   * the world is assumed to be an unrelated helper.
+   * the world is assumed to be an unrelated helper. With neither, one write has to spread.
    *
    * @returns the goals that were asked for, or else the default
    * @throws FileError if the file lacks what a goal needs
@@ -122,8 +122,12 @@ export class OwnDesign implements ScenarioDesign {
   chooseGoals(wanted?: readonly Goal[]): readonly Goal[] {
     const { exportsDone, hasMembers, hasState, name } = this;
     const prefersDone = (): boolean => exportsDone && hasState && readsWorld(this.#file);
-    const goals = wanted ?? [!hasMembers || prefersDone() ? 'done' : 'members'];
+    const canSpread = this.hasWrite && this.hasValues;
+    const withoutList = canSpread && !exportsDone ? 'values' : 'done';
+    const goals = wanted ?? [hasMembers ? (prefersDone() ? 'done' : 'members') : withoutList];
     if (goals.includes('members')) this.requireMembers();
+    if (goals.includes('values') && !canSpread)
+      throw new FileError(name, 'this goal needs an agent that returns write() and values()');
     if (!goals.includes('done')) return goals;
     if (!exportsDone) {
       const example = 'export function done({ states }) { return … }';
@@ -285,9 +289,10 @@ export class OwnDesign implements ScenarioDesign {
     return { ...result, design, mode: mode ?? null, fanout: (fanout ?? null) as number };
   }
 
-  /** Runs like `sim run --rounds`, until the file's `done` returns true. */
+  /** Runs like `sim run --rounds`, until the file's `done` returns true or its write has spread. */
   convergeUntilDone(
-    options: OwnConvergeOptions & Pick<Scenario, 'faults' | 'untilMs'>,
+    options: OwnConvergeOptions &
+      Pick<Scenario, 'faults' | 'untilMs'> & { goal?: Goal | undefined },
     given: OwnOptions,
   ): ObservedConvergeResult {
     const { design, latency, loss, mode = null, nodes, peers, seed, untilMs } = options;
@@ -299,10 +304,10 @@ export class OwnDesign implements ScenarioDesign {
       checks: [],
       untilMs,
     };
-    const run = this.open(scenario, undefined, { done: true }).runUntilDone();
+    const done = options.goal !== 'values';
+    const run = this.open(scenario, undefined, { done });
+    const finish = done ? run.runUntilDone() : run.runUntilSpread(nodes);
     if (run.error !== undefined) throw run.error;
-    const { doneRound: rounds = null } = run;
-    const observedMs = milliseconds(run.elapsedMs);
     return {
       design,
       mode,
@@ -310,11 +315,11 @@ export class OwnDesign implements ScenarioDesign {
       fanout: (given['fanout'] ?? null) as number,
       loss,
       seed,
-      converged: rounds !== null,
-      rounds,
-      timeMs: rounds === null ? null : observedMs,
+      converged: finish !== undefined,
+      rounds: finish?.round ?? null,
+      timeMs: finish ? milliseconds(finish.atMs) : null,
       ...trafficOf(run.outcome, nodes),
-      observedMs,
+      observedMs: milliseconds(run.elapsedMs),
     };
   }
 

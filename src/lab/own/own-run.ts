@@ -53,6 +53,12 @@ export interface OwnOutcome extends Outcome {
   readonly rounds?: readonly RoundMeasures[];
 }
 
+/** When a run reached its goal. */
+interface Finish {
+  readonly round: number;
+  readonly atMs: number;
+}
+
 /** One run of a scenario with a user's file. */
 export class OwnRun {
   readonly views = new Views();
@@ -60,8 +66,6 @@ export class OwnRun {
   readonly entryListeners: ((entry: Entry) => unknown)[] = [];
   /** The error that has ended the run. */
   error: FileError | undefined;
-  /** The first round in which the file's `done` returned true. */
-  doneRound: number | undefined;
   readonly #scenario: Scenario;
   readonly #options: OwnRunOptions;
   readonly #run: SteeredRun;
@@ -72,6 +76,8 @@ export class OwnRun {
   /** The last reported state of each node, as JSON. */
   readonly #states = new Map<string, string>();
   #round = 0;
+  /** The first round in which the file's `done` returned true. */
+  #doneRound: number | undefined;
 
   constructor(file: OwnFile, scenario: Scenario, options: OwnRunOptions) {
     const { complete, observe } = options;
@@ -137,14 +143,36 @@ export class OwnRun {
     return this;
   }
 
-  /** Runs round by round, until the file's `done` returns true or the scenario ends. */
-  runUntilDone(): this {
+  /** Runs until the file's `done` returns true. Returns undefined if the scenario ends first. */
+  runUntilDone(): Finish | undefined {
+    this.#runRounds(() => this.#doneRound !== undefined);
+    if (this.#doneRound === undefined) return undefined;
+    return { round: this.#doneRound, atMs: this.elapsedMs };
+  }
+
+  /** The same, until the `values()` of `count` nodes show the first write. */
+  runUntilSpread(count: number): Finish | undefined {
+    const reached = new Set<string>();
+    let finish: Finish | undefined;
+    this.entryListeners.push((entry) => {
+      const [write] = this.#writes.all;
+      if (entry.type !== 'values' || entry.key !== write?.key) return;
+      // A set or a multi-value register shows it among other values.
+      if (entry.value?.includes(JSON.stringify(write.value))) reached.add(entry.node);
+      else reached.delete(entry.node);
+      if (reached.size < count) return;
+      finish ??= { round: Math.ceil(entry.atMs / this.#options.roundMs), atMs: entry.atMs };
+    });
+    this.#runRounds(() => finish !== undefined);
+    return finish;
+  }
+
+  #runRounds(isFinished: () => boolean): void {
     const [{ roundMs }, { untilMs }] = [this.#options, this.#scenario];
-    for (let round = 0; this.doneRound === undefined && this.error === undefined; round++) {
+    for (let round = 0; !isFinished() && this.error === undefined; round++) {
       this.runUntil(Math.min(round * roundMs, untilMs));
       if (round * roundMs >= untilMs) break;
     }
-    return this;
   }
 
   add(fault: ScenarioFault): void {
@@ -189,7 +217,7 @@ export class OwnRun {
     const world = Object.freeze({ states, round, now, writes, isFinal });
     if (measure) this.#rounds.measure(world);
     if (check) this.#rounds.check(world);
-    if (done && this.#rounds.isDone(world)) this.doneRound ??= round;
+    if (done && this.#rounds.isDone(world)) this.#doneRound ??= round;
   }
 
   /** Undefined if no node is running. */

@@ -9,7 +9,7 @@ import {
   converge,
   SPARSE_ROUNDS_MAX,
 } from '../../experiments/converge.ts';
-import type { Goal } from '../../own/goal.ts';
+import { isOwnGoal, type Goal } from '../../own/goal.ts';
 import { sizeOf } from '../../own/topology.ts';
 import { bySetting, pick, type Run } from '../../runner/experiment.ts';
 import { isOwn } from '../../runner/common-settings.ts';
@@ -37,6 +37,7 @@ const en = {
     maxRounds: 'limit (rounds)',
     done: 'done()',
     members: 'members()',
+    values: 'values()',
   } as Record<string, string>,
   known: (nodes: number | undefined, times: readonly string[], isMean: boolean) =>
     `${isMean ? 'On average, all' : 'All'} ${nodes ?? 'live'} nodes know each other ` +
@@ -67,6 +68,11 @@ const en = {
     remedy: 'To see how close a run gets, export measure() and use `hearsay sim run --rounds N`.',
     mixed: 'Only your file is measured with done(). The others wait for complete member lists.',
   },
+  values: {
+    question: 'How long does one write take to reach every node?',
+    about: 'n0 writes one value at the start. A run ends when every values() shows it.',
+    mixed: 'Only your file waits for a write. The others wait for complete member lists.',
+  },
 };
 
 const zh: typeof en = {
@@ -85,6 +91,7 @@ const zh: typeof en = {
     goal: '目标',
     done: 'done()',
     members: 'members()',
+    values: 'values()',
     classic: '经典实验',
     engine: '引擎',
     peers: '初始邻居数',
@@ -114,6 +121,11 @@ const zh: typeof en = {
     instant: (where) => `done() 在第 0 轮、任何消息到达之前就已为 true（${where}）。`,
     remedy: '要了解离收敛还有多远，可导出 measure() 并使用 `hearsay sim run --rounds N`。',
     mixed: '只有你的文件按 done() 计算，其他协议仍以成员列表完整为准。',
+  },
+  values: {
+    question: '一次写入要多久才能到达所有节点？',
+    about: 'n0 在开始时写入一个值。所有节点的 values() 都有这个值时，运行即结束。',
+    mixed: '只有你的文件等待写入传开，其他协议仍以成员列表完整为准。',
   },
 };
 
@@ -152,8 +164,9 @@ latency. Without --max-rounds or --until, a run stops after two simulated
 minutes, or after 240 rounds of --interval.
 
 If the --design file exports done(world), the result is the first round in
-which it returns true. With --peers or a --topology other than full, such a
-run stops after ${SPARSE_ROUNDS_MAX} rounds.
+which it returns true. A file with only write() and values() runs until one
+write is everywhere. With --peers or a --topology other than full, such a run
+stops after ${SPARSE_ROUNDS_MAX} rounds.
 
 Without --mode, the table shows push and push-pull. --json and --csv then use
 push-pull for one size and fanout (1 run), and push for several (5 runs).
@@ -171,8 +184,8 @@ Examples:
   zh,
   columns: ['mode', 'nodes', 'fanout', 'engine'],
   variant({ runs, varied }) {
-    if (runs.some(usesDone))
-      return { en: { ...en, ...en.done }, zh: { ...zh, ...zh.done }, columns: ['nodes'] };
+    const goal = ownGoalOf(runs);
+    if (goal) return { en: { ...en, ...en[goal] }, zh: { ...zh, ...zh[goal] }, columns: ['nodes'] };
     // Other settings ask for a trend, which the standard headline states.
     const isTrend = varied.some((name) => !answer.across.includes(name));
     return isTrend || runs.some(({ result }) => !result.converged) ? undefined : { answer };
@@ -181,6 +194,7 @@ Examples:
     // Rounds of different lengths cannot be compared, and operators of real systems want times.
     const isByTime =
       new Set(runs.map(({ result }) => result.intervalMs)).size > 1 ||
+      ownGoalOf(runs) === 'values' || // Flooding, for one, has no rounds.
       runs.every(({ result: { design } }) => design !== 'heartbeat' && !isOwn(design));
     // The totals of an unfinished run only reflect its time limit.
     const per = runs.every(({ result }) => result.converged) ? 'PerNode' : 'PerNodePerSecond';
@@ -220,7 +234,7 @@ Examples:
       !given.design && !given.classic && SIM_TEXTS[lang].textbookProtocol,
       peers === null &&
         !given.topology &&
-        !runs.some(usesDone) &&
+        !ownGoalOf(runs) &&
         (isOwn(design) ? OWN_TEXTS[lang].allPeers : texts.seed),
       isOwn(design) && !given.interval && OWN_TEXTS[lang].rounds(intervalMs),
       runs.some(({ result }) => result.engine === 'model') && texts.model,
@@ -237,6 +251,7 @@ Examples:
     const instant = runs.filter(
       (run) => usesDone(run) && run.result.rounds === 0 && run.result.nodes > 1,
     );
+    const goal = ownGoalOf(runs);
     const unharmed = runs.filter(
       ({ result, settings: { failed, nodes } }) =>
         failed && (result.observedMs < FAILURE_MS || checkFailed(nodes, failed) === 0),
@@ -244,7 +259,7 @@ Examples:
     return [
       unharmed.length > 0 && texts.unharmed(unharmed.length, where(unharmed)),
       instant.length > 0 && texts.done.instant(where(instant)),
-      runs.some(usesDone) && !runs.every(({ result }) => isOwn(result.design)) && texts.done.mixed,
+      !!goal && !runs.every(({ result }) => isOwn(result.design)) && texts[goal].mixed,
       modelled.length > 0 &&
         modelled.length < runs.length &&
         !varied.includes('engine') &&
@@ -255,7 +270,15 @@ Examples:
   },
 };
 
-function usesDone({ settings }: Run<{ readonly goal?: Goal | undefined }>): boolean {
+type GoalRun = Run<{ readonly goal?: Goal | undefined }>;
+
+function ownGoalOf(runs: readonly GoalRun[]): 'done' | 'values' | undefined {
+  return (['done', 'values'] as const).find((goal) =>
+    runs.some(({ settings }) => settings.goal === goal),
+  );
+}
+
+function usesDone({ settings }: GoalRun): boolean {
   return settings.goal === 'done';
 }
 
@@ -270,11 +293,11 @@ async function prepareFile(command: Command): Promise<void> {
     topology = [],
   } = command.opts<OwnFlags & { goal?: Goal[]; lang: Language }>();
   const goals = own.chooseGoals(goal);
-  const hasDone = goals.includes('done');
-  if (hasDone) command.setOptionValueWithSource('goal', goals, 'cli');
+  const hasOwnGoal = goals.some(isOwnGoal);
+  if (hasOwnGoal) command.setOptionValueWithSource('goal', goals, 'cli');
   else if (own.exportsDone && !goal) writeError(OWN_TEXTS[lang].unusedDone);
   // The design already has a single topology. Release 0.5 left it out of the plan.
-  if (topology.length === 1 && !hasDone)
+  if (topology.length === 1 && !hasOwnGoal)
     command.setOptionValueWithSource('topology', topology, 'implied');
   else
     for (const name of topology) own.addTopology(name, own.topology ?? readTopology(name, command));

@@ -37,6 +37,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'it returned a value of type {0}: return true or false':
     '返回值的类型是 {0}：请返回 true 或 false',
   'it returned a promise: do not use async': '它返回了 Promise：请不要使用 async',
+  'this goal needs an agent that returns write() and values()':
+    '此目标需要 agent 返回 write() 和 values()',
   'to define when it has converged, return state() and add {0}':
     '要说明何时算收敛，请返回 state() 并添加 {0}',
   'done(world) needs an agent that returns state()': 'done(world) 需要 agent 返回 state()',
@@ -144,6 +146,9 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'for more than {0}, use {1}': '超过 {0} 个节点需要 {1}',
   'ignored, because it is fixed in {0}': '已忽略：{0} 的扇出是固定的',
   'ignored, because only the heartbeat design has modes': '已忽略：只有 heartbeat 区分模式',
+  'ignored, because a rumor without a stop rule misses nobody':
+    '已忽略：没有停止规则的谣言不会漏掉节点',
+  'needs at least two nodes': '至少需要两个节点',
   'ignored, because this stop rule has no parameter': '已忽略：此停止规则没有参数',
   'with only 1, most large networks split into islands that never converge: use 2':
     '只有 1 个时，大型网络多半会分成互不相识的孤岛，永远无法收敛：请用 2',
