@@ -1,12 +1,13 @@
 /** The spread of one rumor in synchronous rounds. */
+import type { Row } from '../../core/table.ts';
 import { RUMOR_MODES, type RumorMode } from '../../systems/rumor/config.ts';
 import { STOP_RULES, type StopRuleName } from '../../systems/rumor/stop-rule.ts';
 import type { LatencyRange } from '../studies/rumor/latency-simulation.ts';
 import { LATENCY_MAX, RUMOR_NODES_MAX, rumorBytes, rumorResult } from '../studies/rumor/rumor.ts';
-import { spreadRumors, type RumorMeasure, type RumorOptions } from '../studies/rumor/rumor.ts';
-import type { RumorResult } from '../studies/rumor/rumor.ts';
+import { checkOthers, REPAIR_MAX, spreadRumors } from '../studies/rumor/rumor.ts';
+import type { RumorMeasure, RumorOptions, RumorResult } from '../studies/rumor/rumor.ts';
 import { residueInTheory, roundsInTheory } from '../studies/rumor/theory.ts';
-import { bySetting, pick, type Experiment } from '../runner/experiment.ts';
+import { bySetting, pick, type Experiment, type Lists } from '../runner/experiment.ts';
 import {
   choice,
   checkFailed,
@@ -15,6 +16,7 @@ import {
   refuse,
   share,
   sizes,
+  toggle,
   whole,
 } from '../basics/parameter.ts';
 
@@ -28,6 +30,8 @@ export interface RumorSetting {
   readonly k?: number | undefined;
   /** In rounds, such as `0.1..0.5`. */
   readonly latency?: string;
+  readonly othersOnly?: boolean;
+  readonly repair?: number | undefined;
 }
 
 /** `known` is the fraction of informed nodes after each round. */
@@ -39,6 +43,9 @@ const MS_PER_RUN = 0.05;
 
 /** The formulas are limits for large clusters. Among 10 nodes, they can say 100 % for 63 %. */
 const RESIDUE_NODES_MIN = 100;
+
+/** Results name these only if they were set, and in the last columns. */
+const OPTIONAL = ['failed', 'othersOnly', 'repair'] as const;
 
 export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
   parameters: {
@@ -55,6 +62,8 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
       advice: `Expected a range of rounds between 0 and ${LATENCY_MAX}, such as 0.1..0.5.`,
       read: (text) => readLatency(text)?.join('..'),
     },
+    othersOnly: toggle('a node never contacts itself'),
+    repair: whole('rounds of anti-entropy after the rumor has died out', [0, REPAIR_MAX]),
   },
   runs: 100,
   measures: { rounds: 2, lastTold: 2, residue: 5, messagesPerNode: 3 },
@@ -74,14 +83,20 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
   },
   complete(setting) {
     checkFailed(setting.nodes, setting.failed);
+    checkOthers(setting);
+    if (setting.stop === 'none') return { ...setting, k: undefined, repair: undefined };
     if (!hasK(setting.stop)) return { ...setting, k: undefined };
     return setting.k ? setting : refuse(`k: ${setting.stop} needs a value, such as --k 2`);
   },
-  warnings: ({ k, stop }) =>
-    k && !stop!.some(hasK) ? ['k: ignored, because this stop rule has no parameter'] : [],
+  warnings: ({ k, repair, stop }) => [
+    ...(k && !stop!.some(hasK) ? ['k: ignored, because this stop rule has no parameter'] : []),
+    ...(repair && stop!.every((rule) => rule === 'none')
+      ? ['repair: ignored, because a rumor without a stop rule misses nobody']
+      : []),
+  ],
   theory(setting, { messagesPerNode }) {
     const { fanout, loss, mode, nodes, stop } = setting;
-    if (setting.failed) return {};
+    if (setting.failed || setting.repair) return {};
     const hasFormula = stop === 'none' && !isLate(setting);
     return {
       rounds: hasFormula ? roundsInTheory(mode, fanout, nodes, loss) : undefined,
@@ -96,14 +111,14 @@ export const rumor: Experiment<RumorSetting, RumorSpread, RumorResult> = {
       ...rumorResult({ ...optionsOf(same[0]!.settings), runs: same.length }, (measure) =>
         Float64Array.from(same, ({ result }) => result[measure]),
       ),
-      ...(given.failed && pick(same[0]!.settings, ['failed'])),
+      ...optionalOf(given, same[0]!.settings),
     })),
-  csv: ({ runs, varied }) =>
+  csv: ({ given, runs, varied }) =>
     runs.map(({ result: { known: _, ...measures }, seed, settings }) => ({
       ...pick(settings, [...varied, 'mode', 'fanout', 'stop', 'k', 'nodes', 'loss', 'latency']),
       seed,
       ...measures,
-      ...(settings.failed !== undefined && { failed: settings.failed }),
+      ...optionalOf(given, settings),
     })),
 };
 
@@ -112,12 +127,19 @@ export function isLate({ latency = '0', mode }: RumorSetting): boolean {
   return readLatency(latency)![1] >= (mode === 'push' ? 1 : 0.5);
 }
 
+function optionalOf(given: Lists<RumorSetting>, setting: RumorSetting): Row {
+  return pick(
+    setting,
+    OPTIONAL.filter((name) => given[name]),
+  );
+}
+
 function hasK(stop: StopRuleName): boolean {
   return stop !== 'none' && stop !== 'infect-and-die';
 }
 
 function optionsOf(setting: RumorSetting, seed = 0): RumorOptions {
-  const { failed, fanout, k, latency = '', loss, mode, nodes, stop } = setting;
+  const { failed, fanout, k, latency = '', loss, mode, nodes, othersOnly, repair, stop } = setting;
   return {
     mode,
     fanout,
@@ -127,6 +149,8 @@ function optionsOf(setting: RumorSetting, seed = 0): RumorOptions {
     loss,
     failed,
     latency: readLatency(latency),
+    othersOnly,
+    repair,
     runs: 1,
     seed,
   };

@@ -1,4 +1,4 @@
-/** `hearsay sim rumor --references`: compares the results with the literature. */
+/** `hearsay sim rumor --references`: compares the results with reference values. */
 import type { Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { writeJson } from '../../../cli/output.ts';
@@ -36,7 +36,7 @@ export async function printReferences(command: Command): Promise<void> {
   await writeResultFiles(command, flags, rows, () => report);
 }
 
-/** One row for each published value, beside the measured one. */
+/** One row for each reference value, beside the measured one. */
 function referencesReport(comparisons: readonly Comparison[], lang: Language): ResultReport {
   const { agreeing, columns, heading, question: title, summary } = TEXTS[lang];
   const count = (some: readonly Comparison[]): number => some.filter(({ agrees }) => agrees).length;
@@ -83,7 +83,7 @@ function comparisonRow(comparison: Comparison, lang: Language): Row {
 }
 
 const en = {
-  question: 'Do the results agree with the literature?',
+  question: 'Do the results agree with the reference values?',
   summary: (agreeing: number, all: number): string =>
     `${agreeing} of ${all} results agree with the reference values.`,
   heading: ({ mode, source, stop }: Comparison['reference']): string =>
@@ -93,7 +93,7 @@ const en = {
 };
 
 const zh: typeof en = {
-  question: '结果与文献一致吗？',
+  question: '结果与参考值一致吗？',
   summary: (agreeing, all) => `${all} 个结果中有 ${agreeing} 个与参考值一致。`,
   heading: ({ mode, source, stop }) => `${mode}，停止规则 ${stop}（${source}）`,
   agreeing: '一致的结果数',

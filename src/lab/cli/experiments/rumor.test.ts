@@ -74,3 +74,35 @@ test('a small cluster has no asymptotic prediction of the residue', async () => 
   expect((await hearsay(...flags.split(' '), '10')).out).not.toContain('theory');
   expect((await hearsay(...flags.split(' '), '100')).out).toContain('theory');
 });
+
+test('rumor says that a node can pick itself, unless that is prevented', async () => {
+  const two = 'sim rumor --nodes 2 --runs 50'.split(' ');
+  expect((await hearsay(...two)).out).toContain('itself');
+  expect((await hearsay(...two, '--others-only')).out).not.toContain('itself');
+  const { out } = await hearsay(...two, '--others-only', '--json');
+  expect(JSON.parse(out)).toMatchObject({ roundsMax: 1, othersOnly: true });
+  expect((await hearsay('sim', 'rumor', '--nodes', '1', '--others-only')).code).toBe(2);
+});
+
+test.for(['push', 'pull', 'push-pull'] as const)('%s never contacts itself if told so', (mode) => {
+  const two = { mode, fanout: 1, nodes: 2, othersOnly: true, runs: 100, seed: 1 };
+  for (const latency of [undefined, [0, 0.1] as const]) {
+    for (const stop of ['none', 'infect-and-die'] as const) {
+      // With push-pull, the second node asks while the first one pushes.
+      expect(rumor({ ...two, stop, latency })).toMatchObject({ residueMean: 0, lastToldMean: 1 });
+    }
+    const { messagesPerNodeMean } = rumor({ ...two, stop: 'none', latency });
+    expect(messagesPerNodeMean).toBe(mode === 'push-pull' ? 1 : 0.5);
+  }
+});
+
+test('each round of repair shrinks the residue s to s² e^(s−1)', () => {
+  const dying = { mode: 'push', fanout: 1, stop: 'feedback-counter', k: 1, nodes: 10_000 } as const;
+  const [none, one, many] = [0, 1, 5].map((repair) =>
+    rumor({ ...dying, repair, runs: 20, seed: 1 }),
+  );
+  const s = none!.residueMean;
+  expect(one!.residueMean / (s * s * Math.exp(s - 1))).toBeCloseTo(1, 1);
+  expect(one!.messagesPerNodeMean).toBeCloseTo(none!.messagesPerNodeMean + 1, 9);
+  expect(many!.residueMean).toBe(0);
+});

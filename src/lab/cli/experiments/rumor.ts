@@ -13,7 +13,12 @@ const en = {
     messagesPerNode: 'messages/node',
     curve: 'nodes reached, %',
     latency: 'latency', // In rounds.
+    othersOnly: 'others only',
+    repair: 'repair rounds',
   } as Record<string, string>,
+  itself:
+    'A node can pick itself as a contact, as the formulas assume. ' +
+    'Pass --others-only to prevent that.',
   late: 'Theory cannot predict the rounds if messages take longer than one round.',
   rules: {
     none: 'A node never stops sending the rumor.',
@@ -36,10 +41,13 @@ const zh: typeof en = {
     stop: '停止规则',
     latency: '延迟（轮）',
     lastTold: '最后得知的轮次',
+    othersOnly: '只联系其他节点',
+    repair: '反熵轮数',
     residue: '残留',
     messagesPerNode: '消息/节点',
     curve: '已得知的节点 (%)',
   },
+  itself: '与公式的假设一致，节点也可能选中自己。用 --others-only 可以排除这种情况。',
   late: '轮数没有理论值：消息的传输时间超过一轮。',
   rules: {
     none: '节点会一直传播谣言，从不停止。',
@@ -57,11 +65,15 @@ export const view: ViewOf<typeof rumor> = {
   description: 'spread of one rumor among up to a billion nodes',
   help: `
 Rounds are synchronous. Each round, a node picks its contacts at random from all
-nodes, including itself. Rounds are counted until every node knows the rumor or,
-with a stop rule, until all have stopped sending. Messages count transmissions
-of the rumor, not requests for it. --loss also drops requests and the replies
-that a stop rule needs. With --latency, each message takes a random time, and a
-node starts spreading the rumor in the round after it arrives.
+nodes, including itself unless you pass --others-only. Rounds are counted until
+every node knows the rumor or, with a stop rule, until all have stopped sending.
+Messages count transmissions of the rumor, not requests for it. --loss also
+drops requests and the replies that a stop rule needs. With --latency, each
+message takes a random time, and a node starts spreading the rumor in the round
+after it arrives.
+
+--repair continues the same run with push-pull anti-entropy. In each of its
+rounds, every node compares its state with one peer, which counts as a message.
 
 The stop rule decides when a node stops sending:
   none              never
@@ -77,7 +89,7 @@ Examples:
   hearsay sim rumor --fanout 3 --stop infect-and-die --loss 0.1
   hearsay sim rumor --mode push-pull --latency 0.1..2
   hearsay sim rumor --stop feedback-counter --k 2 --runs 1000 --json
-  hearsay sim rumor --references             compare with published values`,
+  hearsay sim rumor --references             compare with reference values`,
   en,
   zh,
   compared: ({ given }) => [
@@ -89,10 +101,11 @@ Examples:
   curve: { percents: ({ known }) => known.map((share) => 100 * share) },
   notes: ({ runs, varied }, lang) => [
     !varied.includes('stop') && { en, zh }[lang].rules[runs[0]!.settings.stop],
+    !runs.some(({ settings }) => settings.othersOnly) && { en, zh }[lang].itself,
     runs.some(({ settings }) => isLate(settings)) && { en, zh }[lang].late,
   ],
   extend(command, measure) {
-    const references = new Option('--references', 'compare with theory and published results');
+    const references = new Option('--references', 'compare with theory and reference results');
     command
       .addOption(references.conflicts(['out', 'shard']))
       .action(async (flags) => (flags.references ? printReferences(command) : measure()));

@@ -80,13 +80,20 @@ export class LatencySimulation {
   }
 
   #startRound(): void {
-    const { down = 0, mode, fanout, nodes } = this.#options;
+    const { mode, fanout, nodes } = this.#options;
     for (let node = 0; node < nodes; node++) {
       const pushes = mode !== 'pull' && this.#states[node] === RumorState.Spreading;
       if (mode === 'push' && !pushes) continue;
       const message = pushes ? Message.Rumor : Message.Request;
-      for (let i = 0; i < fanout; i++) this.#send(message, this.#random.below(nodes + down), node);
+      for (let i = 0; i < fanout; i++) this.#send(message, this.#contactOf(node), node);
     }
+  }
+
+  #contactOf(node: number): number {
+    const { down = 0, nodes, othersOnly } = this.#options;
+    if (!othersOnly) return this.#random.below(nodes + down);
+    const other = this.#random.below(nodes + down - 1);
+    return other < node ? other : other + 1;
   }
 
   #endRound(): void {

@@ -1,9 +1,9 @@
 /**
- * Reference values for the rumor simulation, measured or derived by others.
+ * Reference values for the rumor simulation: published, derived, or from a separate program.
  *
  * Rounds until all nodes know: means over thousands of runs of an independent program, and their
  * difference from the formulas of {@link roundsInTheory}. Infect-and-die: derived. Rumor mongering:
- * tables 1 and 2 of Demers et al. (1987); table 1 has more digits from another independent program.
+ * table 2 of Demers et al. (1987), and another such program with the settings of their table 1.
  *
  * A measured mean agrees if it differs by at most three standard errors plus half of the
  * reference's last digit. The standard errors of the references are not known. They count as zero,
@@ -50,14 +50,17 @@ export interface Comparison {
   readonly offset: number | null;
 }
 
+/** The source of values that a separate program of ours computed. No paper contains them. */
+const SIMULATED = 'our separate simulation';
+
 const SIZES = [100, 1000, 10_000, 100_000];
 
-const ROUNDS: readonly (readonly [string, RumorMode, number, number[], [number, number]])[] = [
-  ['Pittel 1987', 'push', 1, [12.41, 18.08, 23.62, 29.26], [1.1, 1.4]],
-  ['Pittel 1987', 'push', 2, [7.42, 10.66, 13.93, 17.24], [0.9, 1.0]],
-  ['Pittel 1987', 'push', 3, [5.71, 8.18, 10.59, 13.09], [0.85, 0.95]],
-  ['pull', 'pull', 1, [9.92, 13.77, 17.5, 21.13], [0.75, 1.07]],
-  ['Karp et al. 2000', 'push-pull', 1, [6.59, 9.15, 11.6, 13.99], [-0.1, 0.2]],
+const ROUNDS: readonly (readonly [RumorMode, number, number[], [number, number]])[] = [
+  ['push', 1, [12.41, 18.08, 23.62, 29.26], [1.1, 1.4]],
+  ['push', 2, [7.42, 10.66, 13.93, 17.24], [0.9, 1.0]],
+  ['push', 3, [5.71, 8.18, 10.59, 13.09], [0.85, 0.95]],
+  ['pull', 1, [9.92, 13.77, 17.5, 21.13], [0.75, 1.07]],
+  ['push-pull', 1, [6.59, 9.15, 11.6, 13.99], [-0.1, 0.2]],
 ];
 
 /** Derived residues for fanout 2 … 5, with all digits that do not depend on n. */
@@ -65,7 +68,7 @@ const INFECT_AND_DIE = [0.2032, 0.0595, 0.0198, 0.007];
 
 type Mongering = readonly [residue: number, messages: number, lastTold: number];
 
-/** Table 1 for k = 1, 2, … */
+/** For k = 1, 2, …, with the settings of table 1 in Demers et al. */
 const FEEDBACK_COUNTER_PUSH: readonly Mongering[] = [
   [0.174, 1.75, 16.8],
   [0.0368, 3.3, 17.0],
@@ -84,9 +87,9 @@ const BLIND_COIN_PUSH: readonly Mongering[] = [
 ];
 
 export const REFERENCES: readonly Reference[] = [
-  ...ROUNDS.flatMap(([source, mode, fanout, means, offset]) =>
+  ...ROUNDS.flatMap(([mode, fanout, means, offset]) =>
     means.map((value, i): Reference => ({
-      source,
+      source: SIMULATED,
       mode,
       fanout,
       stop: 'none',
@@ -113,11 +116,7 @@ export const REFERENCES: readonly Reference[] = [
     };
   }),
   ...FEEDBACK_COUNTER_PUSH.map((row, i) =>
-    mongering('Demers et al. 1987, table 1', 'feedback-counter', i + 1, row, [
-      i === 0 ? 0.001 : 0.0001,
-      0.01,
-      0.1,
-    ]),
+    mongering(SIMULATED, 'feedback-counter', i + 1, row, [i === 0 ? 0.001 : 0.0001, 0.01, 0.1]),
   ),
   ...BLIND_COIN_PUSH.map((row, i) =>
     mongering('Demers et al. 1987, table 2', 'blind-coin', i + 1, row, [

@@ -2,12 +2,13 @@
  * One rumor among n nodes in synchronous rounds: the model of the theory, with the stop rules that
  * real nodes use, and with loss.
  *
- * In each round every node draws `fanout` contacts uniformly from all n nodes, including itself,
- * with replacement. Push: each spreading node sends the rumor to its contacts. Pull: every node
- * asks its contacts, and the spreading ones send it. Push-pull: a spreading caller sends, otherwise
- * a spreading contact does. All decisions use the state at the start of the round. Each
- * transmission of the rumor counts as one message, even to a node that knows it; requests cost
- * nothing. Requests, transmissions and the replies that a stop rule needs are lost independently.
+ * In each round every node draws `fanout` contacts uniformly from all n nodes, with replacement,
+ * and including itself unless `othersOnly` is set. Push: each spreading node sends the rumor to its
+ * contacts. Pull: every node asks its contacts, and the spreading ones send it. Push-pull: a
+ * spreading caller sends, otherwise a spreading contact does. All decisions use the state at the
+ * start of the round. Each transmission of the rumor counts as one message, even to a node that
+ * knows it; requests cost nothing. Requests, transmissions and the replies that a stop rule needs
+ * are lost independently.
  *
  * Contacts are random, so nodes in the same state are alike. The simulation therefore keeps no list
  * of nodes: it counts those in each state, and a contact is a random position in the counted order.
@@ -29,6 +30,8 @@ export interface RumorSimulationOptions {
   readonly down?: number;
   /** Probability that a message is lost, 0 to below 1. */
   readonly loss: number;
+  /** True if a node never contacts itself. */
+  readonly othersOnly?: boolean;
 }
 
 /** Result of one rumor. */
@@ -44,12 +47,20 @@ export interface RumorRun {
   readonly known: readonly number[];
 }
 
+/** Contacts are drawn below this limit. Beyond the nodes that are up, the message is lost. */
+export function contactLimit(options: RumorSimulationOptions): number {
+  return (reachableNodes(options) + (options.down ?? 0)) / (1 - options.loss);
+}
+
+function reachableNodes({ nodes, othersOnly }: RumorSimulationOptions): number {
+  return othersOnly ? nodes - 1 : nodes;
+}
+
 /** Above this number of callers, drawing each contact takes most of the time. */
 const MANY = 20_000;
 
 export class RumorSimulation {
   readonly #options: RumorSimulationOptions;
-  /** Contacts are drawn below this limit. From the number of nodes on, the message is lost. */
   readonly #contactLimit: number;
   /** Undefined if nodes never stop. */
   readonly #stop: StopProgress | undefined;
@@ -62,9 +73,9 @@ export class RumorSimulation {
   #messages = 0;
 
   constructor(options: RumorSimulationOptions) {
-    const { down = 0, nodes, rule, loss } = options;
+    const { nodes, rule } = options;
     this.#options = options;
-    this.#contactLimit = (nodes + down) / (1 - loss);
+    this.#contactLimit = contactLimit(options);
     this.#stop = rule.name === 'none' ? undefined : new StopProgress(rule, nodes);
   }
 
@@ -88,12 +99,13 @@ export class RumorSimulation {
   }
 
   #runRound(): void {
-    const { mode, nodes } = this.#options;
+    const { mode, nodes, othersOnly } = this.#options;
     this.#unknowingBefore = this.#unknowing;
     if (mode !== 'pull') this.#push(this.#stop);
     if (mode !== 'push') {
       const knowing = nodes - this.#unknowingBefore;
-      this.#pull(mode === 'pull' ? knowing : knowing - this.#spreading, false);
+      if (mode === 'pull') this.#pull(knowing, false, othersOnly ? this.#spreading : 0);
+      else this.#pull(knowing - this.#spreading, false);
       this.#pull(this.#unknowingBefore - this.#unknowing, true);
       this.#unknowing -= this.#pull(this.#unknowing, true);
     }
@@ -103,7 +115,8 @@ export class RumorSimulation {
 
   /** Spreading nodes send the rumor. The first positions are nodes that do not know it. */
   #push(stop: StopProgress | undefined): void {
-    const { fanout, nodes } = this.#options;
+    const { fanout } = this.#options;
+    const reachable = reachableNodes(this.#options);
     this.#messages += this.#spreading * fanout;
     if (stop === undefined) {
       const messages = this.#spreading * fanout;
@@ -114,7 +127,7 @@ export class RumorSimulation {
       for (let i = 0; i < fanout; i++) {
         const contact = this.#random.float() * this.#contactLimit;
         if (contact < this.#unknowing) this.#unknowing--;
-        this.#count(stop, sender, contact < nodes, contact < this.#unknowingBefore);
+        this.#count(stop, sender, contact < reachable, contact < this.#unknowingBefore);
       }
     }
   }
@@ -123,16 +136,18 @@ export class RumorSimulation {
    * Nodes ask for the rumor. The first positions are nodes that spread it.
    *
    * @param isNew true if the callers did not know the rumor at the start of the round
+   * @param skipping how many of the first callers hold those positions, and must skip their own
    * @returns the number of callers that received it
    */
-  #pull(callers: number, isNew: boolean): number {
+  #pull(callers: number, isNew: boolean, skipping = 0): number {
     const { fanout } = this.#options;
-    if (!this.#stop && callers > MANY) return this.#pullMany(callers);
+    if (!this.#stop && callers > MANY) return this.#pullMany(callers, skipping > 0);
     let informed = 0;
     for (let caller = 0; caller < callers; caller++) {
       let isInformed = false;
       for (let i = 0; i < fanout; i++) {
-        const contact = this.#random.float() * this.#contactLimit;
+        const drawn = this.#random.float() * this.#contactLimit;
+        const contact = caller < skipping && drawn >= caller ? drawn + 1 : drawn;
         if (contact >= this.#spreading) continue;
         const arrives = this.#arrives();
         if (arrives) isInformed = true;
@@ -145,9 +160,9 @@ export class RumorSimulation {
   }
 
   /** The same for many callers, if no stop rule needs to know which node answered. */
-  #pullMany(callers: number): number {
+  #pullMany(callers: number, isSkipping: boolean): number {
     const { fanout, loss } = this.#options;
-    const answered = this.#spreading / this.#contactLimit;
+    const answered = (this.#spreading - Number(isSkipping)) / this.#contactLimit;
     this.#messages += binomial(callers * fanout, answered, this.#random);
     let missed = 1;
     for (let i = 0; i < fanout; i++) missed *= 1 - answered * (1 - loss);

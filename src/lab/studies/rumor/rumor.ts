@@ -4,12 +4,16 @@ import { UsageError } from '../../../core/index.ts';
 import type { RumorMode } from '../../../systems/rumor/config.ts';
 import { checkFailed, refuse } from '../../basics/parameter.ts';
 import { deviation, mean } from '../../basics/statistics.ts';
+import { repaired } from './anti-entropy.ts';
 import { LatencySimulation, type LatencyRange } from './latency-simulation.ts';
 import { RumorSimulation } from './rumor-simulation.ts';
 import { StopProgress } from './stop-progress.ts';
 
 /** Maximum latency in rounds. Each extra round needs memory for its messages. */
 export const LATENCY_MAX = 100;
+
+/** Far more rounds of anti-entropy than a billion nodes need. */
+export const REPAIR_MAX = 1000;
 
 /** 32-bit random numbers are too coarse for larger clusters. */
 export const RUMOR_NODES_MAX = 1_000_000_000;
@@ -28,6 +32,10 @@ export interface RumorOptions {
   readonly failed?: number | undefined;
   /** Message latency in rounds. By default, messages arrive in the round they're sent. */
   readonly latency?: LatencyRange | undefined;
+  /** Keeps a node from contacting itself, which the formulas allow. Default: false. */
+  readonly othersOnly?: boolean | undefined;
+  /** Rounds of push-pull anti-entropy after the rumor has died out. Default: 0. */
+  readonly repair?: number | undefined;
   /** Number of runs, with the seeds `seed`, `seed` + 1, … */
   readonly runs: number;
   readonly seed: number;
@@ -81,9 +89,13 @@ export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSa
       refuse(`${name}: expected at least 0 and less than 1, not ${value}`);
   }
   if (latency !== undefined) checkLatency(latency);
+  const { othersOnly = false, repair = 0 } = options;
+  if (!Number.isInteger(repair) || repair < 0 || repair > REPAIR_MAX)
+    refuse(`repair: expected a whole number from 0 to ${REPAIR_MAX}, not ${repair}`);
+  checkOthers(options);
   const rule = stopRule(stop, options.k);
   const down = checkFailed(nodes, failed);
-  const model = { mode, fanout, rule, nodes: nodes - down, down, loss };
+  const model = { mode, fanout, rule, nodes: nodes - down, down, loss, othersOnly };
   const simulation =
     latency === undefined ? new RumorSimulation(model) : new LatencySimulation(model, latency);
   const values = {
@@ -95,7 +107,8 @@ export function spreadRumors(options: RumorOptions, onRun?: () => void): RumorSa
   /** Number of nodes that learn the rumor in each round, over all runs. */
   const newlyInformed: number[] = [];
   for (let i = 0; i < runs; i++) {
-    const run = simulation.run(seed + i);
+    const spread = simulation.run(seed + i);
+    const run = repair > 0 ? repaired(spread, model, repair, seed + i) : spread;
     values.rounds[i] = run.rounds;
     values.lastTold[i] = run.lastTold;
     values.residue[i] = run.residue;
@@ -132,6 +145,13 @@ export function rumorResult(
     messagesPerNodeMean: mean(valuesOf('messagesPerNode')),
     lastToldMean: mean(valuesOf('lastTold')),
   };
+}
+
+export function checkOthers({
+  nodes,
+  othersOnly,
+}: Pick<RumorOptions, 'nodes' | 'othersOnly'>): void {
+  if (othersOnly && nodes < 2) refuse('othersOnly: needs at least two nodes');
 }
 
 function checkLatency([min, max]: LatencyRange): void {
