@@ -1,4 +1,5 @@
 /** The end of the demo: how the simulator says that gossip scales beyond a few processes. */
+import { pasteable } from '../../../cli/invocation.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { estimateConverge } from '../../studies/membership/converge.ts';
 import { alignedTable } from '../text/results.ts';
@@ -30,7 +31,7 @@ export function roundsText(language: Language): string {
     [rounds]: estimateConverge({ ...SETTING, nodes }).rounds,
   }));
   const commands = ['hearsay sim tour', COMMAND, 'hearsay playground --open'].map(
-    (line) => `  ${line}\n`,
+    (line) => `  ${pasteable(line)}\n`,
   );
   const text = `${head}\n\n${alignedTable(rows)}\n${next}\n${commands.join('')}`;
   return `\n${text.replaceAll(/^(?=.)/gm, '  ')}`;

@@ -1,3 +1,4 @@
+import { shellWord } from '../../../cli/invocation.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { wrap } from '../../../cli/text/width.ts';
 import { printable } from '../../../core/printable.ts';
@@ -52,9 +53,4 @@ function storyText(run: OwnRecording, lang: Language): string {
   return (
     lines.map((line) => `  ${line}\n`).join('') + (assumption ? `\n${wrapped(assumption)}` : '')
   );
-}
-
-function shellWord(text: string): string {
-  if (/^[\p{L}\w./:-]+$/u.test(text)) return text;
-  return process.platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
