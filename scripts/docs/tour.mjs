@@ -2,7 +2,7 @@
 import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 
-const PLAYGROUND = 'http://127.0.0.1:7980/#v1&loss=0&';
+const PLAYGROUND = 'http://127.0.0.1:7980/#v1&';
 
 const TEXTS = {
   en: { head: ['subject', 'command', 'playground', 'what it shows'], open: 'open' },
@@ -15,8 +15,8 @@ const STOP_SETTINGS = {
   'push-pull': 'preset=textbook&mode=push&rival=pull&nodes=100',
   timeouts: 'question=members&nodes=50&do=crash:49@5000',
   rumors: 'preset=textbook&spread=anti-entropy&rival=rumor',
-  sync: 'preset=textbook&spread=anti-entropy&rival=rumor',
-  quorum: 'question=members&nodes=5&do=partition:0-1@10000,heal@40000',
+  sync: 'lesson=rumors&step=repair',
+  quorum: 'lesson=partition&step=quorum',
   redis: 'question=members&preset=redis-cluster&nodes=6&latency=100&do=crash:5@5000',
   fabric: 'preset=fabric&nodes=100',
 };
@@ -55,6 +55,11 @@ const OTHER_SUBJECTS = [
   },
 ];
 
+/** A lesson has its own network. Other experiments are shown without loss. */
+function linkOf(settings) {
+  return PLAYGROUND + (settings.startsWith('lesson=') ? '' : 'loss=0&') + settings;
+}
+
 export async function tourTable(language) {
   const { TOUR_TEXTS } = await compiled('lab/cli/tour/tour-texts.js');
   const { commandOf } = await compiled('lab/cli/tour/visit.js');
@@ -62,7 +67,7 @@ export async function tourTable(language) {
   const row = (subject, command, settings, result) => [
     subject,
     `\`${command}\``,
-    settings === undefined ? '–' : `[${open}](${PLAYGROUND}${settings})`,
+    settings === undefined ? '–' : `[${open}](${linkOf(settings)})`,
     result,
   ];
   const stops = Object.entries(TOUR_TEXTS[language].stops).map(([name, { claim }]) =>

@@ -29,6 +29,8 @@ export type QuorumAttempt = {
   messages: number;
   /** Of a write: true if all nodes have it at the end. */
   isEverywhere: boolean | null;
+  /** Of a write during the partition: the time from the heal until all nodes have it. */
+  afterHealMs: number | null;
 };
 
 type Split = {
@@ -43,7 +45,7 @@ export const quorum: Experiment<ClusterSetting & Split, QuorumAttempt[]> = {
     cutOff: whole('nodes that are cut off; 1 is like the last survivor', [1, 2]),
   },
   runs: 5,
-  measures: { done: 0, delayMs: 0, messages: 1 },
+  measures: { done: 0, delayMs: 0, messages: 1, everywhere: 0, afterHealMs: 0 },
   by: ['when', 'operation'],
   run: measureQuorum,
   cost: () => ({ ms: 300, bytes: 0 }),
@@ -55,12 +57,16 @@ export const quorum: Experiment<ClusterSetting & Split, QuorumAttempt[]> = {
     const whenOf = ({ phase, side }: QuorumAttempt): string => (phase === 'apart' ? side : phase);
     return Array.from(groupBy(all, (one) => whenOf(one) + one.operation).values(), (same) => {
       const delays = sorted(same.flatMap(({ delayMs }) => delayMs ?? []));
+      const isWrite = same[0]!.operation === 'map';
+      const arrivals = same.flatMap(({ afterHealMs }) => afterHealMs ?? []);
       return {
         when: whenOf(same[0]!),
         operation: same[0]!.operation,
         done: (100 * delays.length) / same.length,
         delayMs: delays.length > 0 ? median(delays) : null,
         messages: mean(same.map(({ messages }) => messages)),
+        everywhere: isWrite ? 100 * mean(same.map((one) => Number(one.isEverywhere))) : null,
+        afterHealMs: arrivals.length === same.length ? Math.max(...arrivals) : null,
       };
     });
   },
@@ -85,7 +91,7 @@ export function measureQuorum(options: ClusterOptions & Split): QuorumAttempt[] 
   for (let second = 0; second < after; second++) {
     if (second === before)
       run.apply({ type: 'partition', groups: [sides.minority.map(({ name }) => name)] });
-    if (second === apart) run.apply({ type: 'heal' });
+    if (second === apart) heal(run, attempts);
     const phase = second < before ? 'before' : second < apart ? 'apart' : 'after';
     for (const side of ['majority', 'minority'] as const) {
       const host = sides[side][second % sides[side].length]!;
@@ -104,6 +110,7 @@ export function measureQuorum(options: ClusterOptions & Split): QuorumAttempt[] 
           operation,
           ...results[operation],
           isEverywhere: null,
+          afterHealMs: null,
         });
     }
   }
@@ -111,6 +118,25 @@ export function measureQuorum(options: ClusterOptions & Split): QuorumAttempt[] 
   for (const [i, attempt] of attempts.entries())
     if (attempt.operation === 'map') attempt.isEverywhere = haveKey(turn, String(i + 1));
   return attempts;
+}
+
+/** Ends the partition, and notes when each write from that time has reached all nodes. */
+function heal(run: HearsaySimulation, attempts: readonly QuorumAttempt[]): void {
+  const healMs = run.elapsedMs;
+  const pending = new Map(
+    attempts.flatMap((one, i) =>
+      one.phase === 'apart' && one.operation === 'map' ? [[String(i + 1), one] as const] : [],
+    ),
+  );
+  run.apply({ type: 'heal' });
+  run.on((_, { type }) => {
+    if (type !== 'map-changed') return;
+    for (const [key, attempt] of pending) {
+      if (!haveKey(run.hosts, key)) continue;
+      attempt.afterHealMs = milliseconds(run.elapsedMs - healMs);
+      pending.delete(key);
+    }
+  });
 }
 
 type Results = Record<QuorumAttempt['operation'], Pick<QuorumAttempt, 'delayMs' | 'messages'>>;

@@ -38,6 +38,7 @@ export interface PhaseOptions {
 export const ROW_HEIGHT = 26;
 export const BAR_SHARE = 0.7;
 const WIDTH = 400;
+const POWERS_OF_TEN = Array.from({ length: 13 }, (_, power) => 10 ** power);
 const SIZE = { width: WIDTH, height: { step: ROW_HEIGHT } };
 const ROW = { field: 'row', type: 'nominal', title: null, sort: null, axis: { labelLimit: 0 } };
 const LEGEND = { orient: 'bottom', title: null, symbolOpacity: 1, labelLimit: 0, columns: 2 };
@@ -98,6 +99,38 @@ export function barRows(rows: readonly RowValue[], title: string): View {
   };
 }
 
+/** Panels of labelled points on one logarithmic axis, for values too far apart for bars. */
+export function logRows(
+  panels: readonly { readonly title: string; readonly rows: readonly RowValue[] }[],
+  title: string,
+): View {
+  const all = panels.flatMap(({ rows }) => rows.flatMap(({ value }) => value || []));
+  const scale = { type: 'log', domain: [Math.min(...all) / 3, Math.max(...all) * 10], nice: false };
+  const color = { field: 'row', type: 'nominal', sort: null, legend: null };
+  const vconcat = panels.map(({ rows, title: text }, i) => {
+    const isLast = i === panels.length - 1;
+    const axis = {
+      values: POWERS_OF_TEN,
+      format: '~s',
+      ...(!isLast && { labels: false, title: null }),
+    };
+    return {
+      ...SIZE,
+      title: { text, fontSize: 12, offset: 4, frame: 'group' },
+      data: { values: rows },
+      encoding: { x: { field: 'value', type: 'quantitative', title, scale, axis }, y: ROW },
+      layer: [
+        { mark: { type: 'point', filled: true, size: 130, opacity: 1 }, encoding: { color } },
+        {
+          mark: { type: 'text', align: 'left', dx: 10, color: 'currentColor' },
+          encoding: { text: { field: 'text' } },
+        },
+      ],
+    };
+  });
+  return { vconcat, spacing: 12 };
+}
+
 /** Up to four phases over time in each row. */
 export function phaseRows(rows: readonly RowPhase[], options: PhaseOptions): View {
   const { end, mark, notes = [], phases, title } = options;
@@ -123,7 +156,8 @@ export function phaseRows(rows: readonly RowPhase[], options: PhaseOptions): Vie
   };
 }
 
-function markLayer({ at, text }: NonNullable<PhaseOptions['mark']>, x: object): View {
+/** A dashed vertical line with a label. `x` encodes the field `from`. */
+export function markLayer({ at, text }: NonNullable<PhaseOptions['mark']>, x: object): View {
   const label = { type: 'text', align: 'left', dx: 4, dy: -6, color: 'currentColor' };
   const encoding = { x, y: { value: 0 }, text: { field: 'text' } };
   return {

@@ -1,5 +1,6 @@
 import { Argument, type Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
+import { pasteable } from '../../../cli/invocation.ts';
 import { writeJson } from '../../../cli/output.ts';
 import { seedOption, workersOption } from '../options/flags.ts';
 import {
@@ -77,7 +78,13 @@ async function tour(
     subtitle: visit.result,
     footnote: visit.command,
   }));
-  await writeResultFiles(command, flags, rows, () => ({ title, summary, charts, table: '' }));
+  await writeResultFiles(command, flags, rows, () => ({
+    title,
+    summary,
+    charts,
+    isSlides: true,
+    table: '',
+  }));
 }
 
 function heading({ claim, holds, stop }: Visit): string {
@@ -86,7 +93,7 @@ function heading({ claim, holds, stop }: Visit): string {
 
 function visitText(visit: Visit): string {
   // A long command continues on the next line, before one of its flags.
-  const command = visit.command.replace(/^(?=.{77})(.{1,74}) --/, '$1 \\\n    --');
+  const command = pasteable(visit.command).replaceAll(/(?=.{75})(.{1,72}) (?=--)/g, '$1 \\\n    ');
   const details = `${wrapped(visit.result)}\n${visit.table}\n$ ${command}`;
   return `${wrapped(heading(visit))}${details.replaceAll(/^(?=.)/gm, '  ')}\n\n`;
 }

@@ -24,6 +24,8 @@ const en = {
     done: 'done, %',
     delayMs: 'latency, ms',
     messages: 'messages per try',
+    everywhere: 'on all nodes, %',
+    afterHealMs: 'after the heal, ms',
     seconds: 'seconds',
     before: 'before',
     majority: 'majority side',
@@ -62,6 +64,8 @@ const zh: typeof en = {
     done: '完成，%',
     delayMs: '延迟，毫秒',
     messages: '每次的消息数',
+    everywhere: '到达所有节点，%',
+    afterHealMs: '恢复后用时，毫秒',
     seconds: '秒',
     before: '之前',
     majority: '多数一侧',
@@ -91,9 +95,10 @@ export const view: ViewOf<typeof quorum> = {
 The shared map uses gossip. Locks use a leader and a majority of at most five
 voters, as Raft does. Every second, each side tries both for half a second. A
 write completes when all reachable nodes have it. Messages include everything
-the map or locks send in that time, even background traffic. A packet takes 1 to
-20 ms. A node that is cut off alone can't tell that from being the last survivor
-of a power failure.
+the map or locks send in that time, even background traffic. "after the heal" is
+the time until a side's writes are on all nodes. A packet takes 1 to 20 ms. A
+node that is cut off alone can't tell that from being the last survivor of a
+power failure.
 
 Examples:
   hearsay sim quorum

@@ -12,6 +12,8 @@ export interface ResultReport {
   /** One sentence that answers the question. */
   readonly summary: string;
   readonly charts: readonly Chart[];
+  /** Each chart has a subject of its own, so it's drawn large, and listed in the contents. */
+  readonly isSlides?: boolean;
   /** One picture for a file, if the first chart is not enough. */
   readonly overview?: Chart;
   /** The output as in the terminal. Its tables become HTML tables. */
@@ -19,14 +21,14 @@ export interface ResultReport {
 }
 
 export async function htmlReport(report: ResultReport, texts: SimTexts): Promise<string> {
-  const { charts, summary, table, title } = report;
+  const { charts, isSlides, summary, table, title } = report;
   const command = ['hearsay', ...process.argv.slice(2)].join(' ');
   const figures = await Promise.all(
-    charts.map(async (chart) => {
+    charts.map(async (chart, i) => {
       const { narrow, wide } = await pageSvgs(chart, texts);
       const unsaid = chart.subtitle?.split('\n').filter((line) => !summary.includes(line)) ?? [];
       return html`<figure>
-        ${chart.title === title ? '' : html`<h2>${chart.title}</h2>`}
+        ${chart.title === title ? '' : html`<h2 id="chart-${i + 1}">${chart.title}</h2>`}
         ${unsaid.map((line) => html`<p>${line}</p>`)}
         <div class="wide">${raw(wide)}</div>
         <div class="narrow">${raw(narrow)}</div>
@@ -48,10 +50,11 @@ export async function htmlReport(report: ResultReport, texts: SimTexts): Promise
           ${raw(STYLE)}
         </style>
       </head>
-      <body>
+      <body class="${isSlides ? 'slides' : 'report'}">
         <h1>${title}</h1>
         <p class="summary">${summary}</p>
-        ${figures} ${blocks.map(blockHtml)}
+        ${isSlides && charts.length > 1 ? contentsHtml(charts) : ''} ${figures}
+        ${blocks.map(blockHtml)}
         <footer>${texts.madeBy(BUILD)} <code>${command}</code></footer>
       </body>
     </html> `;
@@ -63,6 +66,15 @@ function withoutSpaces(text: string): string {
 }
 
 type Html = ReturnType<typeof html>;
+
+function contentsHtml(charts: readonly Chart[]): Html {
+  const items = charts.map(({ title }, i) => html`<li><a href="#chart-${i + 1}">${title}</a></li>`);
+  return html`<nav>
+    <ul>
+      ${items}
+    </ul>
+  </nav>`;
+}
 
 function blockHtml(block: TextBlock): Html {
   if (block.type === 'table') return tableHtml(block);
@@ -105,8 +117,11 @@ h2 { font-size: 1.1rem; }
 h1, h2, p, figcaption, footer { overflow-wrap: anywhere; }
 p, figcaption { white-space: pre-line; }
 .summary { font-size: 1.15rem; }
+nav ul { list-style: none; padding: 0; }
+nav li { margin: 0.4rem 0; }
 figure, footer { margin: 2rem 0; }
 figure svg { max-width: 100%; height: auto; overflow: visible; }
+.slides .wide svg { zoom: 1.4; }
 figcaption, footer { opacity: 0.8; font-size: 0.9rem; }
 pre { overflow-x: auto; font-size: 0.85rem; line-height: 1.35; }
 .table { overflow-x: auto; margin: 1rem 0;

@@ -93,13 +93,14 @@ export const STOPS = {
   }),
   rumors: stop({
     experiment: 'rumor',
-    settings: { stop: 'feedback-counter,none', k: '2' },
+    settings: { stop: 'feedback-counter', k: '2', repair: '0..3' },
     figures: {
-      rumorResidue: ['residue', { stop: 'feedback-counter' }],
-      repairResidue: ['residue', { stop: 'none' }],
-      rumorMessages: ['messagesPerNode', { stop: 'feedback-counter' }],
-      repairMessages: ['messagesPerNode', { stop: 'none' }],
+      rumorResidue: ['residue', { repair: 0 }],
+      repairResidue: ['residue', { repair: 3 }],
+      rumorMessages: ['messagesPerNode', { repair: 0 }],
+      repairMessages: ['messagesPerNode', { repair: 3 }],
     },
+    // All settings use the same seeds, so the repair starts from the very same rumors.
     holds: ({ rumorResidue, repairResidue, rumorMessages, repairMessages }) =>
       rumorResidue > 0 && repairResidue === 0 && rumorMessages < repairMessages,
   }),
@@ -112,10 +113,11 @@ export const STOPS = {
       large: ['bytes', { strategy: 'rateless', facts: 10_000, differences: 10 }],
       changed: ['bytes', { strategy: 'rateless', facts: 10_000, differences: 100 }],
       threeWay: ['bytes', { strategy: 'three-way', facts: 10_000, differences: 10 }],
+      threeWayChanged: ['bytes', { strategy: 'three-way', facts: 10_000, differences: 100 }],
       full: ['bytes', { strategy: 'full', facts: 10_000, differences: 10 }],
     },
-    holds: ({ small, large, changed, threeWay, full }) =>
-      large < 2 * small && changed > 3 * large && 10 * threeWay < full,
+    holds: ({ small, large, changed, threeWay, threeWayChanged, full }) =>
+      large < 2 * small && changed > 3 * large && 10 * threeWay < full && threeWayChanged < changed,
   }),
   quorum: stop({
     experiment: 'quorum',
@@ -124,9 +126,12 @@ export const STOPS = {
       writes: ['done', { when: 'minority', operation: 'map' }],
       locks: ['done', { when: 'minority', operation: 'lock' }],
       locksBefore: ['done', { when: 'before', operation: 'lock' }],
+      everywhere: ['everywhere', { when: 'minority', operation: 'map' }],
+      afterHealMs: ['afterHealMs', { when: 'minority', operation: 'map' }],
     },
     // If the last node is the leader, its lease lets it grant locks for 2 of the 30 seconds.
-    holds: ({ writes, locks, locksBefore }) => writes === 100 && locks < locksBefore / 10,
+    holds: ({ writes, locks, locksBefore, everywhere }) =>
+      writes === 100 && everywhere === 100 && locks < locksBefore / 10,
   }),
   zones: stop({
     experiment: 'zones',

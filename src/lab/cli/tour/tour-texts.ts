@@ -3,21 +3,21 @@ import type { StopName, STOPS } from './stops.ts';
 
 export interface StopTexts<F extends PropertyKey = string> {
   readonly claim: string;
-  /** Figures are formatted as in the table. One without a value is empty. */
+  /** Times and sizes have their unit. A figure without a value is empty. */
   result(figures: Readonly<Record<F, string>>): string;
 }
 
 type AllStops = { readonly [N in StopName]: StopTexts<keyof (typeof STOPS)[N]['figures']> };
 
-const percent = (share: string): number => Number((100 * Number(share)).toPrecision(3));
-const after = (ms: string): string => (ms ? `comes after ${ms} ms` : 'never comes');
-const afterZh = (ms: string): string => (ms ? `在 ${ms} 毫秒后出现` : '始终没有出现');
+const after = (time: string): string => (time ? `comes after ${time}` : 'never comes');
+const afterZh = (time: string): string => (time ? `在 ${time}后出现` : '始终没有出现');
 
 const english: AllStops = {
   discovery: {
     claim: 'Discovery takes about log N rounds.',
     result: (f) =>
-      'Each agent starts with two random peers, and contacts three per round. ' +
+      'This is the textbook protocol, not hearsay: each agent starts with two random peers, ' +
+      'and pushes its table to three per round. ' +
       `Ten agents find each other in ${f.small} rounds, ` +
       `100 in ${f.medium}, and 1,000 in ${f.large}.`,
   },
@@ -42,7 +42,7 @@ const english: AllStops = {
   load: {
     claim: "With SWIM, a node's load is the same in any cluster; with heartbeat tables, it grows.",
     result: (f) =>
-      `With SWIM (hearsay), a node sends ${f.swimSmall} bytes/s among 10 nodes and ` +
+      `With SWIM (hearsay), a node sends ${f.swimSmall} among 10 nodes and ` +
       `${f.swimLarge} among 100. Whole heartbeat tables take ${f.tablesSmall} and ` +
       `${f.tablesLarge}.`,
   },
@@ -50,36 +50,41 @@ const english: AllStops = {
     claim: 'Shorter timeouts detect failures sooner, and cause false alarms.',
     result: (f) =>
       'This is the textbook heartbeat protocol. ' +
-      `At 30 % loss, a 1.5 s timeout detects a crash in ${f.shortMs} ms, with ${f.shortAlarms} ` +
-      `false suspicions per node-hour. A 5 s timeout takes ${f.longMs} ms, with ` +
+      `At 30 % loss, a 1.5 s timeout detects a crash in ${f.shortMs}, with ${f.shortAlarms} ` +
+      `false suspicions per node-hour. A 5 s timeout takes ${f.longMs}, with ` +
       `${f.longAlarms} false suspicions. A suspect is declared dead after twice the timeout.`,
   },
   rumors: {
     claim: 'Rumors are cheap but can miss nodes; anti-entropy repairs that.',
     result: (f) =>
       `A rumor that dies out costs ${f.rumorMessages} messages per node, and misses ` +
-      `${percent(f.rumorResidue)} % of the nodes (the residue). Anti-entropy keeps sending ` +
-      '(stop rule "none"): ' +
-      `after ${f.repairMessages} messages per node, it has missed ${percent(f.repairResidue)} %.`,
+      `${f.rumorResidue} % of 1,000 nodes (the residue). The same runs then continue with three ` +
+      `rounds of anti-entropy, which leave ${f.repairResidue} % without the news, and bring ` +
+      `the cost to ${f.repairMessages} messages per node.`,
   },
   sync: {
-    claim: 'The cost of incremental sync follows the difference, not the size of the data.',
+    claim:
+      'Incremental sync costs what differs, not what is stored. ' +
+      "With many differences, Cassandra's digests are cheaper.",
     result: (f) =>
-      `hearsay's rateless sync finds 10 differences in ${f.small} bytes among 1,000 entries ` +
-      `and in ${f.large} among 10,000, where 100 differences take ${f.changed}. For the 10, ` +
-      `Cassandra's three-way exchange takes ${f.threeWay} bytes, and a full copy ${f.full}.`,
+      `hearsay's rateless sync finds 10 differences in ${f.small} among 1,000 entries, and in ` +
+      `${f.large} among 10,000, where Cassandra's three-way exchange takes ${f.threeWay} and a ` +
+      `full copy ${f.full}. For 100 differences, hearsay needs ${f.changed}, and Cassandra ` +
+      `${f.threeWayChanged}, because it sends one digest for each of the 100 owners.`,
   },
   quorum: {
     claim: 'Gossip keeps working down to the last node, where a quorum, as in Raft, stops.',
     result: (f) =>
       `A node that has lost its four peers (the minority side) completes ${f.writes} % of its ` +
       `gossiped writes, and ${f.locks} % of its lock requests, which need a quorum. ` +
-      'If it was the leader, it can grant locks for 2 s more. "Done" means within 0.5 s.',
+      '(A leader can grant locks for 2 s more.) When the network heals after 30 s, ' +
+      `${f.everywhere} % of those writes reach all nodes` +
+      (f.afterHealMs ? `, which takes ${f.afterHealMs}.` : '.'),
   },
   zones: {
     claim: 'Zones cut the traffic between zones, and a quiet cluster syncs less often.',
     result: (f) =>
-      `Two zones of 20 nodes exchange ${f.off} bytes/s, or ${f.on} if nodes prefer their own. ` +
+      `Two zones of 20 nodes exchange ${f.off}, or ${f.on} if nodes prefer their own. ` +
       `A node syncs ${f.firstSyncs} times in the first minute, and ${f.lastSyncs} in the fifth.`,
   },
   redis: {
@@ -100,7 +105,8 @@ const chinese: AllStops = {
   discovery: {
     claim: '节点互相发现大约需要 log N 轮。',
     result: (f) =>
-      `每个节点起初认识 2 个随机节点，每轮联系 3 个。10 个节点需要 ${f.small} 轮，` +
+      '这里测的是教科书式的协议，而不是 hearsay：' +
+      `每个节点起初认识 2 个随机节点，每轮把整张表推给 3 个。10 个节点需要 ${f.small} 轮，` +
       `100 个需要 ${f.medium} 轮，1,000 个需要 ${f.large} 轮。`,
   },
   fanout: {
@@ -123,41 +129,43 @@ const chinese: AllStops = {
   load: {
     claim: '集群变大时，SWIM 的单节点负载不变，整表心跳则不然。',
     result: (f) =>
-      `使用 SWIM（hearsay），10 个节点时每个节点每秒发送 ${f.swimSmall} 字节，` +
-      `100 个时为 ${f.swimLarge} 字节。整表心跳分别为 ${f.tablesSmall} 和 ${f.tablesLarge} 字节。`,
+      `使用 SWIM（hearsay），10 个节点时每个节点的流量为 ${f.swimSmall}，` +
+      `100 个时为 ${f.swimLarge}。整表心跳分别为 ${f.tablesSmall} 和 ${f.tablesLarge}。`,
   },
   timeouts: {
     claim: '超时越短，故障发现越快，误报也越多。',
     result: (f) =>
       '这里测的是教科书式的心跳协议。' +
-      `丢包 30% 时，1.5 秒的超时在 ${f.shortMs} 毫秒后发现崩溃，每节点每小时误怀疑 ` +
-      `${f.shortAlarms} 次；5 秒的超时需要 ${f.longMs} 毫秒，误怀疑 ${f.longAlarms} 次。` +
+      `丢包 30% 时，1.5 秒的超时在 ${f.shortMs}后发现崩溃，每节点每小时误怀疑 ` +
+      `${f.shortAlarms} 次；5 秒的超时需要 ${f.longMs}，误怀疑 ${f.longAlarms} 次。` +
       '达到两倍超时后，被怀疑的节点才被判定死亡。',
   },
   rumors: {
     claim: '谣言传播开销小，但可能漏掉节点；反熵可以补上。',
     result: (f) =>
-      `会停止的谣言每节点发送 ${f.rumorMessages} 条消息，漏掉 ${percent(f.rumorResidue)}% 的节点（残留）。` +
-      `反熵从不停止（none）：每节点发送 ${f.repairMessages} 条后，漏掉 ${percent(f.repairResidue)}%。`,
+      `会停止的谣言每节点发送 ${f.rumorMessages} 条消息，在 1,000 个节点中漏掉 ${f.rumorResidue}%（残留）。` +
+      `同一批运行再做三轮反熵后，还剩 ${f.repairResidue}% 没有收到，每节点共发送 ${f.repairMessages} 条消息。`,
   },
   sync: {
-    claim: '增量同步的开销取决于差异的多少，而不是数据量。',
+    claim: '增量同步的开销取决于差异的多少，而不是数据量；差异很多时，Cassandra 的摘要更省。',
     result: (f) =>
-      `hearsay 的 rateless 同步在 1,000 条数据中找出 10 处差异需要 ${f.small} 字节；` +
-      `在 10,000 条中需要 ${f.large} 字节，找出 100 处则需要 ${f.changed} 字节。` +
-      `同样的 10 处差异，Cassandra 的三次交换需要 ${f.threeWay} 字节，全量发送需要 ${f.full} 字节。`,
+      `hearsay 的 rateless 同步在 1,000 条数据中找出 10 处差异需要 ${f.small}；在 10,000 条中需要 ${f.large}，` +
+      `Cassandra 的三次交换需要 ${f.threeWay}，全量发送需要 ${f.full}。` +
+      `有 100 处差异时，hearsay 需要 ${f.changed}，Cassandra 需要 ${f.threeWayChanged}，` +
+      '因为它只为 100 个所属节点各发送一条摘要。',
   },
   quorum: {
     claim: '只剩一个节点时 gossip 仍能工作，Raft 这样的多数派协议则会停止。',
     result: (f) =>
       `与其余四个节点失联的节点（少数一侧）完成了 ${f.writes}% 的 gossip 写入，` +
-      `以及 ${f.locks}% 的加锁请求，后者需要多数票。` +
-      '如果它原本是 leader，还能继续授予约 2 秒的锁。0.5 秒以内算作完成。',
+      `以及 ${f.locks}% 的加锁请求，后者需要多数票（leader 还能继续授予约 2 秒的锁）。` +
+      `30 秒后网络恢复，这些写入有 ${f.everywhere}% 到达所有节点` +
+      (f.afterHealMs ? `，用时 ${f.afterHealMs}。` : '。'),
   },
   zones: {
     claim: '按可用区传播能减少跨区流量，空闲的集群同步得更少。',
     result: (f) =>
-      `两个各有 20 个节点的可用区每秒交换 ${f.off} 字节，优先选择本区后为 ${f.on} 字节。` +
+      `两个各有 20 个节点的可用区之间的流量为 ${f.off}，优先选择本区后为 ${f.on}。` +
       `每个节点第一分钟同步 ${f.firstSyncs} 次，第五分钟同步 ${f.lastSyncs} 次。`,
   },
   redis: {

@@ -1,8 +1,10 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Program } from '../../../../test/support/program.ts';
 import { widthOf } from '../../../cli/text/width.ts';
+import { AntiEntropy } from '../../../features/state/sync/anti-entropy.ts';
+import * as counts from '../../studies/rumor/random-counts.ts';
 import { STOP_NAMES } from './stops.ts';
 import { describeStop, runStop } from './visit.ts';
 
@@ -29,6 +31,25 @@ test.for(STOP_NAMES)('%s holds, its command repeats it, and sabotage is noticed'
   });
 });
 
+const visit = async (name: 'rumors' | 'quorum') =>
+  describeStop(name, await runStop(name, { lang: 'en', seed: 1, workers: 1 }));
+
+test("rumors fails if anti-entropy doesn't pull", async () => {
+  vi.spyOn(counts, 'binomial').mockReturnValue(0);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { figures, holds } = await visit('rumors');
+  expect(holds).toBe(false);
+  expect(figures['repairResidue']).toBeGreaterThan(0);
+});
+
+test("quorum fails if nodes don't sync after the partition", async () => {
+  vi.spyOn(AntiEntropy.prototype, 'handleMessage').mockReturnValue(undefined);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { figures, holds } = await visit('quorum');
+  expect([holds, figures['writes']]).toEqual([false, 100]);
+  expect(figures['everywhere']).toBeLessThan(100);
+});
+
 test('one unfinished run is enough to withhold a claim', async () => {
   const shown = await runStop('faults', { lang: 'en', seed: 1, workers: 1 });
   const [first, ...others] = shown.runs;
@@ -41,7 +62,11 @@ test.for(['en', 'zh'])('the tour fits 80 columns, and its report has every chart
   const { code, out } = program.run(['sim', 'tour', '--lang', lang, '--report', report]);
   expect([code, out.match(/^✓/gm)?.length]).toEqual([0, 12]);
   expect(out.split('\n').filter((line) => widthOf(line) > 80)).toEqual([]);
-  expect(readFileSync(report, 'utf8').match(/<figure>/g)).toHaveLength(12);
+  const page = readFileSync(report, 'utf8');
+  expect(page.match(/<figure>/g)).toHaveLength(12);
+  const ids = (pattern: RegExp) => Array.from(page.matchAll(pattern), ([, id]) => id);
+  expect(ids(/<a href="#(.*?)"/g)).toEqual(ids(/<h2 id="(.*?)"/g));
+  expect(new Set(ids(/<h2 id="(.*?)"/g)).size).toBe(12);
 });
 
 test('one stop can run alone, and an unknown one lists them all', () => {

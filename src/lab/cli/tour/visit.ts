@@ -7,13 +7,14 @@ import { cpuMs } from '../../pool/cpu-time.ts';
 import { planExperiment } from '../../runner/plan.ts';
 import { experimentWork } from '../../runner/work.ts';
 import type { Chart } from '../charts/chart.ts';
-import { settingCharts } from '../charts/setting-charts.ts';
 import { VIEWS } from '../experiments/views.ts';
 import { measureRuns } from '../runner/measure-runs.ts';
 import { measuresOf, samplesOf, type Shown } from '../runner/shown.ts';
-import { numberText } from '../text/results.ts';
-import { digitsOf, flagsText, settingsTable } from '../text/settings-table.ts';
+import { flagsText, settingsTable } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
+import { CHART_TEXTS } from './chart-texts.ts';
+import { quantityText } from './quantities.ts';
+import { STOP_CHARTS } from './stop-charts.ts';
 import { STOPS, type Stop, type StopName } from './stops.ts';
 import { TOUR_TEXTS, type StopTexts } from './tour-texts.ts';
 
@@ -64,17 +65,14 @@ export function describeStop(name: StopName, shown: Shown): Visit {
   const stop: Stop = STOPS[name];
   const words: StopTexts = TOUR_TEXTS[lang].stops[name];
   const values = mapValues(stop.figures, ([measure, where]) => valuesOf(shown, measure, where));
-  const figures = mapValues(values, (all) => mean(all.filter((one) => typeof one === 'number')));
+  const figures = mapValues(values, meanOf);
   // A mean that leaves out unfinished runs proves nothing.
   const isWhole = Object.values(values).every(
     (all) => new Set(all.map((one) => typeof one)).size === 1,
   );
   const holds = isWhole && stop.holds(figures);
   const result = words.result(
-    mapValues(stop.figures, ([key], figure) => {
-      const value = figures[figure]!;
-      return numberText(value, digitsOf(value, measuresOf(shown, [key])[0]!)) ?? '';
-    }),
+    mapValues(stop.figures, ([measure], figure) => quantityText(figures[figure]!, measure, lang)),
   );
   const measures = measuresOf(shown, [...new Set(Object.values(stop.figures).map(([key]) => key))]);
   const samples = samplesOf(shown, [...new Set([...varied, ...(view.experiment.by ?? [])])]);
@@ -86,8 +84,27 @@ export function describeStop(name: StopName, shown: Shown): Visit {
     figures,
     command: commandOf(name, runs[0]!.seed) + (lang === 'zh' ? ' --lang zh' : ''),
     table: settingsTable(samples, measures, texts, false),
-    chart: settingCharts(samples, measures, texts, measures)[0]!,
+    chart: chartOf(name, shown),
   };
+}
+
+function chartOf(name: StopName, shown: Shown): Chart {
+  const { lang, runs } = shown;
+  const texts = CHART_TEXTS[lang];
+  const data = {
+    lang,
+    results: runs.map(({ result }) => result),
+    numbersOf: (setting: string) => [
+      ...new Set(runs.map(({ settings }) => Number((settings as Row)[setting]))),
+    ],
+    meanOf: (measure: string, where: Row) => meanOf(valuesOf(shown, measure, where)),
+  };
+  const seeds = new Set(runs.map(({ seed }) => seed));
+  return { title: '', caption: texts.means(seeds.size), spec: STOP_CHARTS[name](data, texts) };
+}
+
+function meanOf(values: readonly unknown[]): number {
+  return mean(values.filter((one) => typeof one === 'number'));
 }
 
 function valuesOf({ runs, view: { experiment } }: Shown, measure: string, where: Row): unknown[] {

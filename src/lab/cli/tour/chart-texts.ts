@@ -1,0 +1,91 @@
+/** The labels of the tour's charts. */
+
+const en = {
+  means: (runs: number) => `Means of ${runs} simulated runs.`,
+  nodes: 'nodes',
+  seconds: 'seconds',
+  agents: (count: string) => `${count} agents`,
+  discoveryRounds: 'rounds until all know each other',
+  fanout: (count: number) => `fanout ${count}`,
+  spreadRounds: 'rounds until all have the news',
+  modes: { push: 'push', pull: 'pull', 'push-pull': 'push-pull' },
+  exchangeMessages: 'messages per exchange',
+  faults: ['no faults', '30 % of messages lost', '30 % of nodes down', 'both'],
+  designs: { hearsay: 'SWIM (hearsay)', heartbeat: 'heartbeat tables' },
+  traffic: 'bytes per second and node',
+  timeout: (duration: string) => `${duration} timeout`,
+  detection: 'seconds until all know of a crash',
+  falseSuspicions: 'false suspicions per node-hour',
+  repair: (rounds: number) =>
+    rounds === 0
+      ? 'the rumor alone'
+      : `+ ${rounds} round${rounds === 1 ? '' : 's'} of anti-entropy`,
+  missed: '% of the nodes missed',
+  differing: (differences: number, entries: string) =>
+    `${differences} of ${entries} entries differ`,
+  strategies: { rateless: 'hearsay', 'three-way': 'Cassandra', full: 'full copy' },
+  syncBytes: 'bytes to find the differences',
+  lone: {
+    writes: 'writes accepted',
+    everywhere: 'writes on all nodes',
+    locks: 'locks granted',
+    count: 'requests to the lone node',
+    seconds: 'seconds since it was cut off',
+    heal: 'the network heals',
+  },
+  zones: { off: 'any peer', on: 'own zone first' },
+  zoneTraffic: 'bytes per second between zones',
+  minutes: ['first minute', 'fifth minute'],
+  syncs: 'syncs per node',
+  failedMasters: (count: number) => `${count} of 3 masters ${count === 1 ? 'fails' : 'fail'}`,
+  redisPhases: ['unnoticed', 'PFAIL (suspected)', 'FAIL (majority agrees)', 'replica serves'],
+  failAfter: (duration: string) => `FAIL after ${duration}`,
+  blockShares: (fanout: number, push: string) => `fanout ${fanout}: ${push} % pushed`,
+  blockWays: ['by push', 'by pull'],
+  peers: '% of the peers with the block',
+};
+
+export type ChartTexts = typeof en;
+
+const zh: ChartTexts = {
+  means: (runs) => `${runs} 次模拟的平均值。`,
+  nodes: '节点数',
+  seconds: '秒',
+  agents: (count) => `${count} 个节点`,
+  discoveryRounds: '互相认识所需的轮数',
+  fanout: (count) => `扇出 ${count}`,
+  spreadRounds: '传遍所有节点所需的轮数',
+  modes: { push: '推', pull: '拉', 'push-pull': '推拉' },
+  exchangeMessages: '每次交换的消息数',
+  faults: ['无故障', '丢包 30%', '30% 的节点宕机', '两者同时'],
+  designs: { hearsay: 'SWIM（hearsay）', heartbeat: '整表心跳' },
+  traffic: '每节点每秒字节数',
+  timeout: (duration) => `超时 ${duration}`,
+  detection: '全部发现崩溃所需的秒数',
+  falseSuspicions: '每节点每小时的误怀疑次数',
+  repair: (rounds) => (rounds === 0 ? '只用谣言' : `再加 ${rounds} 轮反熵`),
+  missed: '漏掉的节点（%）',
+  differing: (differences, entries) => `${entries} 条数据，${differences} 处差异`,
+  strategies: { rateless: 'hearsay', 'three-way': 'Cassandra', full: '全量发送' },
+  syncBytes: '找出差异所需的字节数',
+  lone: {
+    writes: '接受的写入',
+    everywhere: '到达所有节点的写入',
+    locks: '授予的锁',
+    count: '孤立节点的请求数',
+    seconds: '被隔开后的秒数',
+    heal: '网络恢复',
+  },
+  zones: { off: '任选节点', on: '优先本区' },
+  zoneTraffic: '每秒跨区字节数',
+  minutes: ['第一分钟', '第五分钟'],
+  syncs: '每节点同步次数',
+  failedMasters: (count) => `3 个主节点中 ${count} 个故障`,
+  redisPhases: ['尚未发现', 'PFAIL（怀疑）', 'FAIL（多数同意）', '副本接管'],
+  failAfter: (duration) => `${duration}后判定 FAIL`,
+  blockShares: (fanout, push) => `扇出 ${fanout}：推送 ${push}%`,
+  blockWays: ['靠推送', '靠拉取'],
+  peers: '得到区块的节点（%）',
+};
+
+export const CHART_TEXTS = { en, zh };
