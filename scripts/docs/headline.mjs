@@ -21,12 +21,13 @@ function english(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
     '',
     'Compared with Redis, using four processes on one machine:',
     '',
-    `- **${link('CPU', 'an-ordinary-application')}:** A typical application uses about`,
-    `  ${times(cpu)} as much CPU time, even counting the Redis server. With twelve processes,`,
-    `  it's about ${times(cpu12)} as much.`,
-    `- **${link('Messages', 'redis-and-nats')}:** One publisher gets about ${times(small)}`,
-    `  the throughput for small messages. Redis is about ${times(large)} as fast at 16 kB, has`,
-    '  lower latency, and wins with many topics and just after startup.',
+    `- **${link('CPU', 'an-ordinary-application')}:** A typical application uses about ` +
+      `${times(cpu)} as much CPU time,`,
+    `  even counting the Redis server. With twelve processes, it's about ${times(cpu12)} as much.`,
+    `- **${link('Messages', 'redis-and-nats')}:** One publisher gets about ${times(small)} ` +
+      'the throughput for small messages.',
+    `  Redis is about ${times(large)} as fast at 16 kB, has lower latency, ` +
+      'and wins with many topics and just after startup.',
     `- **${link('Cache', 'cache')}:** Hits are local, so you get about ${hits}`,
     `  reads per second, versus ${redisHits}. Invalidation is slower.`,
   ];
@@ -55,7 +56,13 @@ function chinese(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
 
 /** A line of the fleet benchmark, its unit, and its name in each language. */
 const SERF_ROWS = [
-  { line: /^crash: until/, unit: 's', en: 'all detect a crash', zh: '全部发现进程崩溃' },
+  { line: /^crash: until/, unit: 's', en: 'all detect a killed process', zh: '全部发现进程被杀' },
+  {
+    line: /^lost machine: until/,
+    unit: 's',
+    en: 'all detect a lost machine',
+    zh: '全部发现机器失联',
+  },
   { line: /^freeze: until/, unit: 's', en: 'all detect a frozen process', zh: '全部发现进程卡死' },
   {
     line: /^partition: until/,
@@ -85,7 +92,6 @@ const SERF_ROWS = [
   },
   { line: /^idle: CPU/, unit: 'ms/s', en: 'idle CPU time, all agents', zh: '空闲时的 CPU 总时间' },
   { line: /^idle: memory/, unit: 'MB', en: 'memory per agent', zh: '每个 agent 的内存' },
-  { line: /^idle: private/, unit: 'MB', en: 'of which private', zh: '其中的私有内存' },
 ];
 
 function serfTable(language) {

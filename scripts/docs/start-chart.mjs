@@ -3,26 +3,37 @@ import { compiled } from './files.mjs';
 
 const SETTINGS = {
   design: ['hearsay', 'heartbeat'],
-  mode: 'push',
+  mode: 'push-pull',
+  interval: '200ms', // As in hearsay.
+  loss: [0, 0.01],
   nodes: [10, 100, 300, 1000, 2000],
 };
 
 const TEXTS = {
   en: {
     title: 'How fast do agents discover each other?',
-    subtitle: (ours, classic) =>
-      `1,000 agents need ${ours} s with hearsay, and ${classic} s with classic gossip.`,
-    caption: 'Simulated agents start at once through one seed. Means of five runs.',
+    subtitle: ([ours, classic], [oursLossy, classicLossy], factor) =>
+      `1,000 agents need ${ours} s with hearsay, and ${classic} s with classic gossip; ` +
+      `at 1 % loss, ${oursLossy} s and ${classicLossy} s. ` +
+      `Classic gossip sends ${factor} times as many bytes.`,
+    caption:
+      'Simulated agents start at once through one seed. Both protocols have 200 ms rounds and ' +
+      'fanout 3, and classic gossip exchanges heartbeat tables by push-pull. Means of five runs.',
+    lossy: (name) => `${name}, 1 % loss`,
     names: { hearsay: 'hearsay', heartbeat: 'classic gossip' },
-    axes: ['agents', 'seconds', 'kB sent per agent'],
+    axes: ['agents', 'seconds', 'kB sent per agent, without loss'],
   },
   zh: {
     title: '节点要多久才能互相发现？',
-    subtitle: (ours, classic) =>
-      `1,000 个节点用 hearsay 需要 ${ours} 秒，用经典 gossip 需要 ${classic} 秒。`,
-    caption: '模拟的节点通过同一个种子节点同时启动，取五次运行的平均值。',
+    subtitle: ([ours, classic], [oursLossy, classicLossy], factor) =>
+      `1,000 个节点用 hearsay 需要 ${ours} 秒，用经典 gossip 需要 ${classic} 秒；丢包 1% 时分别为 ` +
+      `${oursLossy} 秒和 ${classicLossy} 秒。经典 gossip 发送的字节数是 hearsay 的 ${factor} 倍。`,
+    caption:
+      '模拟的节点通过同一个种子节点同时启动。两种协议都是每轮 200 毫秒、扇出 3，' +
+      '经典 gossip 以推拉方式交换心跳表。取五次运行的平均值。',
+    lossy: (name) => `${name}，丢包 1%`,
     names: { hearsay: 'hearsay', heartbeat: '经典 gossip' },
-    axes: ['节点数', '秒', '每节点发送的 kB'],
+    axes: ['节点数', '秒', '每节点发送的 kB（无丢包）'],
   },
 };
 
@@ -36,23 +47,30 @@ export async function startPicture(language) {
   const { flagsText } = await compiled('lab/cli/text/settings-table.js');
   const { SIM_TEXTS } = await compiled('lab/cli/text/texts.js');
   const rows = await (results ??= experiment('converge', SETTINGS));
-  const { axes, caption, names, subtitle, title } = TEXTS[language];
-  const thousands = (key, design, nodes) =>
+  const { axes, caption, lossy, names, subtitle, title } = TEXTS[language];
+  const thousands = (key, where) =>
     mean(
-      rows.filter((row) => row.design === design && row.nodes === nodes).map((row) => row[key]),
+      rows
+        .filter((row) => Object.entries(where).every(([name, value]) => row[name] === value))
+        .map((row) => row[key]),
     ) / 1000;
-  const lines = (key) =>
+  const lines = (key, loss) =>
     SETTINGS.design.map((design) => ({
-      name: names[design],
-      points: SETTINGS.nodes.map((x) => ({ x, y: thousands(key, design, x) })),
+      name: loss > 0 ? lossy(names[design]) : names[design],
+      points: SETTINGS.nodes.map((x) => ({ x, y: thousands(key, { design, loss, nodes: x }) })),
     }));
+  const timeLines = SETTINGS.loss.flatMap((loss) => lines('timeMs', loss));
   const hconcat = [
-    labelledLines(lines('timeMs'), { x: axes[0], y: axes[1], scale: 'linear' }),
-    labelledLines(lines('bytesPerNode'), { x: axes[0], y: axes[2] }),
+    labelledLines(timeLines, { x: axes[0], y: axes[1], scale: 'linear' }),
+    labelledLines(lines('bytesPerNode', 0), { x: axes[0], y: axes[2] }),
   ];
+  const both = (key, loss) =>
+    SETTINGS.design.map((design) => thousands(key, { design, loss, nodes: 1000 }));
+  const times = SETTINGS.loss.map((loss) => both('timeMs', loss).map((one) => one.toFixed(1)));
+  const [ownBytes, classicBytes] = both('bytesPerNode', 0);
   const chart = {
     title,
-    subtitle: subtitle(...SETTINGS.design.map((one) => thousands('timeMs', one, 1000).toFixed(1))),
+    subtitle: subtitle(...times, Math.round(classicBytes / ownBytes)),
     caption,
     footnote: `hearsay sim converge ${flagsText(SETTINGS)}`,
     spec: { hconcat },

@@ -17,6 +17,17 @@ describePage('README.md', {
     await b.kill();
     await a.line(new RegExp(`^${second} failed$`));
   },
+  '// skills.mts': async (sample) => {
+    const writer = sample.start({ env, args: ['write', 'review'] });
+    for (let i = 0; i < 2; i++) {
+      const reviewer = sample.start({ env, args: ['review', 'write'] });
+      await writer.line(new RegExp(`^review a draft: done by ${reviewer.child.pid}$`));
+      await reviewer.line(new RegExp(`^write a draft: done by ${writer.child.pid}$`));
+      await reviewer.kill('SIGINT');
+      expect(await reviewer.ended()).toBe(0);
+    }
+    expect(writer.lines.filter((line) => !line.startsWith('review a draft'))).toEqual([]);
+  },
   '// app.mts': async (sample) => {
     const a = sample.start({ env });
     await a.line(/^tick/);
