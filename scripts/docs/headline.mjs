@@ -12,10 +12,12 @@ export function headline(language) {
 
 const link = (text, anchor) => `[${text}](docs/reference/performance.md#${anchor})`;
 
-function english(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
+function english(fleet, { cpu, cpu12, small, large, hits, redisHits, layeredHits }) {
   const machine = fleet.wasBusy ? 'one busy machine' : 'one machine';
   return [
-    `Compared with ${link('Serf', 'fleets')}, using ${fleet.size} encrypted agents on ${machine}:`,
+    `Compared with ${link('Serf', 'fleets')}, using ${fleet.size} encrypted agents ` +
+      `on ${machine}. ` +
+      'Both use their default timers, and Serf retries failed members only every 30 s:',
     '',
     serfTable('en'),
     '',
@@ -29,15 +31,17 @@ function english(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
     `  Redis is about ${times(large)} as fast at 16 kB, has lower latency, ` +
       'and wins with many topics and just after startup.',
     `- **${link('Cache', 'cache')}:** Hits are local, so you get about ${hits}`,
-    `  reads per second, versus ${redisHits}. Invalidation is slower.`,
+    `  reads per second, versus ${redisHits}, or ${layeredHits} with a local layer ` +
+      'in front of Redis. Invalidation is slower.',
   ];
 }
 
 /** Each item is one line, because a line break would show as a space between the characters. */
-function chinese(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
+function chinese(fleet, { cpu, cpu12, small, large, hits, redisHits, layeredHits }) {
   const machine = fleet.wasBusy ? '一台繁忙的机器' : '一台机器';
   return [
-    `与 ${link('Serf', 'fleets')} 相比（在${machine}上运行 ${fleet.size} 个启用加密的 agent）：`,
+    `与 ${link('Serf', 'fleets')} 相比（在${machine}上运行 ${fleet.size} 个启用加密的 agent；` +
+      '双方都使用默认的定时参数，Serf 每 30 秒才重连一次故障成员）：',
     '',
     serfTable('zh'),
     '',
@@ -50,7 +54,8 @@ function chinese(fleet, { cpu, cpu12, small, large, hits, redisHits }) {
       `换成 16 kB 的消息，Redis 的吞吐量约为 hearsay 的 ${large} 倍；` +
       'Redis 的延迟也更低；主题很多时，以及进程刚启动的几秒内，也是 Redis 更快。',
     `- **${link('缓存', 'cache')}**：命中时不走网络，每秒可读取约 ${hits}次，` +
-      `从 Redis 读取则约为 ${redisHits}次。不过，缓存失效操作比 Redis 慢。`,
+      `从 Redis 读取则约为 ${redisHits}次，在 Redis 前加一层本地缓存后约为 ${layeredHits}次。` +
+      `不过，缓存失效操作比 Redis 慢。`,
   ];
 }
 
@@ -127,11 +132,11 @@ function redisFigures(language) {
     numberOf(namedFigure(linesOf(group, /^CPU time of the whole/)[0], /^÷ Redis/)),
   );
   if (small <= 1 || large >= 1 || !(cpu > 1)) throw new Error(WINNERS_CHANGED);
-  const [hits, redisHits] = figures('cache', /^hits/).map((rate) =>
+  const [hits, redisHits, layeredHits] = figures('cache', /^hits/).map((rate) =>
     inWords(numberOf(rate), language),
   );
   const ratios = { cpu: halves(cpu), cpu12: halves(cpu12), small: halves(small) };
-  return { ...ratios, large: halves(1 / large), hits, redisHits };
+  return { ...ratios, large: halves(1 / large), hits, redisHits, layeredHits };
 }
 
 /** Rounds to two digits: 83,000 and 2.7 million, or 8.3 万 and 270 万. */

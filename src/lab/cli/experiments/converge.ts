@@ -8,6 +8,7 @@ import {
   classicRows,
   converge,
   SPARSE_ROUNDS_MAX,
+  type ConvergeRow,
 } from '../../experiments/converge.ts';
 import { isOwnGoal, type Goal } from '../../own/goal.ts';
 import { sizeOf } from '../../own/topology.ts';
@@ -45,6 +46,9 @@ const en = {
   time: (duration: string, rounds: number, name: string) =>
     `${duration} (${counted(rounds, 'round')})${name && ` with ${name}`}`,
   seed: 'All nodes start with the same seed node. For random peers, pass --peers 2.',
+  unequal: (rounds: readonly (readonly [name: string, duration: string])[]) =>
+    `A round takes ${listed(rounds.map(([name, duration]) => `${duration} with ${name}`))}. ` +
+    'For equal rounds, pass --interval.',
   model: 'The model has no latency or timeouts, and counts a whole table as one message.',
   oneMode: 'CSV and JSON include only one mode, unless you pass --mode push,push-pull.',
   mixed: `Sizes above ${AUTO_PACKETS_MAX} use the model.`,
@@ -101,6 +105,8 @@ const zh: typeof en = {
     `${times.join('，')}。`,
   time: (duration, rounds, name) => `${name && `${name} `}${duration}（${rounds} 轮）`,
   seed: '开始时，大家只认识同一个种子节点。改用随机邻居：--peers 2。',
+  unequal: (rounds) =>
+    `每轮的时长不同：${rounds.map((round) => round.join(' ')).join('，')}。用 --interval 可以统一。`,
   model: '模型（model）不考虑延迟和超时，并把整张表算作一条消息。',
   oneMode: 'CSV 和 JSON 只包含其中一种模式，除非指定 --mode push,push-pull。',
   mixed: `超过 ${AUTO_PACKETS_MAX} 个节点时使用模型。`,
@@ -237,6 +243,7 @@ Examples:
         !ownGoalOf(runs) &&
         (isOwn(design) ? OWN_TEXTS[lang].allPeers : texts.seed),
       isOwn(design) && !given.interval && OWN_TEXTS[lang].rounds(intervalMs),
+      !given.interval && unequalRoundsText(runs, lang),
       runs.some(({ result }) => result.engine === 'model') && texts.model,
       converge.json!(results).length < runs.length && texts.oneMode,
       !!failed && (usesDone(failed) ? texts.done.remedy : !hasLimit && remedy),
@@ -269,6 +276,18 @@ Examples:
     ];
   },
 };
+
+/** Each protocol has its own default interval, which can decide a race. */
+function unequalRoundsText(
+  runs: readonly { readonly result: ConvergeRow }[],
+  lang: Language,
+): string | false {
+  const { duration, system } = SIM_TEXTS[lang];
+  const rounds = new Map(
+    runs.map(({ result }) => [system(result.design), duration(result.intervalMs)]),
+  );
+  return new Set(rounds.values()).size > 1 && { en, zh }[lang].unequal([...rounds]);
+}
 
 type GoalRun = Run<{ readonly goal?: Goal | undefined }>;
 
