@@ -18,15 +18,18 @@ describePage('README.md', {
     await a.line(new RegExp(`^${second} failed$`));
   },
   '// skills.mts': async (sample) => {
+    const isReview = (line: string) => line.startsWith('review a draft');
     const writer = sample.start({ env, args: ['write', 'review'] });
-    for (let i = 0; i < 2; i++) {
+    await writer.line(/no member offers it/);
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) {
       const reviewer = sample.start({ env, args: ['review', 'write'] });
       await writer.line(new RegExp(`^review a draft: done by ${reviewer.child.pid}$`));
       await reviewer.line(new RegExp(`^write a draft: done by ${writer.child.pid}$`));
-      await reviewer.kill('SIGINT');
+      await reviewer.kill(signal);
       expect(await reviewer.ended()).toBe(0);
     }
-    expect(writer.lines.filter((line) => !line.startsWith('review a draft'))).toEqual([]);
+    const first = writer.lines.findIndex(isReview);
+    expect(writer.lines.slice(first).filter((line) => !isReview(line))).toEqual([]);
   },
   '// app.mts': async (sample) => {
     const a = sample.start({ env });
