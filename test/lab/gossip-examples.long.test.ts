@@ -115,6 +115,12 @@ test.for(['flood', 'hierarchy', 'replicas'])('%s spreads one write on any graph'
   expect(timeOn('ring')).toBeGreaterThan(1.5 * timeOn('full'));
 });
 
+test('the cost of a write ends with its spread, not with the round', async () => {
+  const design = await example('replicas', ['node.every(intervalMs', 'node.every(20']);
+  const rows = await experiment('converge', { design, nodes: 16, interval: [20, 500], runs: 1 });
+  expect(rows[1]!.messagesPerNode).toBe(rows[0]!.messagesPerNode);
+});
+
 test("a write that some nodes never get doesn't count as spread", async () => {
   const design = await example('flood', ['peer !== from', "peer !== 'n3'"]);
   const rows = await experiment('converge', { design, nodes: 4, runs: 1 });

@@ -318,8 +318,8 @@ export class OwnDesign implements ScenarioDesign {
       converged: finish !== undefined,
       rounds: finish?.round ?? null,
       timeMs: finish ? milliseconds(finish.atMs) : null,
-      ...trafficOf(run.outcome, nodes),
-      observedMs: milliseconds(run.elapsedMs),
+      ...trafficOf({ ...run.outcome, ...finish }, nodes),
+      observedMs: milliseconds(finish?.atMs ?? run.elapsedMs),
     };
   }
 

@@ -57,6 +57,8 @@ export interface OwnOutcome extends Outcome {
 interface Finish {
   readonly round: number;
   readonly atMs: number;
+  /** At that moment. The simulation may go on to the end of the round. */
+  readonly counters: Outcome['counters'];
 }
 
 /** One run of a scenario with a user's file. */
@@ -146,8 +148,7 @@ export class OwnRun {
   /** Runs until the file's `done` returns true. Returns undefined if the scenario ends first. */
   runUntilDone(): Finish | undefined {
     this.#runRounds(() => this.#doneRound !== undefined);
-    if (this.#doneRound === undefined) return undefined;
-    return { round: this.#doneRound, atMs: this.elapsedMs };
+    return this.#doneRound === undefined ? undefined : this.#finish(this.#doneRound);
   }
 
   /** The same, until the `values()` of `count` nodes show the first write. */
@@ -161,10 +162,14 @@ export class OwnRun {
       if (entry.value?.includes(JSON.stringify(write.value))) reached.add(entry.node);
       else reached.delete(entry.node);
       if (reached.size < count) return;
-      finish ??= { round: Math.ceil(entry.atMs / this.#options.roundMs), atMs: entry.atMs };
+      finish ??= this.#finish(Math.ceil(entry.atMs / this.#options.roundMs));
     });
     this.#runRounds(() => finish !== undefined);
     return finish;
+  }
+
+  #finish(round: number): Finish {
+    return { round, atMs: this.elapsedMs, counters: { ...this.#run.outcome.counters } };
   }
 
   #runRounds(isFinished: () => boolean): void {

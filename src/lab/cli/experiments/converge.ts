@@ -75,6 +75,7 @@ const en = {
   values: {
     question: 'How long does one write take to reach every node?',
     about: 'n0 writes one value at the start. A run ends when every values() shows it.',
+    remedy: 'values() must show the written value under its key. `hearsay sim search` checks that.',
     mixed: 'Only your file waits for a write. The others wait for complete member lists.',
   },
 };
@@ -131,6 +132,7 @@ const zh: typeof en = {
   values: {
     question: '一次写入要多久才能到达所有节点？',
     about: 'n0 在开始时写入一个值。所有节点的 values() 都有这个值时，运行即结束。',
+    remedy: 'values() 必须在对应的键下给出写入的值。可用 `hearsay sim search` 检查。',
     mixed: '只有你的文件等待写入传开，其他协议仍以成员列表完整为准。',
   },
 };
@@ -233,6 +235,7 @@ Examples:
     const { given, runs } = results;
     const texts = { en, zh }[lang];
     const failed = runs.find(({ result }) => !result.converged);
+    const failedGoal = failed && ownGoalOf([failed]);
     const hasLimit = given.maxRounds ?? given.until;
     const remedy = failed && isOwn(failed.result.design) ? texts.ownRemedy : texts.remedy;
     const { design, intervalMs, peers } = runs[0]!.result;
@@ -246,7 +249,7 @@ Examples:
       !given.interval && unequalRoundsText(runs, lang),
       runs.some(({ result }) => result.engine === 'model') && texts.model,
       converge.json!(results).length < runs.length && texts.oneMode,
-      !!failed && (usesDone(failed) ? texts.done.remedy : !hasLimit && remedy),
+      !!failed && (failedGoal ? texts[failedGoal].remedy : !hasLimit && remedy),
     ];
   },
   caveats({ runs, varied }, lang) {
