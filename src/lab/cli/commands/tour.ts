@@ -24,6 +24,9 @@ Examples:
   hearsay sim tour load
   hearsay sim tour --lang zh --report tour.html`;
 
+/** Leaves room for the indentation and a backslash. */
+const COMMAND_COLUMNS = 76;
+
 export function registerTour(sim: Command): void {
   const command = sim
     .command('tour')
@@ -47,7 +50,7 @@ async function tour(
   command: Command,
 ): Promise<void> {
   checkOutputFlags(command, flags);
-  const { intro, title, total } = TOUR_TEXTS[flags.lang];
+  const { charts: hint, intro, title, total } = TOUR_TEXTS[flags.lang];
   printText(flags, `${wrapped(title)}${wrapped(intro)}\n`);
   const visits: Visit[] = [];
   for (const name of new Set(names.length > 0 ? names : STOP_NAMES)) {
@@ -57,7 +60,7 @@ async function tour(
   }
   const holding = visits.filter(({ holds }) => holds).length;
   const summary = total(holding, visits.length);
-  printText(flags, wrapped(summary));
+  printText(flags, wrapped(flags.report ? summary : `${summary} ${hint}`));
   if (holding < visits.length) process.exitCode = ExitCode.Failed;
   if (flags.json === true)
     writeJson(
@@ -91,9 +94,18 @@ function heading({ claim, holds, stop }: Visit): string {
   return `${holds ? '✓' : '✗'} ${STOP_NAMES.indexOf(stop) + 1}. ${stop}: ${claim}`;
 }
 
+/** A long command continues on the next line, before one of its flags. */
+function commandText(command: string): string {
+  const [start = '', ...flags] = command.split(/ (?=--)/);
+  const lines = [`$ ${pasteable(start)}`];
+  for (const flag of flags) {
+    if (lines.at(-1)!.length + flag.length < COMMAND_COLUMNS) lines.push(`${lines.pop()} ${flag}`);
+    else lines.push(`    ${flag}`);
+  }
+  return lines.join(' \\\n');
+}
+
 function visitText(visit: Visit): string {
-  // A long command continues on the next line, before one of its flags.
-  const command = pasteable(visit.command).replaceAll(/(?=.{75})(.{1,72}) (?=--)/g, '$1 \\\n    ');
-  const details = `${wrapped(visit.result)}\n${visit.table}\n$ ${command}`;
+  const details = `${wrapped(visit.result)}\n${visit.table}\n${commandText(visit.command)}`;
   return `${wrapped(heading(visit))}${details.replaceAll(/^(?=.)/gm, '  ')}\n\n`;
 }

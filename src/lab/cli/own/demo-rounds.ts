@@ -7,7 +7,7 @@ import { alignedTable } from '../text/results.ts';
 const SIZES = [10, 100, 1000, 10_000];
 /** The classic experiment, in the model. The runs take about a second together. */
 const SETTING = { mode: 'push', fanout: 3, peers: 2, loss: 0, seed: 1 } as const;
-const COMMAND = `hearsay sim converge --classic --nodes ${SIZES.join()}`;
+const COMMAND = `hearsay sim converge --classic --nodes ${SIZES.join()} --fanout 3`;
 
 const TEXTS = {
   en: {

@@ -5,8 +5,7 @@ import { markLayer } from '../charts/row-charts.ts';
 import type { ChartTexts } from './chart-texts.ts';
 
 const HEAL_SECONDS = QUORUM_PHASES.apart - QUORUM_PHASES.before;
-/** Seconds shown after the last write has arrived. */
-const MARGIN_SECONDS = 8;
+const END_SECONDS = HEAL_SECONDS + 10;
 
 /** Draws three running totals, averaged over the runs. */
 export function loneNodeChart(
@@ -15,22 +14,17 @@ export function loneNodeChart(
 ): Chart['spec'] {
   const attempts = runs
     .flat()
-    .filter(({ phase, side }) => phase === 'apart' && side === 'minority');
-  const doneAt = (kind: QuorumAttempt['operation']): number[] =>
-    attempts.flatMap(({ delayMs, operation, second }) =>
-      operation === kind && delayMs !== null ? second - QUORUM_PHASES.before + delayMs / 1000 : [],
-    );
-  const arrivals = attempts.flatMap(({ afterHealMs }) =>
-    afterHealMs === null ? [] : HEAL_SECONDS + afterHealMs / 1000,
+    .filter(({ phase, side }) => phase !== 'before' && side === 'minority');
+  const [writes = [], locks = []] = (['map', 'lock'] as const).map((kind) =>
+    attempts.filter(({ operation }) => operation === kind),
   );
-  const end = Math.ceil(Math.max(HEAL_SECONDS, ...arrivals)) + MARGIN_SECONDS;
   const lines = {
-    [texts.writes]: doneAt('map'),
-    [texts.everywhere]: arrivals,
-    [texts.locks]: doneAt('lock'),
+    [texts.writes]: writes.map(doneAt),
+    [texts.everywhere]: writes.map(everywhereAt),
+    [texts.locks]: locks.map(doneAt),
   };
   const values = Object.entries(lines).flatMap(([name, times]) =>
-    Array.from({ length: end + 1 }, (_, from) => ({
+    Array.from({ length: END_SECONDS + 1 }, (_, from) => ({
       name,
       from,
       count: times.filter((time) => time < from).length / runs.length,
@@ -45,11 +39,9 @@ export function loneNodeChart(
     symbolSize: 400,
   };
   const name = { field: 'name', type: 'nominal', sort: null, legend };
-  // The headroom keeps the lines away from the label of the heal.
-  const scale = { domain: [0, 1.1 * HEAL_SECONDS], nice: false };
   const encoding = {
     x,
-    y: { field: 'count', type: 'quantitative', title: texts.count, scale },
+    y: { field: 'count', type: 'quantitative', title: texts.count },
     color: name,
     strokeDash: name,
   };
@@ -61,4 +53,15 @@ export function loneNodeChart(
       markLayer({ at: HEAL_SECONDS, text: texts.heal }, x),
     ],
   };
+}
+
+/** Seconds since the node was cut off, or Infinity if the request failed. */
+function doneAt({ delayMs, second }: QuorumAttempt): number {
+  return second - QUORUM_PHASES.before + (delayMs ?? Infinity) / 1000;
+}
+
+/** After the heal, a write is only done once all nodes have it. */
+function everywhereAt(write: QuorumAttempt): number {
+  if (write.phase === 'after') return doneAt(write);
+  return HEAL_SECONDS + (write.afterHealMs ?? Infinity) / 1000;
 }

@@ -108,7 +108,9 @@ function syncChart(data: StopData, { differing, strategies, syncBytes }: ChartTe
 function redisChart(data: StopData, texts: ChartTexts): Spec {
   const phases = texts.redisPhases;
   const steps = data.numbersOf('failedMasters').map((failedMasters) => ({
-    row: texts.failedMasters(failedMasters),
+    row:
+      texts.failedMasters(failedMasters) +
+      texts.failAfter(quantityText(data.meanOf('failedMs', { failedMasters }), 'Ms', data.lang)),
     starts: ['suspectedMs', 'failedMs', 'replicaKnownMs'].map(
       (measure) => data.meanOf(measure, { failedMasters }) / 1000,
     ),
@@ -118,14 +120,7 @@ function redisChart(data: StopData, texts: ChartTexts): Spec {
     const times = [0, ...starts.map((start) => start || end), end];
     return phases.map((phase, i) => ({ row, phase, from: times[i]!, to: times[i + 1]! }));
   });
-  const at = steps[0]!.starts[1]!;
-  const text = texts.failAfter(quantityText(1000 * at, 'Ms', data.lang));
-  return phaseRows(rows, {
-    title: texts.seconds,
-    phases,
-    end,
-    ...(at > 0 && { mark: { at, text } }),
-  });
+  return phaseRows(rows, { title: texts.seconds, phases, end });
 }
 
 function bar(data: StopData, row: string, measure: string, where: Row): RowValue {

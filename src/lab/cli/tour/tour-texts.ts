@@ -40,9 +40,10 @@ const english: AllStops = {
       `30 % of the nodes down, it reaches all others in ${f.both} rounds.`,
   },
   load: {
-    claim: "With SWIM, a node's load is the same in any cluster; with heartbeat tables, it grows.",
+    claim:
+      "With SWIM, a node's load doesn't grow with the cluster; with heartbeat tables, it does.",
     result: (f) =>
-      `With SWIM (hearsay), a node sends ${f.swimSmall} among 10 nodes and ` +
+      `With SWIM (hearsay), an idle node sends ${f.swimSmall} among 10 nodes and ` +
       `${f.swimLarge} among 100. Whole heartbeat tables take ${f.tablesSmall} and ` +
       `${f.tablesLarge}.`,
   },
@@ -51,7 +52,7 @@ const english: AllStops = {
     result: (f) =>
       'This is the textbook heartbeat protocol. ' +
       `At 30 % loss, a 1.5 s timeout detects a crash in ${f.shortMs}, with ${f.shortAlarms} ` +
-      `false suspicions per node-hour. A 5 s timeout takes ${f.longMs}, with ` +
+      `false suspicions per node-hour. With a 5 s timeout, detection takes ${f.longMs}, with ` +
       `${f.longAlarms} false suspicions. A suspect is declared dead after twice the timeout.`,
   },
   rumors: {
@@ -70,16 +71,17 @@ const english: AllStops = {
       `hearsay's rateless sync finds 10 differences in ${f.small} among 1,000 entries, and in ` +
       `${f.large} among 10,000, where Cassandra's three-way exchange takes ${f.threeWay} and a ` +
       `full copy ${f.full}. For 100 differences, hearsay needs ${f.changed}, and Cassandra ` +
-      `${f.threeWayChanged}, because it sends one digest for each of the 100 owners.`,
+      `${f.threeWayChanged}, because it sends only one digest per node, and there are 100.`,
   },
   quorum: {
     claim: 'Gossip keeps working down to the last node, where a quorum, as in Raft, stops.',
     result: (f) =>
       `A node that has lost its four peers (the minority side) completes ${f.writes} % of its ` +
       `gossiped writes, and ${f.locks} % of its lock requests, which need a quorum. ` +
-      '(A leader can grant locks for 2 s more.) When the network heals after 30 s, ' +
+      'When the network heals after 30 s, ' +
       `${f.everywhere} % of those writes reach all nodes` +
-      (f.afterHealMs ? `, which takes ${f.afterHealMs}.` : '.'),
+      (f.afterHealMs ? `, which takes ${f.afterHealMs} on average.` : '.') +
+      (f.locks === '0' ? '' : ' A node that was the leader grants locks until its lease ends.'),
   },
   zones: {
     claim: 'Zones cut the traffic between zones, and a quiet cluster syncs less often.',
@@ -94,7 +96,7 @@ const english: AllStops = {
       `PFAIL ${after(f.minoritySuspectedMs)}, and FAIL ${after(f.minorityFailedMs)}.`,
   },
   fabric: {
-    claim: 'Fabric pushes a block to most peers, and the rest pull it.',
+    claim: 'Hyperledger Fabric pushes a block to most peers, and the rest pull it.',
     result: (f) =>
       `With Fabric's default fanout of 3, ${f.push} % of the peers get a block by push, ` +
       `${f.pull} % by pull, and ${f.missed} % miss it.`,
@@ -129,7 +131,7 @@ const chinese: AllStops = {
   load: {
     claim: '集群变大时，SWIM 的单节点负载不变，整表心跳则不然。',
     result: (f) =>
-      `使用 SWIM（hearsay），10 个节点时每个节点的流量为 ${f.swimSmall}，` +
+      `使用 SWIM（hearsay），10 个节点时每个空闲节点的流量为 ${f.swimSmall}，` +
       `100 个时为 ${f.swimLarge}。整表心跳分别为 ${f.tablesSmall} 和 ${f.tablesLarge}。`,
   },
   timeouts: {
@@ -152,15 +154,16 @@ const chinese: AllStops = {
       `hearsay 的 rateless 同步在 1,000 条数据中找出 10 处差异需要 ${f.small}；在 10,000 条中需要 ${f.large}，` +
       `Cassandra 的三次交换需要 ${f.threeWay}，全量发送需要 ${f.full}。` +
       `有 100 处差异时，hearsay 需要 ${f.changed}，Cassandra 需要 ${f.threeWayChanged}，` +
-      '因为它只为 100 个所属节点各发送一条摘要。',
+      '因为它只为每个节点发送一条摘要，而节点只有 100 个。',
   },
   quorum: {
     claim: '只剩一个节点时 gossip 仍能工作，Raft 这样的多数派协议则会停止。',
     result: (f) =>
       `与其余四个节点失联的节点（少数一侧）完成了 ${f.writes}% 的 gossip 写入，` +
-      `以及 ${f.locks}% 的加锁请求，后者需要多数票（leader 还能继续授予约 2 秒的锁）。` +
+      `以及 ${f.locks}% 的加锁请求，后者需要多数票。` +
       `30 秒后网络恢复，这些写入有 ${f.everywhere}% 到达所有节点` +
-      (f.afterHealMs ? `，用时 ${f.afterHealMs}。` : '。'),
+      (f.afterHealMs ? `，平均用时 ${f.afterHealMs}。` : '。') +
+      (f.locks === '0' ? '' : '如果它原本是 leader，在租约到期前仍能授予锁。'),
   },
   zones: {
     claim: '按可用区传播能减少跨区流量，空闲的集群同步得更少。',
@@ -175,7 +178,7 @@ const chinese: AllStops = {
       `PFAIL ${afterZh(f.minoritySuspectedMs)}，FAIL ${afterZh(f.minorityFailedMs)}。`,
   },
   fabric: {
-    claim: 'Fabric 把区块推送给大多数节点，其余节点自己拉取。',
+    claim: 'Hyperledger Fabric 把区块推送给大多数节点，其余节点自己拉取。',
     result: (f) =>
       `默认扇出为 3：${f.push}% 的节点靠推送得到区块，${f.pull}% 靠拉取，${f.missed}% 没有收到。`,
   },
@@ -188,6 +191,7 @@ const en = {
   unsupported: "This run doesn't support the claim.",
   total: (holding: number, all: number): string =>
     `Claims that the data supports: ${holding} of ${all}.`,
+  charts: 'For charts: --report tour.html',
 };
 
 const zh: typeof en = {
@@ -196,6 +200,7 @@ const zh: typeof en = {
   intro: '所有数字都来自本次模拟。表中是平均值 ± 95% 置信区间。',
   unsupported: '本次运行的数据不支持这个结论。',
   total: (holding, all) => `${all} 个结论中，有 ${holding} 个得到数据支持。`,
+  charts: '生成图表：--report tour.html',
 };
 
 export const TOUR_TEXTS = { en, zh };
