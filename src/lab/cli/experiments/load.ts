@@ -21,8 +21,8 @@ export const view: ViewOf<typeof load> = {
   help: `
 All nodes know each other, and nothing fails. hearsay and Serf use SWIM, which
 probes one member at a time, and sync their lists less often in larger clusters.
-Each run lasts long enough to count that sync. The heartbeat protocol sends
-whole tables.
+The heartbeat protocol sends whole tables. After a 30 s warm-up, each run counts
+the traffic of 30 s or one full sync interval, whichever is longer.
 
 Examples:
   hearsay sim load --chart load.svg
@@ -48,15 +48,14 @@ Examples:
   en: {
     question: "Does a node's load grow with the cluster?",
     about:
-      'Membership traffic that an idle node sends after a 30 s warm-up, over 30 s or one full ' +
-      'sync interval, whichever is longer. ' +
+      'Membership traffic that an idle node sends. ' +
       'hearsay and Serf use SWIM. A large heartbeat table takes several packets.',
     labels: { bytesPerNodePerSecond: 'bytes/node/s', messagesPerNodePerSecond: 'msgs/node/s' },
   },
   zh: {
     question: '节点的负载会随集群规模增长吗？',
     about:
-      '空闲节点为成员协议发送的流量：预热 30 秒，再观察 30 秒或一个全量同步周期（取较长者）。hearsay 和 Serf 使用 SWIM。' +
+      '空闲节点为成员协议发送的流量。hearsay 和 Serf 使用 SWIM。' +
       '较大的心跳表要分成多个包发送。',
     labels: { bytesPerNodePerSecond: '字节/节点/秒', messagesPerNodePerSecond: '消息/节点/秒' },
   },

@@ -19,6 +19,7 @@ const en = {
   itself:
     'A node can pick itself as a contact, as the formulas assume. ' +
     'Pass --others-only to prevent that.',
+  repair: 'All figures include the rounds of --repair, which begin when the rumor has died out.',
   late: 'Theory cannot predict the rounds if messages take longer than one round.',
   rules: {
     none: 'A node never stops sending the rumor.',
@@ -48,6 +49,7 @@ const zh: typeof en = {
     curve: '已得知的节点 (%)',
   },
   itself: '与公式的假设一致，节点也可能选中自己。用 --others-only 可以排除这种情况。',
+  repair: '--repair 的各轮在谣言停止后进行，所有数字都包含它们。',
   late: '轮数没有理论值：消息的传输时间超过一轮。',
   rules: {
     none: '节点会一直传播谣言，从不停止。',
@@ -102,6 +104,7 @@ Examples:
   notes: ({ runs, varied }, lang) => [
     !varied.includes('stop') && { en, zh }[lang].rules[runs[0]!.settings.stop],
     !runs.some(({ settings }) => settings.othersOnly) && { en, zh }[lang].itself,
+    runs.some(({ settings }) => settings.repair) && { en, zh }[lang].repair,
     runs.some(({ settings }) => isLate(settings)) && { en, zh }[lang].late,
   ],
   extend(command, measure) {
