@@ -23,6 +23,9 @@ if (extra && existsSync(extra)) {
   process.env.npm_config_cafile ??= file;
 }
 delete process.env.NODE_EXTRA_CA_CERTS;
+// These speed up the compiler, but would also reach the Go programs that we measure.
+delete process.env.GOGC;
+delete process.env.GOMEMLIMIT;
 process.exitCode =
   (await run(process.execPath, tsc)) ||
   (await run(process.execPath, ['--expose-gc', main, ...process.argv.slice(2)]));
