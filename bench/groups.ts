@@ -44,7 +44,7 @@ import { workQueue } from './work-queue/work-queue.ts';
 
 type Groups = Readonly<Record<string, Bench>>;
 
-/** The figures in the manual. Together, they should take no more than about 90 minutes. */
+/** The figures in the manual. Together, they should take no more than two hours. */
 export const PUBLISHED: Groups = {
   // Real processes, which need a quiet machine.
   fleet,

@@ -88,7 +88,7 @@ const SERF_ROWS = [
     en: 'all start and know each other',
     zh: '全部启动并互相认识',
   },
-  { line: /^start: CPU/, unit: 's', en: 'CPU time for that start', zh: '启动消耗的 CPU 时间' },
+  { line: /^start: CPU/, unit: 's', en: 'CPU time until then', zh: '到那时消耗的 CPU 时间' },
   {
     line: /^idle: traffic/,
     unit: 'B/s',

@@ -14,26 +14,26 @@ const TEXTS = {
     title: 'How fast do agents discover each other?',
     subtitle: ([ours, classic], [oursLossy, classicLossy], factor) =>
       `1,000 agents need ${ours} s with hearsay, and ${classic} s with classic gossip; ` +
-      `at 1 % loss, ${oursLossy} s and ${classicLossy} s. ` +
-      `Classic gossip sends ${factor} times as many bytes.`,
+      `at 1 % loss, ${oursLossy} s and ${classicLossy} s.\n` +
+      `Without loss, classic gossip sends ${factor} times as many bytes.`,
     caption:
       'Simulated agents start at once through one seed. Both protocols have 200 ms rounds and ' +
       'fanout 3, and classic gossip exchanges heartbeat tables by push-pull. Means of five runs.',
     lossy: (name) => `${name}, 1 % loss`,
     names: { hearsay: 'hearsay', heartbeat: 'classic gossip' },
-    axes: ['agents', 'seconds', 'kB sent per agent, without loss'],
+    axes: ['agents', 'seconds', 'kB per agent'],
   },
   zh: {
     title: '节点要多久才能互相发现？',
     subtitle: ([ours, classic], [oursLossy, classicLossy], factor) =>
       `1,000 个节点用 hearsay 需要 ${ours} 秒，用经典 gossip 需要 ${classic} 秒；丢包 1% 时分别为 ` +
-      `${oursLossy} 秒和 ${classicLossy} 秒。经典 gossip 发送的字节数是 hearsay 的 ${factor} 倍。`,
+      `${oursLossy} 秒和 ${classicLossy} 秒。\n无丢包时，经典 gossip 发送的字节数是 hearsay 的 ${factor} 倍。`,
     caption:
       '模拟的节点通过同一个种子节点同时启动。两种协议都是每轮 200 毫秒、扇出 3，' +
       '经典 gossip 以推拉方式交换心跳表。取五次运行的平均值。',
     lossy: (name) => `${name}，丢包 1%`,
     names: { hearsay: 'hearsay', heartbeat: '经典 gossip' },
-    axes: ['节点数', '秒', '每节点发送的 kB（无丢包）'],
+    axes: ['节点数', '秒', '每节点发送的 kB'],
   },
 };
 
