@@ -3,6 +3,8 @@ import { timeText } from '../../live/identity/grant-text.ts';
 import { durationText } from './quantities.ts';
 import { LIMITS } from '../../membership/trust/certificate.ts';
 
+const DAY_MS = 86_400_000;
+
 /** @param startMs start of the validity */
 export function identityFields(
   { expires, publicKey, role }: IdentityInfo,
@@ -31,5 +33,8 @@ export function identityFields(
 export function expiryText(expiresMs: number): string {
   const leftMs = expiresMs - Date.now();
   const time = timeText(expiresMs);
-  return leftMs < 0 ? `EXPIRED at ${time}` : `until ${time} (${durationText(leftMs)} left)`;
+  if (leftMs < 0) return `EXPIRED at ${time}`;
+  // Days are rounded down, so that nobody renews too late.
+  const shownMs = leftMs < 2 * DAY_MS ? leftMs : leftMs - (leftMs % DAY_MS);
+  return `until ${time} (${durationText(shownMs)} left)`;
 }
