@@ -1,9 +1,10 @@
 /** Wrong usage of the compiled program, the life of its agents, and the demo. */
 import { once } from 'node:events';
-import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
+import { root } from '../../test/support/ensure-built.ts';
 import { firstLine, Program } from '../../test/support/program.ts';
 import { silentAddress } from '../../test/support/silent-address.ts';
 import { ControlClient } from '../agent/control/control-client.ts';
@@ -131,9 +132,10 @@ async function demo(args: readonly string[], env = {}): Promise<string> {
 }
 
 test('the demo completes one round, with JSON and with Chinese output', async () => {
+  symlinkSync(join(root, 'dist', 'cli', 'main.js'), join(folder, 'hearsay'));
   const [json, chinese] = await Promise.all([
     demo(['--json', '--loss', '0.05']),
-    demo([], { LANG: 'zh_CN.UTF-8', LC_ALL: '' }),
+    demo([], { LANG: 'zh_CN.UTF-8', LC_ALL: '', PATH: folder }),
   ]);
   expect(JSON.parse(json)).toEqual({
     nodes: 3,

@@ -1,15 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
+import { parseLessonLink } from '../../../src/lab/playground/lessons/lesson-link.ts';
 import { parseLink } from '../../../src/lab/playground/link.ts';
 import { AppProcess } from '../../support/app-process.ts';
 
 const numbersIn = (text: string) => [...(text.match(/\d+(\.\d+)?/g) ?? [])].sort();
+const parse = (link: string) => (link.includes('&lesson=') ? parseLessonLink : parseLink)(link);
 const rowsOf = (page: string) =>
   Array.from(
     readFileSync(`docs/lab/${page}.md`, 'utf8').matchAll(/\| `(.+)` +\|(.+)\|(.+)\|/g),
     ([, command, link, result]) => ({
       command: command!,
-      run: /#[^)]+/.exec(link!)?.map((end) => parseLink(end)),
+      run: /#[^)]+/.exec(link!)?.map((end) => parse(end)),
       numbers: numbersIn(result!),
     }),
   );
