@@ -1,6 +1,13 @@
 /** Wrong usage of the compiled program, the life of its agents, and the demo. */
 import { once } from 'node:events';
-import { chmodSync, existsSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
@@ -132,10 +139,11 @@ async function demo(args: readonly string[], env = {}): Promise<string> {
 }
 
 test('the demo completes one round, with JSON and with Chinese output', async () => {
-  symlinkSync(join(root, 'dist', 'cli', 'main.js'), join(folder, 'hearsay'));
+  const bin = mkdtempSync(join(folder, 'bin-'));
+  symlinkSync(join(root, 'dist', 'cli', 'main.js'), join(bin, 'hearsay'));
   const [json, chinese] = await Promise.all([
     demo(['--json', '--loss', '0.05']),
-    demo([], { LANG: 'zh_CN.UTF-8', LC_ALL: '', PATH: folder }),
+    demo([], { LANG: 'zh_CN.UTF-8', LC_ALL: '', PATH: bin }),
   ]);
   expect(JSON.parse(json)).toEqual({
     nodes: 3,
