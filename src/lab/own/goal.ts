@@ -2,13 +2,16 @@ import type { GossipDone, GossipWorld } from './gossip-program.ts';
 import { kindOf } from './json-text.ts';
 import type { OwnFile } from './own-file.ts';
 
-/** What `converge` waits for: complete member lists, the file's `done`, or one write everywhere. */
-export const GOALS = ['members', 'done', 'values'] as const;
+/** The goals that need no member list: the file's `done`, or one write everywhere. */
+export const OWN_GOALS = ['done', 'values'] as const;
+export type OwnGoal = (typeof OWN_GOALS)[number];
+
+/** What `converge` waits for. `members` means complete member lists. */
+export const GOALS = ['members', ...OWN_GOALS] as const;
 export type Goal = (typeof GOALS)[number];
 
-/** True for the goals that need no member list. */
 export function isOwnGoal(goal: Goal | undefined): boolean {
-  return goal === 'done' || goal === 'values';
+  return OWN_GOALS.some((own) => own === goal);
 }
 
 const WORLD_FIELDS: readonly (keyof GossipWorld)[] = [

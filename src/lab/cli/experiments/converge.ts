@@ -10,7 +10,7 @@ import {
   SPARSE_ROUNDS_MAX,
   type ConvergeRow,
 } from '../../experiments/converge.ts';
-import { isOwnGoal, type Goal } from '../../own/goal.ts';
+import { isOwnGoal, OWN_GOALS, type Goal, type OwnGoal } from '../../own/goal.ts';
 import { sizeOf } from '../../own/topology.ts';
 import { bySetting, pick, type Run } from '../../runner/experiment.ts';
 import { isOwn } from '../../runner/common-settings.ts';
@@ -259,7 +259,7 @@ Examples:
     const late = modelled.filter(({ result }) => result.couldTimeOut);
     const isSeeded = modelled.some(({ result }) => result.peers === null && result.mode !== 'push');
     const instant = runs.filter(
-      (run) => usesDone(run) && run.result.rounds === 0 && run.result.nodes > 1,
+      ({ result, settings }) => settings.goal === 'done' && result.rounds === 0 && result.nodes > 1,
     );
     const goal = ownGoalOf(runs);
     const unharmed = runs.filter(
@@ -292,16 +292,10 @@ function unequalRoundsText(
   return new Set(rounds.values()).size > 1 && { en, zh }[lang].unequal([...rounds]);
 }
 
-type GoalRun = Run<{ readonly goal?: Goal | undefined }>;
-
-function ownGoalOf(runs: readonly GoalRun[]): 'done' | 'values' | undefined {
-  return (['done', 'values'] as const).find((goal) =>
-    runs.some(({ settings }) => settings.goal === goal),
-  );
-}
-
-function usesDone({ settings }: GoalRun): boolean {
-  return settings.goal === 'done';
+function ownGoalOf(
+  runs: readonly Run<{ readonly goal?: Goal | undefined }>[],
+): OwnGoal | undefined {
+  return OWN_GOALS.find((goal) => runs.some(({ settings }) => settings.goal === goal));
 }
 
 /** Adds the settings that follow from the user's file, as if they had been passed as flags. */
