@@ -1,9 +1,10 @@
+import { definedOnly } from '../../core/defined-only.ts';
 import { FieldError } from './field-error.ts';
 import { fields, oneOf, record, text } from './json-shape.ts';
 import { parseScenario } from './parse-scenario.ts';
 import { runScenario } from './run-scenario.ts';
 import type { Outcome, ScenarioDesigns } from './scenario-design.ts';
-import type { Scenario } from './scenario.ts';
+import type { Scenario, ScenarioNode } from './scenario.ts';
 
 /** A recorded run as JSON data: the scenario and its trace hash. */
 export interface Replay {
@@ -28,7 +29,7 @@ export function recordReplay(scenario: Scenario, outcome: Outcome): Replay {
 export function parseReplay(value: unknown): Replay {
   const replay = replayFormat.read(value, []) as Replay;
   try {
-    return { ...replay, scenario: parseScenario(replay.scenario) };
+    return { ...replay, scenario: migrated(parseScenario(replay.scenario)) };
   } catch (error) {
     throw error instanceof FieldError ? error.within('scenario') : error;
   }
@@ -38,7 +39,7 @@ const replayFormat = fields({ version: oneOf(1), scenario: record, traceHash: te
 
 /** Runs a recorded scenario again; `build` names the running program. */
 export function runReplay(replay: Replay, designs: ScenarioDesigns, build: string): ReplayResult {
-  return compareReplay(replay, runScenario(replay.scenario, designs), build);
+  return compareReplay(replay, runScenario(migrated(replay.scenario), designs), build);
 }
 
 /** Compares a new run of a recorded scenario with the recording. */
@@ -47,4 +48,21 @@ export function compareReplay(replay: Replay, outcome: Outcome, build: string): 
   const builds =
     scenario.build === build ? {} : { builds: { recorded: scenario.build, running: build } };
   return { isSame: outcome.traceHash === traceHash, ...builds, outcome };
+}
+
+/** Updates the options of hearsay's design, which a saved replay can have under former names. */
+function migrated(scenario: Scenario): Scenario {
+  if (scenario.design !== 'hearsay') return scenario;
+  const { nodes } = scenario;
+  return {
+    ...withCurrentOptions(scenario),
+    nodes: typeof nodes === 'number' ? nodes : nodes.map(withCurrentOptions),
+  };
+}
+
+function withCurrentOptions<T extends Pick<ScenarioNode, 'config'>>(owner: T): T {
+  if (owner.config === undefined) return owner;
+  const { certificateMs, certificatesMax, channels: _removed, ...config } = owner.config;
+  const renamed = definedOnly({ tombstoneMs: certificateMs, tombstonesMax: certificatesMax });
+  return { ...owner, config: { ...renamed, ...config } };
 }
