@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { build } from 'vitepress';
 import { root } from '../scripts/checkout.mjs';
-import { buildingBlockPages, API, BUILDING_BLOCKS } from './api/pages.mjs';
+import { API } from './api/pages.mjs';
 import { importPath } from './api/theme.mjs';
 import { llmsText, manualGroups } from './contents.mjs';
 import { siteFiles } from './files.mjs';
@@ -18,12 +18,8 @@ document.querySelector('.page-header nav')
 /** Returns the folder of the site. */
 export async function buildSite(base) {
   const [pages, out] = [join(site, '.cache', 'pages'), join(site, 'dist')];
-  const groups = [
-    ...manualGroups(),
-    apiGroup('API', API),
-    apiGroup('Building blocks', BUILDING_BLOCKS),
-  ];
-  const files = siteFiles(await buildingBlockPages());
+  const groups = [...manualGroups(), apiGroup('API', API)];
+  const files = siteFiles();
   files.set('llms.txt', llmsText(groups, base));
   rmSync(pages, { recursive: true, force: true });
   for (const [path, content] of files) {

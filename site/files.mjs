@@ -21,14 +21,10 @@ export function sitePath(path) {
   return PICTURE.test(path) || path.endsWith('.md') ? moved : `${moved.replaceAll('.', '-')}.md`;
 }
 
-/**
- * Returns the content of each path in the site.
- *
- * @param generated pages that the repository does not have, by path
- */
-export function siteFiles(generated) {
+/** Returns the content of each path in the site. */
+export function siteFiles() {
   const files = new Map();
-  const paths = new Set(['README.md', ...generated.keys()]);
+  const paths = new Set(['README.md']);
   for (const path of paths) {
     const relink = (all, _fence, _ticks, target) => {
       if (target === undefined || /^[a-z]+:/.test(target)) return all;
@@ -39,7 +35,7 @@ export function siteFiles(generated) {
     };
     const content = PICTURE.test(path)
       ? readFileSync(join(root, path))
-      : (generated.get(path) ?? pageOf(path)).replaceAll(CODE_OR_LINK, relink);
+      : pageOf(path).replaceAll(CODE_OR_LINK, relink);
     files.set(sitePath(path), content);
   }
   return files;

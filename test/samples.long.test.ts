@@ -119,9 +119,8 @@ test('all samples and examples compile', { timeout: BUILD_MS_MAX }, async () => 
     .map((name) => join('docs', name));
   const samples = ['README.md', 'README.zh-CN.md', ...docs].flatMap(filesOf);
   expect(samples.length).toBeGreaterThan(80);
-  // The lab is a building block, so it has no page in api/.
   const examples = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => /(?<!\.test)\.ts$/.test(name) && !/^lab\b/.test(name))
+    .filter((name) => /(?<!\.test)\.ts$/.test(name))
     .flatMap((name) => examplesOf(join('src', name)));
   expect(examples.length).toBeGreaterThan(40);
   for (const { path, code } of [...samples, ...examples]) write(path, code);

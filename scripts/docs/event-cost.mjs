@@ -1,6 +1,6 @@
 // Cost of one event, compared with flooding and transmit-limited gossip.
 import { figureTable } from './bench-results.mjs';
-import { compiled } from './files.mjs';
+import { bundled } from './files.mjs';
 import { count } from './table.mjs';
 
 const PAYLOAD_BYTES = 200;
@@ -28,7 +28,7 @@ function costOf(result) {
 
 /** Copies, bytes and time, compared with the other two methods. */
 export async function eventWays() {
-  const { spreadEvents } = await compiled('entries/lab.js');
+  const { spreadEvents } = await bundled('bench/studies/event-spread.ts');
   const rows = LOSSES.flatMap((loss) => {
     const cost = costOf(spreadEvents({ nodes: NODES, loss, seed: 1 }));
     return [

@@ -70,7 +70,7 @@ function exported({ program }, node) {
 
 /** Every option with its presets, its range and what it means. */
 export async function hearsayOptions() {
-  const { PRESETS } = await compiled('entries/designs/hearsay.js');
+  const { PRESETS } = await compiled('membership/contract/config.js');
   const source = parse(`${design}/contract/config.ts`);
   const known = declarations(source);
   const imported = Object.entries(await compiled('core'));
@@ -80,8 +80,7 @@ export async function hearsayOptions() {
     const name = property.key.name;
     const values = ['lan', 'wan', 'local'].map((preset) => show(PRESETS[preset][name]));
     const range = (ranges[name].range ?? []).map(show).join(' … ');
-    const meaning = source.docOf(property).replace('@deprecated Use', 'Old name of');
-    return [`\`${name}\``, ...values, range, meaning];
+    return [`\`${name}\``, ...values, range, source.docOf(property)];
   });
   return table(['option', 'lan', 'wan', 'local', 'range', 'meaning'], rows);
 }

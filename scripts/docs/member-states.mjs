@@ -1,11 +1,12 @@
 // Status changes of a member, found by applying each input to a real MembershipView.
-import { compiled } from './files.mjs';
+import { bundled, compiled } from './files.mjs';
 import { table } from './table.mjs';
 
 const statuses = ['alive', 'suspect', 'dead', 'left', 'evicted'];
-const { RecordingEnv } = await compiled('core');
+const { RecordingEnv } = await bundled('test/support/recording-env.ts');
 const { RouteBook } = await compiled('core/transport/route-book.js');
-const { hearsayConfig, ProcessSharedData } = await compiled('entries/designs/hearsay.js');
+const { hearsayConfig } = await compiled('membership/contract/config.js');
+const { ProcessSharedData } = await compiled('membership/contract/process-shared-data.js');
 const { internMemberInfo } = await compiled('membership/wire/member-codec.js');
 const { LocalMember } = await compiled('membership/list/local-member.js');
 const { MembershipView } = await compiled('membership/swim/membership-view.js');

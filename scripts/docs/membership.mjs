@@ -56,7 +56,7 @@ export async function suspicionTable() {
   const { suspicionTimeoutMs, suspicionTimeoutMinMs } = await compiled(
     'membership/swim/suspicion.js',
   );
-  const { PRESETS } = await compiled('entries/designs/hearsay.js');
+  const { PRESETS } = await compiled('membership/contract/config.js');
   const silent = (count) => accusers(count, 'silence');
   const rows = [3, 10, 100, 1000, 10_000].map((live) => {
     const options = suspicionOptions(PRESETS.lan);
@@ -74,7 +74,7 @@ export async function suspicionTable() {
 /** Min and Max of each preset. */
 export async function suspicionPresets() {
   const { suspicionTimeoutMinMs } = await compiled('membership/swim/suspicion.js');
-  const { PRESETS } = await compiled('entries/designs/hearsay.js');
+  const { PRESETS } = await compiled('membership/contract/config.js');
   const sizes = [10, 100, 1000];
   const rows = ['lan', 'wan', 'local'].map((name) => {
     const options = suspicionOptions(PRESETS[name]);

@@ -30,7 +30,9 @@ const ROWS = [
 ];
 
 export async function realSerfTable() {
-  const { measureScenario, planComparison, sorted } = await compiled('entries/lab.js');
+  const { measureScenario } = await compiled('lab/scenario/measure-scenario.js');
+  const { planComparison } = await compiled('lab/sweep/compare-systems.js');
+  const { sorted } = await compiled('lab/basics/statistics.js');
   const { sampleText } = await compiled('lab/cli/text/sample-text.js');
   const lines = read('bench/systems/serf-comparison.jsonl').trim().split('\n');
   const samples = lines.map((line) => JSON.parse(line)).filter(({ load }) => load <= LOAD_MAX);

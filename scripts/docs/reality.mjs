@@ -12,7 +12,7 @@ const measures = {
 };
 
 export async function realityTable() {
-  const { median, sorted } = await compiled('entries/lab.js');
+  const { median, sorted } = await compiled('lab/basics/statistics.js');
   const recordings = JSON.parse(read('bench/systems/recordings.json'));
   const rows = Object.entries(names).flatMap(([system, name]) => {
     const { version, samples, simulated } = recordings[system];

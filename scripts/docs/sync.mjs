@@ -7,7 +7,7 @@ const SEED = 1;
 
 /** Bytes to find the differences, by strategy and their number. */
 export async function syncTable() {
-  const { SYNC_STRATEGIES, SyncTrial } = await compiled('entries/lab.js');
+  const { SYNC_STRATEGIES, SyncTrial } = await compiled('lab/studies/state/sync.js');
   const rows = [0, 1, 10, 100, 1000, 10_000].map((differences) => {
     const trial = new SyncTrial({ facts: FACTS, differences, seed: SEED });
     const results = SYNC_STRATEGIES.map((strategy) => trial.run({ strategy }));

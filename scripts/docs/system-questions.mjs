@@ -17,8 +17,9 @@ export function phiPicture() {
     'Which φ for Cassandra?',
     'Each point is a phi_convict_threshold. 11 pauses of 10 to 30 s, in a cluster of 12 nodes.',
     async () => {
-      const { measureScenario, SCENARIO_DESIGNS } = await compiled('entries/lab.js');
-      const { parseScenario } = await compiled('entries/sim.js');
+      const { measureScenario } = await compiled('lab/scenario/measure-scenario.js');
+      const { SCENARIO_DESIGNS } = await compiled('lab/designs/scenario-designs.js');
+      const { parseScenario } = await compiled('sim/scenario/parse-scenario.js');
       const { WARM_UP_MS } = await compiled('lab/sweep/compare-systems.js');
       const pauses = Array.from({ length: 11 }, (_, i) => [
         { atMs: WARM_UP_MS + i * 90_000, type: 'pause', node: `n${i + 1}` },
@@ -68,7 +69,7 @@ export function slotsPicture() {
     'What would more slots cost Redis Cluster?',
     'Each message contains a bit for each slot, and a tenth of the nodes.',
     async ({ labelledLines }) => {
-      const { openTrial } = await compiled('entries/lab.js');
+      const { openTrial } = await compiled('lab/designs/trial.js');
       const sizes = [10, 30, 100, 200];
       const traffic = sizes.map((nodes) => {
         const trial = openTrial({ design: 'redis-cluster', nodes, seed: 1, start: 'converged' });
@@ -96,10 +97,9 @@ export function failoverPicture() {
     'Redis Cluster: who answers after the crash of a master?',
     'Three masters and three replicas, with a node timeout of 15 s.',
     async ({ phaseRows }) => {
-      const { redisCluster, redisClusterConfig } = await compiled(
-        'entries/designs/redis-cluster.js',
-      );
-      const { Simulation } = await compiled('entries/sim.js');
+      const { redisCluster } = await compiled('systems/redis-cluster/protocol.js');
+      const { redisClusterConfig } = await compiled('systems/redis-cluster/config.js');
+      const { Simulation } = await compiled('sim/simulation.js');
       const slots = ['0-5460', '5461-10922', '10923-16383'];
       const end = 40;
       const rows = [5, 10, 25, undefined].flatMap((seconds) => {
@@ -161,8 +161,9 @@ export function joinPicture() {
     'Akka: how long does a new member wait?',
     'Ten nodes. One of them lost its power 10 s before the new member came.',
     async ({ barRows }) => {
-      const { akka, akkaConfig } = await compiled('entries/designs/akka.js');
-      const { Simulation } = await compiled('entries/sim.js');
+      const { akka } = await compiled('systems/akka/protocol.js');
+      const { akkaConfig } = await compiled('systems/akka/config.js');
+      const { Simulation } = await compiled('sim/simulation.js');
       const waits = (isBroken, stableAfterMs) => {
         const run = new Simulation({ design: akka, seed: 1, network });
         const add = (name) => {
@@ -193,8 +194,9 @@ export function blocksPicture() {
     'Fabric: when does a peer get a block?',
     '20 blocks among 100 peers: pushed to three others each, once, and then pulled.',
     async () => {
-      const { fabric, fabricConfig } = await compiled('entries/designs/fabric.js');
-      const { Simulation } = await compiled('entries/sim.js');
+      const { fabric } = await compiled('systems/fabric/protocol.js');
+      const { fabricConfig } = await compiled('systems/fabric/config.js');
+      const { Simulation } = await compiled('sim/simulation.js');
       const run = new Simulation({ design: fabric, seed: 1, network });
       for (let i = 0; i < 100; i++) {
         const seeds = i === 0 ? [] : [run.host(0).address];
@@ -232,9 +234,10 @@ export function writesPicture() {
     'Dynamo: do writes succeed while nodes are down?',
     'Eight nodes; three store each value, and two must confirm. 40 writes for each point.',
     async () => {
-      const { dynamo, dynamoConfig } = await compiled('entries/designs/dynamo.js');
+      const { dynamo } = await compiled('systems/dynamo/protocol.js');
+      const { dynamoConfig } = await compiled('systems/dynamo/config.js');
       const { HashRing } = await compiled('systems/dynamo/storage.js');
-      const { Simulation } = await compiled('entries/sim.js');
+      const { Simulation } = await compiled('sim/simulation.js');
       const names = Array.from({ length: 8 }, (_, i) => `n${i}`);
       const keys = Array.from({ length: 40 }, (_, i) => `key ${i}`);
       const ring = new HashRing(names, 16);

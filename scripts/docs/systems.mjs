@@ -9,18 +9,19 @@ const RUNS = 9;
 let results;
 
 async function compare() {
-  const lab = await compiled('entries/lab.js');
+  const { COMPARED_DESIGNS, planComparison } = await compiled('lab/sweep/compare-systems.js');
+  const { headOf, sweepRow } = await compiled('lab/sweep/sweep-results.js');
   const { runAll } = await compiled('lab/pool/run-all.js');
   const { scenarioWork } = await compiled('lab/runner/scenario-work.js');
-  const plan = lab.planComparison({
-    designs: lab.COMPARED_DESIGNS,
+  const plan = planComparison({
+    designs: COMPARED_DESIGNS,
     sizes: [10, 30, 100],
     seeds: Array.from({ length: RUNS }, (_, i) => i + 1),
   });
   const scenarios = plan.runs.map(({ scenario }) => scenario);
   const measured = await runAll(scenarioWork(scenarios));
-  const rows = measured.map((result, i) => lab.sweepRow(plan.runs[i], result));
-  return { head: lab.headOf(plan), rows };
+  const rows = measured.map((result, i) => sweepRow(plan.runs[i], result));
+  return { head: headOf(plan), rows };
 }
 
 export async function systemsTable() {

@@ -3,7 +3,7 @@ export const search = {
   provider: 'local',
   options: {
     _render(text, env, md) {
-      const isLeftOut = /^(files\/|api\/(core|net|sim|lab|designs)\b)/.test(env.relativePath);
+      const isLeftOut = env.relativePath.startsWith('files/');
       return isLeftOut ? '' : md.render(text, env);
     },
     miniSearch: {

@@ -17,40 +17,28 @@ import { entryPoints } from '../../scripts/entry-points.mjs';
 import { CompactTheme, namesIn } from './theme.mjs';
 
 const names = entryPoints.map((path) => path.replace('entries/', ''));
-export const BUILDING_BLOCKS = names.filter((name) =>
-  /^(core|net|sim|lab|designs\/.*)$/.test(name),
-);
 /** The main path is first, because a name is described where it occurs first. */
-export const API = [...new Set(['hearsay', ...names])].filter((n) => !BUILDING_BLOCKS.includes(n));
+export const API = [...new Set(['hearsay', ...names])];
 
 /** Pages of docs/api/ by path. They include the types that are used and not exported. */
-export function apiPages() {
-  return pagesOf(API, { plugin: [markdown, missingExports], placeInternalsInOwningModule: true });
-}
-
-/** Only the site has these pages, because they are large and change often. */
-export function buildingBlockPages() {
-  return pagesOf(BUILDING_BLOCKS, { plugin: [markdown] });
-}
-
-async function pagesOf(modules, options) {
+export async function apiPages() {
   const out = mkdtempSync(join(tmpdir(), 'hearsay-api-'));
   try {
-    const app = await createApp(modules, { ...options, out });
+    const app = await createApp(out);
     const project = await app.convert();
     if (project !== undefined) await app.generateOutputs(project);
     if (app.logger.hasErrors()) throw new Error('TypeDoc has failed.');
     const text = (name) => readFileSync(join(out, `${name}.md`), 'utf8');
-    return new Map(modules.map((name) => [`docs/api/${name}.md`, text(name)]));
+    return new Map(API.map((name) => [`docs/api/${name}.md`, text(name)]));
   } finally {
     rmSync(out, { recursive: true });
   }
 }
 
-async function createApp(modules, options) {
+async function createApp(out) {
   const entries = join(root, 'dist', 'entries').replaceAll('\\', '/');
   const app = await Application.bootstrapWithPlugins({
-    entryPoints: modules.map((name) => `${entries}/${name}.d.ts`),
+    entryPoints: API.map((name) => `${entries}/${name}.d.ts`),
     tsconfig: join(import.meta.dirname, 'tsconfig.json'),
     skipErrorChecking: true,
     disableSources: true,
@@ -64,7 +52,9 @@ async function createApp(modules, options) {
     theme: 'compact',
     expandObjects: true,
     expandParameters: true,
-    ...options,
+    plugin: [markdown, missingExports],
+    placeInternalsInOwningModule: true,
+    out,
   });
   app.renderer.defineTheme('compact', CompactTheme);
   keepNamesOfUnions(app.converter);

@@ -10,7 +10,7 @@ const GROUPS = {
   Constants: Kind.Variable,
   Types: Kind.Interface | Kind.TypeAlias,
 };
-const TAGS = { '@throws': 'Throws', '@returns': 'Returns', '@deprecated': '**Deprecated.**' };
+const TAGS = { '@throws': 'Throws', '@returns': 'Returns' };
 /** Longer signatures get a line for each parameter. */
 const COLUMNS_MAX = 80;
 

@@ -12,7 +12,6 @@ export * from './coverage.ts';
 export * from './contract/membership.ts';
 export * from './contract/protocol.ts';
 export * from './random.ts';
-export * from './contract/recording-env.ts';
 export * from './contract/duration-counts.ts';
 export * from './contract/signatures.ts';
 export * from './bytes/address.ts';

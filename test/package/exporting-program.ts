@@ -24,12 +24,6 @@ const PRELUDE = [
   '}',
 ];
 
-/** The stable members of the protocols in `hearsay/designs/*`. Messages and the rest may change. */
-const STABLE_IN_DESIGNS = new Set(
-  `start receive wake unreachable leave join setTags evict self member members checksum holdings
-  data topics queries direct voting`.split(/\s+/),
-);
-
 /** Returns the lines of one program for each path. It imports only that path. */
 export function exportingPrograms(project: PackageProject, paths: string[]): Map<string, string[]> {
   const imports = paths.map((path) => `import '${path}';`).join('\n');
@@ -70,11 +64,7 @@ function usesOf(checker: Checker, path: string, exported: Named): string[] {
   if (symbol.flags & SymbolFlags.Type) {
     const type = checker.getDeclaredTypeOfSymbol(symbol);
     for (const text of typeArgumentsOf(checker, path, symbol).map((list) => name + list)) {
-      uses.push(`valueOf<${text}>()`);
-      if (!path.includes('/designs/') || name.endsWith('Config'))
-        uses.push(`variantsOf<${text}>()`, ...partsOf(checker, type, text));
-      else if (symbol.flags & SymbolFlags.Class)
-        uses.push(fieldsOf(checker, type, text, (field) => !STABLE_IN_DESIGNS.has(field.name)));
+      uses.push(`valueOf<${text}>()`, `variantsOf<${text}>()`, ...partsOf(checker, type, text));
     }
   }
   return uses;

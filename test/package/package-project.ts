@@ -76,7 +76,7 @@ export class PackageProject {
   writeSharingProgram(): void {
     this.write(
       'same.cjs',
-      `const { UsageError } = require('hearsay/core');`,
+      `const { UsageError } = require('hearsay/lab');`,
       `import('hearsay').then((main) => console.log(String(main.UsageError === UsageError)));`,
     );
   }

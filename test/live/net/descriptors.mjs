@@ -1,6 +1,6 @@
 // A node in a process without free descriptors. Reports the result of a dial to the parent process.
 import { closeSync, openSync } from 'node:fs';
-import { openHost } from '../../../dist/entries/net.js';
+import { openHost } from '../../../dist/live/net/open-host.js';
 
 const [address, nodeId] = process.argv.slice(2);
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { RecordingEnv, type Peer } from '../../../core/index.ts';
+import { type Peer } from '../../../core/index.ts';
+import { RecordingEnv } from '../../../../test/support/recording-env.ts';
 import type { HearsayEvent, HearsayMessage } from '../../../cluster/protocol/features.ts';
 import { SymbolPreparation } from './symbol-preparation.ts';
 

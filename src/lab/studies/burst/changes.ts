@@ -1,6 +1,5 @@
 /** The events in the life of a fleet that change many members at once. */
 import { Xoshiro128 } from '../../../core/index.ts';
-import { JOINS_WITHIN_MS } from '../membership/join-storm.ts';
 import { nodesBetween } from '../../designs/list-agreement.ts';
 import type { BurstCluster } from './burst-cluster.ts';
 import { SEEDS, type BurstSetting } from './burst-setting.ts';
@@ -80,3 +79,6 @@ export function planChange(
 function startStep(atMs: number, node: number, seeds: number): Step {
   return { atMs, run: (cluster) => cluster.start(node, seeds), done: [node] };
 }
+
+/** All nodes of a mass start begin within this time. */
+export const JOINS_WITHIN_MS = 10;

@@ -6,7 +6,7 @@
  */
 import { EventCluster, type EventSpread } from './event-cluster.ts';
 import { transmitLimited } from './transmit-limited.ts';
-import type { HearsaySimulationHost } from '../../designs/hearsay/hearsay-simulation.ts';
+import type { HearsaySimulationHost } from '../../src/lab/designs/hearsay/hearsay-simulation.ts';
 
 export interface EventsHealingOptions {
   readonly nodes: number;

@@ -1,9 +1,10 @@
 /** A join storm: many nodes start at almost the same time and know one seed. */
-import { Xoshiro128 } from '../../../core/index.ts';
-import type { Tuning } from '../../designs/adapter.ts';
-import { milliseconds } from '../../basics/statistics.ts';
-import { listAgreement, nodesBetween } from '../../designs/list-agreement.ts';
-import { openTrial, type DesignName, type Trial } from '../../designs/trial.ts';
+import { Xoshiro128 } from '../../src/core/index.ts';
+import type { Tuning } from '../../src/lab/designs/adapter.ts';
+import { milliseconds } from '../../src/lab/basics/statistics.ts';
+import { listAgreement, nodesBetween } from '../../src/lab/designs/list-agreement.ts';
+import { JOINS_WITHIN_MS } from '../../src/lab/studies/burst/changes.ts';
+import { openTrial, type DesignName, type Trial } from '../../src/lab/designs/trial.ts';
 
 export interface StormOptions {
   readonly design: DesignName;
@@ -30,8 +31,6 @@ export interface StormResult {
 
 /** Gives the seed time to start. */
 const FIRST_JOIN_MS = 1000;
-/** All nodes start within this time. */
-export const JOINS_WITHIN_MS = 10;
 const WAIT_MS_MAX = 120_000;
 
 export function joinStorm(options: StormOptions): StormResult {

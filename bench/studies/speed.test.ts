@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { withCode } from '../../../../test/support/with-code.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { SimulatorBenchmark } from './speed.ts';
-import { DESIGN_NAMES } from '../../designs/trial.ts';
+import { DESIGN_NAMES } from '../../src/lab/designs/trial.ts';
 
 test.each(DESIGN_NAMES)('%s: the two phases are counted separately', (design) => {
   const run = new SimulatorBenchmark({ design, seed: 1, nodes: 20, crash: 2, seconds: 30 });

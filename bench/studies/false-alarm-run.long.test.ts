@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { falseAlarmRun } from './false-alarm-run.ts';
-import { DESIGN_NAMES } from '../../designs/trial.ts';
+import { DESIGN_NAMES } from '../../src/lab/designs/trial.ts';
 
 test.each(DESIGN_NAMES)('%s: without loss there is no false alarm', (design) => {
   const result = falseAlarmRun({ design, nodes: 20, loss: 0, seed: 1, hours: 0.05 });

@@ -1,7 +1,7 @@
 /** Runs a cluster without failures for hours. Every suspicion and every death is a false alarm. */
-import type { Tuning } from '../../designs/adapter.ts';
-import { FalseAlarms, type FalseAlarmCounts } from '../../measures/false-alarms.ts';
-import { openTrial, type DesignName, type Trial } from '../../designs/trial.ts';
+import type { Tuning } from '../../src/lab/designs/adapter.ts';
+import { FalseAlarms, type FalseAlarmCounts } from '../../src/lab/measures/false-alarms.ts';
+import { openTrial, type DesignName, type Trial } from '../../src/lab/designs/trial.ts';
 
 export interface QuietOptions {
   readonly design: DesignName;

@@ -2,11 +2,17 @@
  * A flapping partition separates a random half of the nodes again and again. Measures the time to
  * recover after the last partition, and members that stay wrong.
  */
-import { Xoshiro128 } from '../../../core/index.ts';
-import { NoResurrection } from '../../../sim/checkers/no-resurrection.ts';
-import { allAlive, notAlive, openTrial, type DesignName, type Trial } from '../../designs/trial.ts';
-import type { Tuning } from '../../designs/adapter.ts';
-import { milliseconds } from '../../basics/statistics.ts';
+import { Xoshiro128 } from '../../src/core/index.ts';
+import { NoResurrection } from '../../src/sim/checkers/no-resurrection.ts';
+import {
+  allAlive,
+  notAlive,
+  openTrial,
+  type DesignName,
+  type Trial,
+} from '../../src/lab/designs/trial.ts';
+import type { Tuning } from '../../src/lab/designs/adapter.ts';
+import { milliseconds } from '../../src/lab/basics/statistics.ts';
 
 export interface FlappingOptions {
   readonly design: DesignName;

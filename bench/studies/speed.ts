@@ -4,9 +4,9 @@
  *
  * This folder has no clock, so the caller measures the wall time of each phase.
  */
-import { UsageError, Xoshiro128 } from '../../../core/index.ts';
-import type { Tuning } from '../../designs/adapter.ts';
-import { openTrial, type DesignName, type Trial } from '../../designs/trial.ts';
+import { UsageError, Xoshiro128 } from '../../src/core/index.ts';
+import type { Tuning } from '../../src/lab/designs/adapter.ts';
+import { openTrial, type DesignName, type Trial } from '../../src/lab/designs/trial.ts';
 
 export interface SpeedOptions {
   readonly design: DesignName;

@@ -2,10 +2,10 @@
  * Counts the bytes sent for events, by purpose. Each topic message is encoded once more when it is
  * sent. Membership is left out, because it costs the same without events.
  */
-import { ENVELOPE_BYTES, ByteWriter } from '../../../core/index.ts';
-import { hearsay } from '../../../cluster/protocol/index.ts';
-import { unbatched, type Batch } from '../../../features/channel/messages.ts';
-import { isOfTopics, type TopicMessage } from '../../../features/topics/wire/messages.ts';
+import { ENVELOPE_BYTES, ByteWriter } from '../../src/core/index.ts';
+import { hearsay } from '../../src/cluster/protocol/index.ts';
+import { unbatched, type Batch } from '../../src/features/channel/messages.ts';
+import type { TopicMessage } from '../../src/features/topics/wire/messages.ts';
 
 /** Encoded bytes. Envelopes are counted separately. */
 export interface EventBytes {
@@ -114,4 +114,8 @@ function zeroBytes(): Record<keyof EventBytes, number> {
     upkeep: 0,
     envelopes: 0,
   };
+}
+
+function isOfTopics(message: { readonly type: string }): message is TopicMessage {
+  return message.type.startsWith('topic');
 }

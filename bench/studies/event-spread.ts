@@ -5,10 +5,10 @@
  * Two models are the comparison. Flooding sends an event over all links of the same overlay, except
  * back, without acknowledgements. Transmit-limited gossip is that of memberlist.
  */
-import { Xoshiro128 } from '../../../core/index.ts';
+import { Xoshiro128 } from '../../src/core/index.ts';
 import type { EventBytes } from './event-bytes.ts';
 import { EventCluster, type EventCounts } from './event-cluster.ts';
-import { mean } from '../../basics/statistics.ts';
+import { mean } from '../../src/lab/basics/statistics.ts';
 import { transmitLimited } from './transmit-limited.ts';
 
 export interface EventsOptions {

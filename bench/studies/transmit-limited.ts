@@ -5,7 +5,7 @@
  *
  * The model sends one event among idle nodes that know each other.
  */
-import { Xoshiro128 } from '../../../core/index.ts';
+import { Xoshiro128 } from '../../src/core/index.ts';
 
 export interface TransmitLimitedOptions {
   readonly nodes: number;

@@ -1,7 +1,7 @@
-import type { Env, Lane } from './env.ts';
-import type { Peer } from './identity.ts';
-import type { LogRecord } from './log-record.ts';
-import { Xoshiro128, type Random } from '../random.ts';
+import type { Env, Lane } from '../../src/core/contract/env.ts';
+import type { Peer } from '../../src/core/contract/identity.ts';
+import type { LogRecord } from '../../src/core/contract/log-record.ts';
+import { Xoshiro128, type Random } from '../../src/core/random.ts';
 
 export type Effect<M, E> =
   | { readonly type: 'send'; readonly to: Peer; readonly message: M }

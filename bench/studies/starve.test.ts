@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withCode } from '../../../../test/support/with-code.ts';
+import { withCode } from '../../test/support/with-code.ts';
 import { starve, type StarveOptions } from './starve.ts';
 
 const some: StarveOptions = { design: 'hearsay', seed: 1, nodes: 20, starved: 2 };

@@ -1,11 +1,11 @@
 /** One member queries all others. Measures how many answer, when, and at what cost. */
-import { hearsay } from '../../../cluster/protocol/index.ts';
-import type { HearsayEvent } from '../../../cluster/protocol/features.ts';
-import type { QueryEnd } from '../../../features/queries/env.ts';
-import { Simulation } from '../../../sim/simulation.ts';
-import { hearsayAdapter } from '../../designs/hearsay.ts';
-import { median, milliseconds, sorted } from '../../basics/statistics.ts';
-import { LATENCY } from '../../designs/trial.ts';
+import { hearsay } from '../../src/cluster/protocol/index.ts';
+import type { HearsayEvent } from '../../src/cluster/protocol/features.ts';
+import type { QueryEnd } from '../../src/features/queries/env.ts';
+import { Simulation } from '../../src/sim/simulation.ts';
+import { hearsayAdapter } from '../../src/lab/designs/hearsay.ts';
+import { median, milliseconds, sorted } from '../../src/lab/basics/statistics.ts';
+import { LATENCY } from '../../src/lab/designs/trial.ts';
 
 export interface AskOptions {
   readonly nodes: number;

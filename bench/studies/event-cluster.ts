@@ -1,13 +1,13 @@
 /** A converged cluster with an overlay. It publishes events and counts what each node receives. */
-import type { HearsayEvent } from '../../../cluster/protocol/features.ts';
-import type { HearsayProtocol } from '../../../cluster/protocol/protocol.ts';
-import { Simulation } from '../../../sim/simulation.ts';
-import { hearsayAdapter } from '../../designs/hearsay.ts';
+import type { HearsayEvent } from '../../src/cluster/protocol/features.ts';
+import type { HearsayProtocol } from '../../src/cluster/protocol/protocol.ts';
+import { Simulation } from '../../src/sim/simulation.ts';
+import { hearsayAdapter } from '../../src/lab/designs/hearsay.ts';
 import { EventByteCounter } from './event-bytes.ts';
 import type {
   HearsaySimulation,
   HearsaySimulationHost,
-} from '../../designs/hearsay/hearsay-simulation.ts';
+} from '../../src/lab/designs/hearsay/hearsay-simulation.ts';
 
 export interface EventClusterOptions {
   readonly nodes: number;

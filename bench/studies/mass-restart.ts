@@ -2,11 +2,11 @@
  * All machines restart at almost the same time, with empty disks and clocks that are some seconds
  * wrong. So some new instances have an older generation than the one before.
  */
-import { Xoshiro128 } from '../../../core/index.ts';
-import { NoResurrection } from '../../../sim/checkers/no-resurrection.ts';
-import { allAlive, openTrial, type DesignName } from '../../designs/trial.ts';
-import type { Tuning } from '../../designs/adapter.ts';
-import { milliseconds } from '../../basics/statistics.ts';
+import { Xoshiro128 } from '../../src/core/index.ts';
+import { NoResurrection } from '../../src/sim/checkers/no-resurrection.ts';
+import { allAlive, openTrial, type DesignName } from '../../src/lab/designs/trial.ts';
+import type { Tuning } from '../../src/lab/designs/adapter.ts';
+import { milliseconds } from '../../src/lab/basics/statistics.ts';
 
 export interface MassRestartOptions {
   readonly design: DesignName;

@@ -3,16 +3,16 @@
  * part of the cluster crashes. Measures the time until all nodes have equal state again, and the
  * bytes sent for it.
  */
-import { ENVELOPE_BYTES, Xoshiro128 } from '../../../core/index.ts';
-import { hearsay } from '../../../cluster/protocol/index.ts';
-import type { HearsayConfig } from '../../../membership/contract/config.ts';
-import { addressOf, Simulation } from '../../../sim/simulation.ts';
-import { hearsayAdapter } from '../../designs/hearsay.ts';
+import { ENVELOPE_BYTES, Xoshiro128 } from '../../src/core/index.ts';
+import { hearsay } from '../../src/cluster/protocol/index.ts';
+import type { HearsayConfig } from '../../src/membership/contract/config.ts';
+import { addressOf, Simulation } from '../../src/sim/simulation.ts';
+import { hearsayAdapter } from '../../src/lab/designs/hearsay.ts';
 import type {
   HearsaySimulation,
   HearsaySimulationHost,
-} from '../../designs/hearsay/hearsay-simulation.ts';
-import { LATENCY } from '../../designs/trial.ts';
+} from '../../src/lab/designs/hearsay/hearsay-simulation.ts';
+import { LATENCY } from '../../src/lab/designs/trial.ts';
 
 export interface DataHealingOptions {
   readonly nodes: number;

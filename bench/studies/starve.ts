@@ -3,11 +3,11 @@
  * process. These nodes declare healthy nodes dead. Measures the effect on the healthy nodes
  * (Lifeguard, section 5, "Anomalies"), and how fast they still detect one real failure.
  */
-import { UsageError, Xoshiro128 } from '../../../core/index.ts';
-import type { Tuning } from '../../designs/adapter.ts';
-import { FalseAlarms, type FalseAlarmCounts } from '../../measures/false-alarms.ts';
-import { DetectionTimes } from '../../measures/detection-times.ts';
-import { openTrial, type DesignName } from '../../designs/trial.ts';
+import { UsageError, Xoshiro128 } from '../../src/core/index.ts';
+import type { Tuning } from '../../src/lab/designs/adapter.ts';
+import { FalseAlarms, type FalseAlarmCounts } from '../../src/lab/measures/false-alarms.ts';
+import { DetectionTimes } from '../../src/lab/measures/detection-times.ts';
+import { openTrial, type DesignName } from '../../src/lab/designs/trial.ts';
 
 export interface StarveOptions {
   readonly design: DesignName;
