@@ -84,7 +84,6 @@ export class RecordedFleet {
       recentMs: RECENT_MS,
       keepsLostGroups: true,
       isJoined: true,
-      isComplete: true,
       members: [...this.#members.values()],
       endedAt: (name) => this.#endedAt.get(name),
       instances: [],

@@ -27,7 +27,6 @@ export function factsOf(members: KnownMember[], more: Partial<Facts> = {}): Fact
     now: NOW,
     recentMs: 15 * MINUTE,
     isJoined: true,
-    isComplete: true,
     members,
     endedAt: () => NOW - 40_000,
     failures: new Map(),

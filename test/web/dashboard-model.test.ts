@@ -16,6 +16,7 @@ const member = (name: string, fields: Partial<ListedMember> = {}): ListedMember 
   nodeId: '1',
   status: 'alive',
   tags: {},
+  quality: 'sound',
   streams: 'yes',
   start: 1,
   counter: 1,

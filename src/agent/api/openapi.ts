@@ -112,5 +112,5 @@ const PROBLEM = z.object({
   code: z.string().describe('Stable error code'),
   error: z
     .object({ code: z.string(), message: z.string() })
-    .describe('Code and message, for older clients'),
+    .describe('Code and message, as `HearsayClient` reads them'),
 });

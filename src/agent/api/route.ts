@@ -19,7 +19,7 @@ export type TokenRole = (typeof ROLES)[number];
 /** Sender of a request. */
 export interface Caller {
   readonly role: TokenRole;
-  /** True for the control socket. Its answers stay as in version 0.1.0. */
+  /** True for the control socket. */
   readonly isLocal: boolean;
   /** True if it may simulate network faults. */
   readonly mayImpair: boolean;

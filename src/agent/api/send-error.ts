@@ -3,7 +3,7 @@ import { HearsayError, UsageError, type ErrorCode } from '../../core/index.ts';
 import { loadHttp } from './load-http.ts';
 
 /**
- * Responds with `application/problem+json` (RFC 9457). Clients of version 0.1.0 read `error`.
+ * Responds with `application/problem+json` (RFC 9457). `HearsayClient` reads `error`.
  *
  * @param status replaces the status that belongs to the error code
  */

@@ -25,24 +25,22 @@ export interface AgentInfo {
   readonly members: number;
   /** Lifeguard's local health score, from 0 (healthy) to 8. */
   readonly health: number;
-  /** `unsound` if this node is often suspected, or unable to work. Agents running 0.1.0 omit it. */
-  readonly quality?: Quality | null;
-  /** See `Cluster.isReady`. Older agents omit this field, `troubles` and `https`. */
-  readonly isReady?: boolean;
-  readonly troubles?: readonly Trouble[];
-  /**
-   * This node's `zone` tag, or null. Agents running 0.1.0 omit `zone`, `zones` and `zonesOmitted`.
-   */
-  readonly zone?: string | null;
+  /** `unsound` if this node is often suspected, or unable to work. */
+  readonly quality: Quality | null;
+  /** See `Cluster.isReady`. */
+  readonly isReady: boolean;
+  readonly troubles: readonly Trouble[];
+  /** This node's `zone` tag, or null. */
+  readonly zone: string | null;
   /**
    * Up to 64 zones: this node's first, then those with no live members, then the rest. Null if
    * zones are disabled.
    */
-  readonly zones?: readonly ZoneSummary[] | null;
+  readonly zones: readonly ZoneSummary[] | null;
   /** Number of zones left out of `zones`. */
-  readonly zonesOmitted?: number;
-  /** See `Cluster.lockStatus`. Older agents omit it. */
-  readonly locks?: LockStatus;
+  readonly zonesOmitted: number;
+  /** See `Cluster.lockStatus`. */
+  readonly locks: LockStatus;
   readonly checksum: number;
   /** Counts of the items held in memory, and of those rejected because a limit was reached. */
   readonly load: ResourceCounts | null;
@@ -60,17 +58,17 @@ export interface AgentInfo {
    */
   readonly tls: { readonly expires: number } | null;
   /** Like `tls`, but for the HTTP API's certificate. */
-  readonly https?: { readonly expires: number } | null;
-  /** The DNS server and its query counts; null without `--serve-dns`. Older agents omit it. */
-  readonly dns?: {
+  readonly https: { readonly expires: number } | null;
+  /** The DNS server and its query counts; null without `--serve-dns`. */
+  readonly dns: {
     readonly address: string;
     readonly domain: string;
     readonly answered: number;
     readonly malformed: number;
     readonly rateLimited: number;
   } | null;
-  /** Whether the `compress` option is enabled. Older agents omit it. */
-  readonly compress?: boolean;
+  /** Whether the `compress` option is enabled. */
+  readonly compress: boolean;
   /** Simulated network faults; null if there are none. */
   readonly impairments: ImpairmentSettings | null;
   /** The agent's data directory; null if it has none. */

@@ -121,7 +121,7 @@ export interface TagsChanged {
 
 /** Result of `useKey` or `removeKey`. */
 export interface KeyChanged {
-  /** Members that did not report their keys, such as those running an older release. */
+  /** Members that did not report their keys. */
   readonly unconfirmed: readonly string[];
 }
 

@@ -11,8 +11,7 @@ export function shownStatus({ quality, status }: Pick<Member, 'status' | 'qualit
 
 /** Returns the time at which the shown status began; null if it is not recorded. */
 export function shownSince(member: ListedMember): number | null {
-  // A snapshot of the first release has no times.
-  return (shownStatus(member) === 'unsound' ? member.unsoundSince : member.since) ?? null;
+  return shownStatus(member) === 'unsound' ? (member.unsoundSince ?? null) : member.since;
 }
 
 /** Returns the times of a listed member after an event, because events have none. */

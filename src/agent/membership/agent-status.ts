@@ -34,7 +34,6 @@ export function agentStatus(
     lives: history.lives,
     ownOutages: history.failures.ownOutages,
     isJoined: cluster.phase !== 'joining',
-    isComplete: true,
     members,
     endedAt: (name) => (ages.has(name) ? now - ages.get(name)! : history.since(name)),
     failures: history.failures.byMember,

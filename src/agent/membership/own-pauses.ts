@@ -6,7 +6,7 @@ import { PAUSES_QUERY } from '../../live/history/history-answers.ts';
 import type { Member } from '../../membership/api/member.ts';
 import type { MemberDetails } from '../client/messages.ts';
 
-/** Resolves to undefined if the member doesn't say. One running 0.4 never does. */
+/** Resolves to undefined if the member doesn't say. */
 export async function askForPauses(
   cluster: Cluster,
   { name, status }: Member,

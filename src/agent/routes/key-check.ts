@@ -11,7 +11,7 @@ import type { AgentParts } from '../api/route.ts';
 type CheckedParts = Pick<AgentParts, 'cluster' | 'keys'>;
 
 /**
- * Returns the members that did not report their keys, such as those of an earlier release.
+ * Returns the members that did not report their keys.
  *
  * @throws UsageError BAD_KEY if another member does not have the key
  */

@@ -26,6 +26,7 @@ test('a JSON line about an event has its details', () => {
     nodeId: '1234567890abcdef',
     status: 'dead',
     tags: {},
+    quality: 'sound',
     streams: 'yes',
     start: 1,
     counter: 0,

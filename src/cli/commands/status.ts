@@ -41,7 +41,7 @@ export function registerStatus(program: Command): void {
         const status = await readStatus(client, flags).finally(() => clearTimeout(deadline));
         if (flags.watch === true) return watchStatus(client, flags, status);
         printStatus(status, flags);
-        if (flags.json === true || status.missing === undefined) await reportMissing(client);
+        if (flags.json === true) await reportMissing(client);
       });
     });
 }

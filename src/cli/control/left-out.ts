@@ -16,15 +16,14 @@ export async function reportAllDead(client: HearsayClient): Promise<void> {
 /** @param service undefined for all services */
 export async function reportLost(client: HearsayClient, service?: string): Promise<void> {
   const status = await client.status().catch(() => undefined);
-  if (status?.isComplete !== true) return reportDead(status?.members.dead ?? 0);
-  const lost = status.services
+  const lost = (status?.services ?? [])
     .filter(({ name }) => name === (service ?? name))
     .reduce((sum, counts) => sum + counts.lost, 0);
   if (lost === 0) return;
   writeError(`${counted(lost, 'instance')} on dead members not included: see \`hearsay status\``);
 }
 
-/** Names the running processes that haven't joined. An agent running 0.3 lacks this route. */
+/** Names the running processes that haven't joined. A failure must not fail the command. */
 export async function reportMissing(client: HearsayClient): Promise<void> {
   for (const one of await client.missing().catch(() => [])) writeError(missingText([one]));
 }

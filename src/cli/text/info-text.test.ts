@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { zoneFields } from './info-text.ts';
 
-test('zones that are off are shown as off, also for an older agent', () => {
-  expect(zoneFields({})).toEqual([['zones', 'off']]);
-  expect(zoneFields({ zone: 'a', zones: null })).toEqual([
+test('zones that are off are shown as off', () => {
+  expect(zoneFields({ zone: null, zones: null, zonesOmitted: 0 })).toEqual([['zones', 'off']]);
+  expect(zoneFields({ zone: 'a', zones: null, zonesOmitted: 0 })).toEqual([
     ['zones', 'off; zone=a is an ordinary tag'],
   ]);
 });

@@ -61,13 +61,11 @@ function nodeFields(info: AgentInfo): Field[] {
     ['members', `${info.members}, checksum ${info.checksum.toString(16).padStart(8, '0')}`],
     ['health', `${info.health} of 8 (${info.health === 0 ? 'healthy' : 'slow or cut off'})`],
     ...(info.quality ? [['quality', QUALITY_TEXTS[info.quality]] as const] : []),
-    ...(info.troubles ?? []).map(
-      ({ cause, why }) => [`trouble: ${cause}`, printable(why)] as const,
-    ),
+    ...info.troubles.map(({ cause, why }) => [`trouble: ${cause}`, printable(why)] as const),
     ...zoneFields(info),
-    ...(info.locks && USED_STATES.includes(info.locks.state) ? lockFields(info.locks) : []),
+    ...(USED_STATES.includes(info.locks.state) ? lockFields(info.locks) : []),
     ['process', `${info.pid}, ${Math.round(info.rssBytes / 2 ** 20)} MB, version ${info.version}`],
-    ...(info.http ? [['dashboard', info.http] as const] : []), // Missing in older agents.
+    ...(info.http ? [['dashboard', info.http] as const] : []),
     ...(info.dns ? dnsFields(info.dns) : []),
     ...(info.identity ? identityFields(info.identity) : []),
     ...(info.tls ? [['TLS certificate', expiryText(info.tls.expires)] as const] : []),
@@ -180,7 +178,7 @@ const NAME_COLUMNS = 40;
 export function zoneFields({
   zone,
   zones,
-  zonesOmitted = 0,
+  zonesOmitted,
 }: Pick<AgentInfo, 'zone' | 'zones' | 'zonesOmitted'>): [string, string][] {
   if (!zones) return [['zones', zone ? `off; zone=${shortName(zone)} is an ordinary tag` : 'off']];
   const shown = zones.slice(0, ZONES_SHOWN).map(zoneText);

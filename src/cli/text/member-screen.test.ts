@@ -9,6 +9,7 @@ const members: ListedMember[] = ['a', 'b', 'c', 'd'].map((name) => ({
   nodeId: name,
   status: name === 'c' ? 'dead' : 'alive',
   tags: {},
+  quality: 'sound',
   streams: 'yes',
   start: 0,
   counter: 0,

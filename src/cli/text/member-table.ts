@@ -30,8 +30,7 @@ export function memberTable(
     const { name, address, rttMs, tags } = member;
     const since = shownSince(member);
     const status = shownStatus(member);
-    // Release 0.1.0 omits an unknown round trip.
-    const rtt = typeof rttMs === 'number' ? durationText(rttMs) : '-';
+    const rtt = rttMs === null ? '-' : durationText(rttMs);
     const age = since === null ? '-' : durationText(now - since);
     return { status, cells: [name, status, address, rtt, age, tagsText(tags)] };
   });

@@ -88,7 +88,7 @@ export function isPipe(path: string): boolean {
 function addressOf(path: string, platform: NodeJS.Platform, pipeId: () => string) {
   if (platform !== 'win32') return shortPathTo(path, platform);
   if (isPipe(path)) return { path, release: () => {} };
-  // Release 0.2 looks for the pipe of a process under the ID in the name of its files.
+  // The pipe of a discovered process is named after the ID in the name of its files.
   const id = /^([0-9a-f]{12})\.sock$/.exec(basename(path))?.[1] ?? pipeId();
   return { path: PIPE_PREFIX + id, release: () => {} };
 }

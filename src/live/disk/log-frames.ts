@@ -14,7 +14,7 @@ import { crc32 } from 'node:zlib';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 
 export const UNSIGNED_VERSION = 1;
-/** Has the same frames. Earlier releases refuse it, because they could erase signed records. */
+/** Has the same frames. It makes a reader that would erase signed records refuse the log. */
 export const SIGNED_VERSION = 2;
 export type LogVersion = typeof UNSIGNED_VERSION | typeof SIGNED_VERSION;
 

@@ -104,7 +104,7 @@ function judgeMembers(status: ClusterStatus): Verdict {
   const { failed, members: counts, suspect, unsound, verdict } = status;
   if (verdict === 'not-joined') return { level: 'unknown', text: texts.unknown };
   const flapping = (
-    status.repeatingNames?.length
+    status.repeatingNames.length > 0
       ? status.repeatingNames
       : stillFlapping(status).map(({ name }) => name)
   ).filter((name) => !failed.names.includes(name) && members.value.get(name)?.status !== 'dead');
@@ -115,10 +115,10 @@ function judgeMembers(status: ClusterStatus): Verdict {
     ['flapping', { names: flapping, count: flapping.length }],
   ] as const;
   const count = groups.reduce((sum, [, group]) => sum + group.count, 0);
-  const down = failed.count + (status.lost?.count ?? 0);
+  const down = failed.count + status.lost.count;
   const all = counts.alive + counts.suspect + down;
   const earlier = counts.dead - down;
-  const isBelowMinimum = status.expected?.some(isShort) === true;
+  const isBelowMinimum = status.expected.some(isShort);
   const isIncomplete = [status.lost, status.missing, status.unreachableSeeds].some(
     (each) => each?.count,
   );

@@ -68,7 +68,7 @@ export function looksIn(
     if (status === 'alive') return repeaters.has(name) ? 'flapping' : status;
     if (status === 'suspect' || status === 'unsound') return status;
     const { failed, lost } = summary;
-    if (lost?.common.some(({ key, value }) => tagValue(member, key) === value)) return 'dead';
+    if (lost.common.some(({ key, value }) => tagValue(member, key) === value)) return 'dead';
     const isReplaced =
       Boolean(summary.replaced) &&
       failed.count === failed.names.length &&

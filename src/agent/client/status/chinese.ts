@@ -28,8 +28,6 @@ export const chinese: StatusTexts = {
     '运行 `hearsay members` 可查看原因。',
   ownOutages: (count) => `过去一小时内，本代理与大多数成员失联 ${count} 次，而它们一直在运行。`,
   replaced: (count) => `${countText(count)} 个已死亡的成员已由新进程接替。`,
-  noObstacles:
-    '请升级本代理：它看不到无法连接的种子、受阻的锁和已接替的成员，部署后还可能归咎于错误的标签。',
   suspect: (group, total) => `${share(group, total)}没有回应${which(group)}。`,
   unsound: (group, total) => `${share(group, total)}仍在运行但不稳定${which(group)}。`,
   recovered: (group) => `${members(group.count)}${when(group)}发生故障，现已恢复${which(group)}。`,
@@ -47,7 +45,6 @@ export const chinese: StatusTexts = {
     `另有 ${countText(count)} 个服务受到影响` +
     `${down > 0 ? `，其中 ${countText(down)} 个没有健康的实例` : ''}。`,
   earlier: (count, recentMs) => `${members(count)}已故障超过 ${time(recentMs)}，尚未恢复。`,
-  oldAgent: '升级本代理后，才能看到丢失的服务实例和完整的故障时间。',
   shortHistory: (ms) => `崩溃后又恢复的成员，只有最近 ${time(ms)} 的记录。`,
 };
 

@@ -1,7 +1,4 @@
-/**
- * A summary of the cluster's health, as one agent sees it. Its size is bounded. Older agents omit
- * the optional fields.
- */
+/** A summary of the cluster's health, as one agent sees it. Its size is bounded. */
 export interface ClusterStatus {
   /**
    * - `ok`: nothing needs attention.
@@ -17,12 +14,12 @@ export interface ClusterStatus {
   readonly recentMs: number;
   /** How far back the failure history goes, in ms. At most an hour. */
   readonly historyMs: number;
-  /** False if the agent is too old to report lost service instances and all failure times. */
-  readonly isComplete: boolean;
+  /** @internal Without it, a client running 0.8 tells the user to upgrade the agent. */
+  readonly isComplete: true;
   /** All known members, including those that failed or left long ago. */
   readonly members: StatusCounts;
   /** Each minimum that the caller passed as `expect`, and how many live members count toward it. */
-  readonly expected?: readonly {
+  readonly expected: readonly {
     /** Null if all members count. */
     readonly tag: { readonly key: string; readonly value: string } | null;
     readonly minimum: number;
@@ -33,23 +30,23 @@ export interface ClusterStatus {
   /** Members that failed recently and are back, or were replaced. */
   readonly recovered: MemberGroup;
   /** Those of `stillDown` that were a third of their role, or most of the members with some tag. */
-  readonly lost?: MemberGroup;
+  readonly lost: MemberGroup;
   /** Number of members that failed earlier and weren't replaced, unless `expect` is met anyway. */
-  readonly stillDown?: number;
+  readonly stillDown: number;
   /** Members that keep failing, and last did so recently. */
-  readonly repeating?: MemberGroup;
+  readonly repeating: MemberGroup;
   /** The current names of all members in `repeating`. */
-  readonly repeatingNames?: readonly string[];
+  readonly repeatingNames: readonly string[];
   /** Number of dead members with generated names that a new process has replaced. */
-  readonly replaced?: number;
+  readonly replaced: number;
   /** How often the agent itself lost contact with most members in the last hour. */
-  readonly ownOutages?: number;
+  readonly ownOutages: number;
   /** The agent's seeds, if it's alone and none has answered. Lists up to three. */
-  readonly unreachableSeeds?: { readonly count: number; readonly addresses: readonly string[] };
+  readonly unreachableSeeds: { readonly count: number; readonly addresses: readonly string[] };
   /** Processes that are running, but aren't members. Lists up to three. */
-  readonly missing?: { readonly count: number; readonly addresses: readonly string[] };
+  readonly missing: { readonly count: number; readonly addresses: readonly string[] };
   /** Why locks can't be granted; null if nothing blocks them. */
-  readonly locksBlocked?: string | null;
+  readonly locksBlocked: string | null;
   /** Members that are currently suspect. */
   readonly suspect: MemberGroup;
   /** Live members that are degraded. */

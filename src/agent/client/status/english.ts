@@ -43,9 +43,6 @@ export const english = {
     'in the last hour, while they kept running.',
   replaced: (count: number): string =>
     `The count of dead members includes ${countText(count)} that new processes have replaced.`,
-  noObstacles:
-    'Upgrade this agent: it misses unreachable seeds, blocked locks and replacements, ' +
-    'and can blame the wrong tag after a deploy.',
   suspect: (group: MemberGroup, total: number): string =>
     `${share(group, total)} ${is(group.count)} not responding${which(group)}.`,
   unsound: (group: MemberGroup, total: number): string =>
@@ -70,7 +67,6 @@ export const english = {
     `${down > 0 ? `, ${countText(down)} with no healthy instance` : ''}.`,
   earlier: (count: number, recentMs: number): string =>
     `${counted(count, 'member')} failed more than ${time(recentMs)} ago and didn't come back.`,
-  oldAgent: 'Upgrade this agent to see lost service instances and all failure times.',
   shortHistory: (ms: number): string =>
     `Crashes of members that came back are only known for the last ${time(ms)}.`,
 };

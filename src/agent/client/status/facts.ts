@@ -13,7 +13,6 @@ export interface Facts extends Obstacles {
   /** What the operator expects to be running. Default: nothing. */
   readonly minimums?: readonly Minimum[];
   readonly isJoined: boolean;
-  readonly isComplete: boolean;
   /** All known members, including departed ones. */
   readonly members: readonly KnownMember[];
   /** When a member died or left. A departure at an unknown time counts as recent. */

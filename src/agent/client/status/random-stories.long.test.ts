@@ -20,7 +20,7 @@ function countMistakes(
       if (status === undefined) continue;
       if (truth === 'whole') {
         counts.whole++;
-        if (status.lost!.count > 0 || status.expected!.some(isShort)) counts.lastingAlarm++;
+        if (status.lost.count > 0 || status.expected.some(isShort)) counts.lastingAlarm++;
         continue;
       }
       counts.short++;

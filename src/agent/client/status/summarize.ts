@@ -28,7 +28,7 @@ export function summarize(facts: Facts): ClusterStatus {
   const summary = {
     recentMs,
     historyMs: Math.max(0, Math.min(FLAPPING_MS, now - facts.historyFrom)),
-    isComplete: facts.isComplete,
+    isComplete: true as const,
     members: statusCounts(members),
     expected,
     ...groups,
@@ -70,14 +70,14 @@ function verdictOf(
 ): ClusterStatus['verdict'] {
   if (!facts.isJoined) return 'not-joined';
   if (getsNoReplies(facts) || isInMinority(facts, failed)) return 'cut-off';
-  if (status.expected?.some(isShort)) return 'failing';
+  if (status.expected.some(isShort)) return 'failing';
   const levels = status.services.map(serviceLevel);
   if (failed.length > 0 || facts.locksBlocked !== undefined || levels.includes('failing'))
     return 'failing';
   const isFlapping = status.flapping.some(({ lastAgoMs }) => lastAgoMs <= facts.recentMs);
   const { lost, missing, repeating, suspect, unreachableSeeds, unsound } = status;
   const isDegraded =
-    [suspect, unsound, repeating, lost, missing, unreachableSeeds].some((each) => each?.count) ||
+    [suspect, unsound, repeating, lost, missing, unreachableSeeds].some((each) => each.count > 0) ||
     levels.includes('warning');
   return isFlapping || isDegraded ? 'warning' : 'ok';
 }

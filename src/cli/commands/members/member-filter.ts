@@ -28,7 +28,7 @@ export function memberFilter({ all, status, tag = [] }: MemberFilter): IsWanted 
   const tags = Object.entries(parseTags(tag));
   return (member, wasLive = false) => {
     const isListed = all === true || wasLive || isLive(member);
-    const quality = isLive(member) ? (member.quality ?? 'sound') : undefined;
+    const quality = isLive(member) ? member.quality : undefined;
     const hasStatus = status?.some((one) => one === member.status || one === quality) ?? isListed;
     return hasStatus && tags.every(([key, value]) => member.tags[key] === value);
   };

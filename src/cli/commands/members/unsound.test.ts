@@ -67,7 +67,7 @@ test('refutations do not reset the time for which a member is shown as unsound',
 
 test('`sound` selects live members that are not unsound, `alive` ignores the quality', () => {
   const members = [
-    { status: 'alive', tags: {} },
+    { status: 'alive', quality: 'sound', tags: {} },
     { status: 'suspect', quality: 'sound', tags: {} },
     { status: 'alive', quality: 'unsound', tags: {} },
     { status: 'dead', quality: 'sound', tags: {} },

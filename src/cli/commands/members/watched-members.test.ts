@@ -10,6 +10,7 @@ function listed(name: string, more: Partial<ListedMember> = {}): ListedMember {
     nodeId: '1',
     status: 'alive',
     tags: {},
+    quality: 'sound',
     streams: 'yes',
     start: 0,
     counter: 0,

@@ -63,8 +63,8 @@ export class WatchedMembers {
       ([name, member]) => [name, endedIfReplaced(member, after.get(name))] as const,
     );
     const qualities = [...after.values()]
-      .filter(({ name, quality = 'sound' }) => quality !== (before.get(name)?.quality ?? 'sound'))
-      .map((member) => ({ type: `member-${member.quality ?? 'sound'}` as const, member }));
+      .filter(({ name, quality }) => quality !== (before.get(name)?.quality ?? 'sound'))
+      .map((member) => ({ type: `member-${member.quality}` as const, member }));
     return [...memberChanges(new Map(instances), after), ...qualities].filter(
       (event) =>
         'member' in event &&

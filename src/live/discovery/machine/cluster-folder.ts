@@ -28,7 +28,7 @@ export interface KnownCluster {
   readonly hasGivenSecret: boolean;
   /** `container`: the folder, but locks are refused. `network`: the folder is only a note. */
   readonly source: 'machine' | 'container' | 'network';
-  /** Only with the source `network`, and not from release 0.2.0. */
+  /** Only with the source `network`. */
   readonly network?: {
     readonly cluster: string;
     readonly givenName: string | undefined;
