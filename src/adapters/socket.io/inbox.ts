@@ -95,5 +95,5 @@ export class Inbox {
   }
 }
 
-/** Characters. Ids of this release have 8. */
+/** Characters. Our own ids have 8. */
 const ID_LENGTH_MAX = 64;

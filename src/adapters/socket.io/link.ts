@@ -157,11 +157,7 @@ export class Link {
   }
 
   #handleReply(arrived: unknown, lastSent: number): void {
-    if (typeof arrived !== 'number') {
-      const text = `the server "${this.server}" runs release 0.1, so it cannot receive messages`;
-      this.#host.report(new HearsayError('NO_HANDLER', `${text}: upgrade it`));
-      return this.#host.expired(this.server);
-    }
+    if (typeof arrived !== 'number') return this.#host.expired(this.server);
     this.isCounted = true;
     const before = this.#start;
     this.#removeWhile(({ number }) => number <= arrived);

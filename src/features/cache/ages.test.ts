@@ -34,7 +34,7 @@ function member(index = 0, size = SIZE) {
   };
   const freshness = new Freshness(node, contacts, history);
   const call = env as unknown as CacheEnv;
-  for (const one of all) if (one !== self) contacts.add(one).relaysAges = true;
+  for (const one of all) if (one !== self) contacts.add(one).lease = true;
   const reply = (from: Contact, askedMs: number, ages?: Ages): void => {
     from.awaitedMs = Infinity;
     freshness.handleSynced(call, from, askedMs, ages);

@@ -6,7 +6,7 @@ import { cacheCodec } from './codec.ts';
 import * as limits from './messages.ts';
 
 const copy = { value: '"é"', bytes: 4, tags: ['t'], ageMs: 1, leftMs: 2 };
-const synced = { kind: 'synced', askedMs: 0, known: 5, caches: [] };
+const synced = { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: true };
 const ID = '0123456789abcdef';
 const HEAD = '640102010000000000070304';
 
@@ -33,24 +33,20 @@ test.each([
     { kind: 'invalidate', origin: 7, seq: 3, cache: 'c', scope: 'tag', name: 't' },
   ],
   [
-    '0100000000000000008580808080801000',
-    { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: true },
-  ],
-  [
-    '0100000000000000008580808080802000',
+    '0100000000000000008580808080802800',
     { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: false },
   ],
   [
     '0100000000000000008580808080801800',
-    { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: true, relaysAges: true },
+    { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: true },
   ],
   [`0a00000000000000000500${ID}`, { kind: 'sync', askedMs: 0, known: 5, caches: [], digest: ID }],
   [
-    `0b000000000000000005000203ff00${ID}`,
+    `0b000000000000000085808080808018000203ff00${ID}`,
     { ...synced, ages: { members: ID, steps: Uint8Array.of(3, 255) } },
   ],
   [
-    `0b00000000000000000500010301${ID}`,
+    `0b00000000000000008580808080801800010301${ID}`,
     { ...synced, ages: { members: [ID], steps: Uint8Array.of(3) } },
   ],
   [
@@ -124,4 +120,12 @@ test('any bytes are refused, or give a message that can be sent on', () => {
     }),
     { numRuns: 2000 },
   );
+});
+
+test('a reply that says nothing about the lease is refused', () => {
+  const writer = new ByteWriter();
+  cacheCodec.write(messageOf({ ...synced, lease: undefined }), writer);
+  const reader = new ByteReader(writer.copy());
+  cacheCodec.read('cache-message', reader);
+  expect(reader.ok).toBe(false);
 });

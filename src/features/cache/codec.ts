@@ -15,8 +15,8 @@
  * | stale        | cache, key, expiredMs, patienceMs, backOffMs, copy                    |
  * | copy         | form 1 (none, text, bytes), ageMs, leftMs, list of tags, value        |
  *
- * `failed` and `unshared` look like `done`. `lease` adds a multiple of 2^46 to `known`, and
- * `relaysAges` adds 2^45. Release 0.4 doesn't use the `known` of a reply.
+ * `failed` and `unshared` look like `done`. `lease` adds a multiple of 2^46 to `known`. A reply
+ * also adds 2^45, without which a member running 0.8 doesn't ask for ages.
  */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import {
@@ -178,8 +178,8 @@ function readBody(from: Reader): Body {
 }
 
 function writeSync(sync: Sync, to: Writer): void {
-  const { ages, askedMs, caches, digest, kind, known, lease, relaysAges } = sync;
-  const marks = LEASES.indexOf(lease) * LEASE_UNIT + (relaysAges ? RELAY_UNIT : 0);
+  const { ages, askedMs, caches, digest, kind, known, lease } = sync;
+  const marks = LEASES.indexOf(lease) * LEASE_UNIT + (kind === 'synced' ? RELAY_UNIT : 0);
   to.f64(askedMs);
   to.varint(lease === undefined ? known : (known % RELAY_UNIT) + marks);
   to.varint(caches.length);
@@ -197,12 +197,12 @@ function readSync(kind: Sync['kind'], from: Reader): Sync {
   const marked = from.varint();
   const lease = LEASES[Math.floor(marked / LEASE_UNIT)];
   const known = lease === undefined ? marked : marked % RELAY_UNIT;
-  const relaysAges = (lease !== undefined && marked % LEASE_UNIT >= RELAY_UNIT) || undefined;
+  if (kind === 'synced' && lease === undefined) from.fail();
   const caches = readListUpTo(CACHES_MAX, from, () => ({
     name: from.text(CACHE_NAME_BYTES_MAX),
     movedMs: readUpTo(TTL_MS_MAX, from),
   }));
-  return { kind, askedMs, known, caches, lease, relaysAges };
+  return { kind, askedMs, known, caches, lease };
 }
 
 function agesBytes({ ages, digest }: Sync): number {

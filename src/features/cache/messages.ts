@@ -38,13 +38,10 @@ export interface Sync {
   readonly caches: readonly { readonly name: string; readonly movedMs: number }[];
   /**
    * Whether the member that asks may rely on the list in the reply, see `opening.ts`. A request
-   * wants that lease unless it says `false`. A reply says whether it grants one; only release 0.3
-   * omits that.
+   * wants that lease unless it says `false`. A reply says whether it grants one.
    */
   readonly lease?: boolean | undefined;
-  /** In a reply: its sender understands `digest`. Release 0.4 ignores this, and never sets it. */
-  readonly relaysAges?: true | undefined;
-  /** In a request: asks for `ages`. Only sent to a member that has replied with `relaysAges`. */
+  /** In a request: asks for `ages`. */
   readonly digest?: Digest | undefined;
   /** In the reply to a request with a `digest`. */
   readonly ages?: Ages | undefined;

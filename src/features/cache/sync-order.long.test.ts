@@ -11,7 +11,7 @@ const HELD_MS = 1000;
 function asksOf(change: (first: Contact) => void): number[] {
   const [self, ...contacts] = Array.from({ length: 29 }, (_, i) => {
     const contact = new Contact({ name: `n${i}`, nodeId: nodeId(i, i), tags: {} });
-    return Object.assign(contact, { relaysAges: true, syncedMs: HELD_MS });
+    return Object.assign(contact, { lease: true, syncedMs: HELD_MS });
   });
   change(contacts[0]!);
   const order = new SyncOrder({ self: self!, awaited: () => [], sharesCaches: () => true });
@@ -29,25 +29,6 @@ test.for<[string, (one: Contact) => void]>([
   ['has sent a lost message', (one) => one.vector.apply({ since: 1, version: 2, origins: [] }, 0)],
 ])('a member that %s is asked in every round', ([, change]) => {
   expect(asksOf(change)[0]).toBe(4);
-});
-
-test('members running 0.4 are asked every second, and never for ages', async () => {
-  const syncs: { to: string; digest: unknown }[] = [];
-  // oxlint-disable-next-line typescript/unbound-method -- It is called with `this` below.
-  const { send } = CacheFeature.prototype;
-  const spy = vi.spyOn(CacheFeature.prototype, 'send');
-  spy.mockImplementation(function (this: CacheFeature, env, to, body) {
-    if (body.kind === 'sync') syncs.push({ to: to.name, digest: body.digest });
-    const isOld = this.self.name === 'n0' && body.kind === 'synced';
-    send.call(this, env, to, isOld ? { ...body, relaysAges: undefined } : body);
-  });
-  onTestFinished(() => spy.mockRestore());
-  const { world } = await cacheFleet(12);
-  expect(syncs.filter(({ to, digest }) => to === 'n0' && digest)).toEqual([]);
-  syncs.length = 0;
-  await world.run(5000);
-  expect(syncs.filter(({ to }) => to === 'n0')).toHaveLength(5 * 11);
-  expect(syncs.filter(({ to }) => to === 'n1').length).toBeLessThan(5 * 10);
 });
 
 test('no member waits for a busy worker that has opened only another cache', async () => {

@@ -43,7 +43,8 @@ export class SyncOrder {
   /** @param heldMs time of the sync for the last hold */
   next(contacts: readonly Contact[], heldMs: number): Round {
     const relays = contacts.filter(
-      (one) => one.relaysAges && one.state === 'responsive' && this.#node.sharesCaches(one),
+      (one) =>
+        one.lease !== undefined && one.state === 'responsive' && this.#node.sharesCaches(one),
     );
     if (relays.length <= SAMPLE_SIZE) return EVERYONE;
     const seed = hashText(this.#node.self.nodeId);

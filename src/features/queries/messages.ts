@@ -2,10 +2,6 @@ import type { Tags } from '../../membership/members/member-info.ts';
 import type { Proof } from '../../core/index.ts';
 import type { Range } from '../kit/fan-out-tree.ts';
 
-export function isOfQueries(message: { readonly type: string }): message is QueryMessage {
-  return message.type.startsWith('query');
-}
-
 /** 64 random bits, as 16 hexadecimal digits. */
 export type QueryId = string;
 

@@ -41,10 +41,6 @@ export interface VoteReply {
   readonly voters: readonly string[];
 }
 
-export function isOfVoting(message: { readonly type: string }): message is VoteMessage {
-  return message.type.startsWith('vote-');
-}
-
 export const JOB_KEY_BYTES_MAX = 256;
 /** More voters add latency for little benefit. */
 export const VOTERS_MAX = 15;

@@ -42,7 +42,7 @@ export const FORBIDDEN: Uint8Array = Uint8Array.of(1);
 
 /**
  * A note is a reply with `NO_REPLY_ID`. Its name has the type, and its value is the id of a
- * request, as a varint. Releases up to 0.7 ignore it silently, so it needs no announcement.
+ * request, as a varint.
  *
  * - A `CancelCause`: the caller no longer waits for the request.
  * - `drain`: the request follows, and may be needed by a handler that the caller's leave waits for.

@@ -90,7 +90,6 @@ test.each<[TopicMessage, number, string]>([
   [{ type: 'topic-digest', purpose: 'answer', checksum: 0, ranges: [] }, 20, '02 00000000 00'],
   [{ type: 'topic-want', ranges: [{ nodeId: ID, from: 5, to: 9 }] }, 21, `01 ${ID}0504`],
   [{ type: 'topic-doubt', scope: 'range' }, 22, '00000000'],
-  [{ type: 'topic-doubt', scope: 'leaving' }, 22, '00000001'],
   [{ type: 'topic-doubt', scope: 'own', ageMs: 0 }, 22, '00000002'],
   [{ type: 'topic-doubt', scope: 'all', ageMs: 300 }, 22, '0000025b'],
   [{ type: 'topic-doubt', scope: 'all', ageMs: AGE_MS_MAX }, 22, 'ffffffff'],
@@ -113,8 +112,8 @@ test.each<[TopicMessage, number, string]>([
     97,
     `00 01 ${ID} 0161 01 04010174 0131`,
   ],
-  [{ type: 'topic-word', nonce: 0, first: 2, last: 301 }, 23, '00000000 02 ac02'],
-  [{ type: 'topic-word', nonce: 0, first: 1, last: 0 }, 23, '00000000 01 00'],
+  [{ type: 'topic-word', first: 2, last: 301 }, 23, '00000000 02 ac02'],
+  [{ type: 'topic-word', first: 1, last: 0 }, 23, '00000000 01 00'],
   [
     { ...quiet, runs: [{ origin, events: [supersededRange(2, 301), event({ seq: 302 })] }] },
     18,

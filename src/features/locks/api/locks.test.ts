@@ -115,7 +115,7 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     await world.run(2000);
     await settle(failing.stop(), aborted.stop());
     expect(warnings).toEqual([expect.stringMatching(/"x" threw while stopping.*: full/)]);
-    expect(() => nodes.a.singleton('z', { start() {}, stop() {}, leaseMs: 5 } as never)).toThrow(
+    expect(() => nodes.a.singleton('z', { start() {}, stop() {}, leaseMs: 5 })).toThrow(
       withCode('BAD_OPTION'),
     );
   });

@@ -14,7 +14,7 @@ export interface Ledger {
   readonly jobs: readonly GrantedJob[];
   /** Latest due time of a job that may have run, but is not in `jobs`. */
   readonly mark: number;
-  /** Lets a long batch of jobs go on. It can be ignored, as voters and release 0.3 do. */
+  /** Lets a long batch of jobs go on. It can be ignored, as voters do. */
   readonly older?: OlderJobs | undefined;
 }
 

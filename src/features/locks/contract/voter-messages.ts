@@ -62,8 +62,6 @@ export interface Sync {
   readonly isLeaving: boolean;
   /** True if the reply should not wait for the leader's next tick. */
   readonly isUrgent: boolean;
-  /** False if the sender runs release 0.2. */
-  readonly hasSessions: boolean;
   /** Set if the sender has a referee. */
   readonly hasReferee?: true;
 }
@@ -75,8 +73,7 @@ export interface Grant {
   readonly sentMs: number;
   /** True if the leaving receiver is no longer needed as a voter. */
   readonly mayExit: boolean;
-  /** Undefined if the sender runs release 0.2. */
-  readonly mandate: Mandate | undefined;
+  readonly mandate: Mandate;
 }
 
 /** A leader that has given up its seat tells a voter to ask for votes at once. */

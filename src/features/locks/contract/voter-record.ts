@@ -26,7 +26,7 @@ export interface HeldLock {
   /** The time that is left, in ms. */
   readonly call: number;
   readonly name: string;
-  /** 0. Any other token marks the record of a leader of release 0.2. */
+  /** 0. With any other token, the record has no ledger. */
   readonly token: number;
   /** Always 0. */
   readonly unheardMs: number;
@@ -72,7 +72,7 @@ export function fieldsOf(ledger: Ledger): Pick<LockRecord, 'locks' | 'token' | '
   return { locks, token, jobs, mark };
 }
 
-/** Undefined for the record of a founding, or of a leader of release 0.2. */
+/** Undefined for a record without a ledger, such as that of a bootstrap. */
 export function ledgerOf({ locks, token, jobs, mark }: LockRecord): Ledger | undefined {
   if (locks[0]?.token !== 0) return undefined;
   const claims = locks

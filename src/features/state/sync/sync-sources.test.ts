@@ -25,7 +25,7 @@ function setUp() {
   return {
     world,
     announce,
-    /** A seed accepts the node. Without an announcement, it runs 0.4. */
+    /** A seed accepts the node. */
     accept: (seed: string, announcement?: Announcement, ...members: string[]) => {
       world.receive(seed, welcome(world, announcement));
       lastPage(world, seed, ...members);
@@ -45,7 +45,7 @@ describe('copying', () => {
     ['is ready', READY],
     ['is leaving', { ...READY, phase: 'leaving' }],
     ['has a future level', { ...READY, level: 200 }],
-    ['runs 0.4', undefined],
+    ['announces nothing', undefined],
   ])('a seed that %s is enough, although another is silent', ([, announcement]) => {
     const { accept, agree, isSynced, world } = setUp();
     accept('s1', announcement);
@@ -127,18 +127,6 @@ describe('copying', () => {
     world.receive('s1', { type: 'page', updates, last: true, wantsReply: false });
     world.run(20);
     expect(['s1', 'm'].filter(isAsked)).toEqual([source]);
-  });
-
-  test('a seed that runs 0.4 remains a source when it leaves', () => {
-    const { accept, agree, world } = setUp();
-    accept('s1');
-    world.receive('s1', { type: 'topic-doubt', scope: 'leaving' });
-    world.gossip('s1', world.update('s1', 'left'));
-    agree('s1');
-    expect([world.eventsOf('synced').length, world.eventsOf('synced-without-source')]).toEqual([
-      1,
-      [],
-    ]);
   });
 
   test('a source that fails during the copy is named, although it is no seed', () => {

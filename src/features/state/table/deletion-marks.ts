@@ -7,9 +7,9 @@
  * A member that missed the deletions does the same when it gets the mark.
  *
  * A mark is text in the reserved keys of tombstones. So it takes no room from values, is not
- * restored after a restart, and outlasts the tombstones that it replaces. Release 0.3 passes it on
- * unread, and would send those tombstones again in each sync. So they are dropped only while each
- * live member has a mark of its own, if need be an empty one.
+ * restored after a restart, and outlasts the tombstones that it replaces. Those are dropped only
+ * while each live member has a mark of its own, if need be an empty one. Members running 0.8 wait
+ * for that too, and would send dropped tombstones again in each sync.
  *
  * | part | text                                                                                  |
  * | ---- | ------------------------------------------------------------------------------------- |

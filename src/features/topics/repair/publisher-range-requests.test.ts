@@ -9,8 +9,8 @@ test('a publisher reports its events to a member that asks', () => {
   );
   node.receive('b', { type: 'topic-doubt', scope: 'range' });
   expect(node.sentOf('topic-word', 'b').map(({ message }) => message)).toEqual([
-    { type: 'topic-word', nonce: 0, first: 1, last: 0 },
-    { type: 'topic-word', nonce: 0, first: 1, last: 1 },
+    { type: 'topic-word', first: 1, last: 0 },
+    { type: 'topic-word', first: 1, last: 1 },
   ]);
 });
 
@@ -24,7 +24,7 @@ test('a gap is reported as soon as the publisher reports that it has deleted the
   node.run(1000);
   expect(node.sentOf('topic-doubt', 'b')).not.toEqual([]);
   expect(node.eventsOf('events-missed')).toEqual([]);
-  node.receive('b', { type: 'topic-word', nonce: 0, first: 5, last: 9 });
+  node.receive('b', { type: 'topic-word', first: 5, last: 9 });
   node.run(1);
   const origin = { nodeId, name: 'b' };
   expect(node.eventsOf('events-missed')).toEqual([

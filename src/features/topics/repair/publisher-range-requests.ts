@@ -41,7 +41,7 @@ export class PublisherRangeRequests {
     const { origins, view } = this.#topics;
     const { first = 1, last = 0 } = origins.own?.range ?? {};
     const resumeAt = this.#resumeAt.get(view.book.nodeIdOf(from)) ?? first;
-    env.send(from, { type: 'topic-word', nonce: 0, first: Math.max(first, resumeAt), last });
+    env.send(from, { type: 'topic-word', first: Math.max(first, resumeAt), last });
   }
 
   /** Tells a member that the own events before this one are gone, so that it reports a gap. */

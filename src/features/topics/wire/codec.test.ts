@@ -134,7 +134,6 @@ const message: fc.Arbitrary<TopicMessage> = fc.oneof(
   }),
   fc.record(numbers).map(({ first, count }) => ({
     type: 'topic-word' as const,
-    nonce: count % 7,
     ...numbered(first, count),
   })),
 );
@@ -236,8 +235,8 @@ test.each<[TopicMessage, string]>([
     '35 01 0123456789abcdef 02 00',
   ],
   [{ type: 'topic-doubt', scope: 'range' }, '36 00000000'],
-  [{ type: 'topic-word', nonce: 0, first: 2, last: 301 }, '37 00000000 02 ac02'],
-  [{ type: 'topic-word', nonce: 0, first: 1, last: 0 }, '37 00000000 01 00'],
+  [{ type: 'topic-word', first: 2, last: 301 }, '37 00000000 02 ac02'],
+  [{ type: 'topic-word', first: 1, last: 0 }, '37 00000000 01 00'],
 ])('version 1, byte for byte: %o', (one, hex) => {
   const text16 = [...encoded(one)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   expect(text16).toBe(hex.replaceAll(' ', ''));

@@ -146,7 +146,7 @@ function write(message: TopicMessage, to: Writer): void {
       to.u32(packDoubt(message));
       return;
     case 'topic-word':
-      to.u32(message.nonce);
+      to.u32(0); // Reserved.
       writeNumbers(message, to);
       return;
     case 'topic-starts':
@@ -219,9 +219,10 @@ function read(type: TopicMessage['type'], from: Reader): TopicMessage | undefine
     case 'topic-want':
       return { type, ranges: readList(from, readFetchRange) };
     case 'topic-doubt':
-      return unpackDoubt(from.u32());
+      return readDoubt(from);
     case 'topic-word':
-      return { type, nonce: from.u32(), ...readNumbers(from) };
+      if (from.u32() !== 0) from.fail();
+      return { type, ...readNumbers(from) };
     case 'topic-starts': {
       const scope = decodeChoice(SCOPES, from.u8(), from);
       return { type, scope, starts: readList(from, readStart) };
@@ -234,14 +235,14 @@ type Doubt = Extract<TopicMessage, { type: 'topic-doubt' }>;
 /** All kinds of `topic-doubt` share one 32-bit field. */
 function packDoubt(message: Doubt): number {
   if (message.scope === 'range') return 0;
-  if (message.scope === 'leaving') return 1;
   return 2 + 2 * message.ageMs + SCOPES.indexOf(message.scope);
 }
 
-function unpackDoubt(packed: number): Doubt {
+function readDoubt(from: Reader): Doubt {
   const type = 'topic-doubt';
+  const packed = from.u32();
   if (packed === 0) return { type, scope: 'range' };
-  if (packed === 1) return { type, scope: 'leaving' };
+  if (packed === 1) from.fail();
   return { type, scope: SCOPES[packed % 2]!, ageMs: Math.floor((packed - 2) / 2) };
 }
 

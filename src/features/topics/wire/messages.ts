@@ -14,12 +14,7 @@ export type TopicMessage =
   | LogRangeRequest
   | LogRange
   | StartQuestion
-  | LeavingNotice
   | TopicStarts;
-
-export function isOfTopics(message: { readonly type: string }): message is TopicMessage {
-  return message.type.startsWith('topic');
-}
 
 /** Opens or closes an overlay link. `degree` is the sender's link count. Sent as a packet. */
 export interface TopicLink {
@@ -124,12 +119,6 @@ export type StartScope = 'own' | 'all';
 /** 24 days, the most that the wire format can hold. */
 export const AGE_MS_MAX = 2 ** 31 - 2;
 
-/** Ignored. Release 0.5 sends it along with its announcement, in case the receiver runs 0.4. */
-interface LeavingNotice {
-  readonly type: 'topic-doubt';
-  readonly scope: 'leaving';
-}
-
 /** Reply to a `StartQuestion`. Sent as a packet, or over a stream if there are many publishers. */
 export interface TopicStarts {
   readonly type: 'topic-starts';
@@ -151,8 +140,6 @@ export interface LogStart extends EventRange {
 /** A publisher's reply: its oldest stored event and its latest one. */
 export interface LogRange {
   readonly type: 'topic-word';
-  /** 0, unless the sender predates 0.4 and echoes a `StartQuestion` that it can't answer. */
-  readonly nonce: number;
   readonly first: number;
   /** Below `first` if there are none. */
   readonly last: number;

@@ -23,7 +23,7 @@
 import type { Tags } from '../../../../membership/members/member-info.ts';
 import { OWN_PREFIX } from '../../../kit/payload.ts';
 
-/** Name of the question. A member running 0.7 has no handler for it, and counts as free. */
+/** Name of the question. A member without a handler for it counts as free. */
 export const TURN_QUESTION = `${OWN_PREFIX}turn`;
 /** Name of the notification `[service, count]`, which returns reserved turns. */
 export const UNUSED_TURNS = `${OWN_PREFIX}unused-turns`;
