@@ -10,6 +10,7 @@ const member = {
   nodeId: '1234567890abcdef',
   status: 'alive',
   tags: {},
+  quality: 'sound',
   streams: 'yes',
   start: 1,
   counter: 0,

@@ -13,17 +13,7 @@ type Draft = { -readonly [Field in keyof Member]: Member[Field] };
 
 /** Removes `peer`, which is only valid inside this process. */
 export function publicMember(snapshot: Omit<Snapshot, 'peer'>, probe?: ProbeRecord): Member {
-  const {
-    name,
-    address,
-    nodeId,
-    status,
-    quality = 'sound',
-    tags,
-    streams,
-    start,
-    counter,
-  } = snapshot;
+  const { name, address, nodeId, status, quality, tags, streams, start, counter } = snapshot;
   const member: Draft = { name, address, nodeId, status, quality, tags, streams, start, counter };
   // Assignments, because spreads are many times slower and this runs for every listed member.
   if (snapshot.trouble !== undefined) member.trouble = snapshot.trouble;

@@ -18,9 +18,9 @@ export interface Member {
   readonly status: Status;
   /**
    * `unsound` (degraded) if the member is running, but is often unreachable or unable to work;
-   * otherwise `sound`. Always set, except by agents running 0.1.
+   * otherwise `sound`.
    */
-  readonly quality?: Quality;
+  readonly quality: Quality;
   /** The problem that makes the member `unsound`, if it's unable to work. */
   readonly trouble?: DisablingTrouble;
   /** Labels that the member set with the `tags` option or `setTags`. */

@@ -207,24 +207,11 @@ function digestOf(world: IsolatedNode): readonly number[] {
   return hashes;
 }
 
-test('of a long member list, a responder sends hashes, even if the offer is late or lost', () => {
+test('of a long member list, a responder sends hashes, with or without an offer', () => {
   const world = amongMany();
   expect(new Set(digestOf(world)).size).toBe(131);
   world.receive('m0', { type: 'sync', checksum: 1 });
   expect([world.sentOf('digest').length, world.sentOf('page', 'm0').length]).toEqual([1, 0]);
-});
-
-test('a request from a node with a long member list offers to read hashes', () => {
-  const few = new IsolatedNode({ exchangeIntervalMs: 100 }).startAmong('b');
-  few.run(1000);
-  expect(few.sentOf('sync').length).toBeGreaterThan(5);
-  expect(few.sentOf('digest-offer')).toEqual([]);
-  const many = Array.from({ length: 130 }, (_, i) => `m${i}`);
-  const world = new IsolatedNode({ exchangeIntervalMs: 100 }).startAmong(...many);
-  world.run(1000);
-  expect(world.sentOf('digest-offer').map(({ to }) => to)).toEqual(
-    world.sentOf('sync').map(({ to }) => to),
-  );
 });
 
 test('after a digest, each node sends only what the other lacks', () => {

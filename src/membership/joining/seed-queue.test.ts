@@ -55,7 +55,7 @@ test('without a prompt reply, all seeds are asked', () => {
 test('a seed that is still syncing is not enough, even though it has accepted the node', () => {
   const { world, asked } = setUp();
   const [first] = asked();
-  const announcement = { level: 1, phase: 'syncing', hasData: false } as const;
+  const announcement = { level: 3, phase: 'syncing', hasData: false } as const;
   const wallMs = Math.floor(world.env.wallMs);
   const reply = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
   world.receive(first!, { ...reply, wallMs, announcement });

@@ -24,7 +24,7 @@ export function eventsForChange(change: MemberChange): MembershipEvent[] {
   const { before, after, accusers, path, own, afterMs } = change;
   if (isLive(after.status)) {
     const events = eventsForLiveMember(before, after, afterMs);
-    const { quality = 'sound' } = after;
+    const { quality } = after;
     if (quality !== (before?.quality ?? 'sound')) {
       events.push({ type: `member-${quality}`, member: after });
     }

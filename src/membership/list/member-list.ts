@@ -148,7 +148,7 @@ export abstract class MemberList {
     const before = this.localMember().quality;
     change(this.self);
     const member = this.localMember();
-    if (member.quality !== before) env.emit({ type: `member-${member.quality!}`, member });
+    if (member.quality !== before) env.emit({ type: `member-${member.quality}`, member });
   }
 
   member(slot: number): Member | undefined {

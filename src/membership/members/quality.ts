@@ -1,6 +1,6 @@
 /**
  * Quality of a member. It travels as a reserved tag, so it merges, spreads and is signed like all
- * data of the member, and earlier releases pass it on.
+ * data of the member.
  */
 import type { Tags } from './member-info.ts';
 

@@ -7,8 +7,7 @@
  * | grant       | not before 6, not after 6, evict 1, publish, write, signature 64          |
  * | patterns    | count, then length and UTF-8 of each                                      |
  *
- * The patterns of the {@link LIMITS} come first in `publish`, as NUL, field, `=` and pattern. So
- * release 0.1 accepts such a certificate, and takes them for topics that no program has.
+ * The patterns of the {@link LIMITS} come first in `publish`, as NUL, field, `=` and pattern.
  */
 import { NAME_BYTES_MAX } from '../members/member-info.ts';
 import {

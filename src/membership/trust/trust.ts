@@ -67,7 +67,7 @@ export function certifiedRole({ role }: Grant, { blankRole }: Trust): Role {
   return blankRole !== undefined && isBlank(role) ? blankRole : role;
 }
 
-/** True if a role neither grants nor limits anything, as the `reader` of release 0.1. */
+/** True if a role neither grants nor limits anything, like `reader` in certificates of 0.1. */
 export function isBlank(role: Role): boolean {
   const grants = role.evict || role.publish.length + role.write.length > 0;
   return !grants && LIMITS.every((field) => role[field] === undefined);

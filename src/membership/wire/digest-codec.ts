@@ -16,7 +16,7 @@ import type { FeatureCodec } from './feature-codec.ts';
 export type MemberDigestMessage = DigestOffer | DigestStep | Referral | JoinDigest;
 export type DigestStep = MemberDigest | MemberRequest | BucketChecksums | BucketDigest;
 
-/** Precedes `sync`. Without it, a member running 0.5 replies with its whole list. */
+/** Ignored. A member running 0.8 sends it before `sync`. */
 export interface DigestOffer {
   readonly type: 'digest-offer';
 }

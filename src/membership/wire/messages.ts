@@ -76,7 +76,7 @@ export interface JoinReply {
   readonly streams: Streams;
   /** Cluster time in ms since 1970; 0 if the seed itself hasn't joined yet. */
   readonly wallMs: number;
-  /** Only sent to a node that announced its own level. */
+  /** 0.8 omits it when it only corrects the time of a node that has announced nothing. */
   readonly announcement?: Announcement;
 }
 /** Compares member lists. If they differ, answered by `page`s or a digest. */
