@@ -24,6 +24,8 @@ export { NoResurrection } from '../sim/checkers/no-resurrection.ts';
 export { NoStuckSuspicion } from '../sim/checkers/no-stuck-suspicion.ts';
 export { OneLife } from '../sim/checkers/one-life.ts';
 export type { Fault } from '../sim/faults/fault.ts';
+export type { WatchOptions } from '../sim/engine/checker-runner.ts';
+export type { HeldEntry, MemberView } from '../core/contract/membership.ts';
 export type { LatencyModel } from '../core/network/latency.ts';
 export type { NetworkModel } from '../core/network/network.ts';
 export { explore, ExploreError, type Exploration, type Explored } from '../sim/testing/explore.ts';

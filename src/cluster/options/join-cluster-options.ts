@@ -28,7 +28,9 @@ export const NOT_TUNABLE = [
  * Overrides for the preset's timers and limits, such as `{ probeIntervalMs: 2000 }`. The protocol
  * reference lists their defaults and ranges.
  */
-export type Tuning = Partial<Omit<HearsayConfig, (typeof NOT_TUNABLE)[number]>>;
+export type Tuning = {
+  [K in keyof HearsayConfig as Exclude<K, (typeof NOT_TUNABLE)[number]>]?: HearsayConfig[K];
+};
 
 export const OPTION_DEFAULTS = {
   cluster: 'default',

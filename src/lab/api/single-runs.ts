@@ -13,25 +13,21 @@ import type { Parameter } from '../basics/parameter.ts';
 import { DESIGN } from '../runner/common-settings.ts';
 import { designOf, unknownOptions, warnOnce } from './options.ts';
 
-type Optional<O> = Partial<Omit<O, 'design'>> & { readonly design?: DesignName | LabProgram };
+type Optional<O> = Partial<Omit<O, 'design' | 'open'>> & {
+  readonly design?: DesignName | LabProgram;
+};
 type ModelOptions = Parameters<typeof convergence.estimateConverge>[0];
 
 const CLUSTER = { design: 'heartbeat', nodes: 100, loss: 0, seed: 1 } as const;
 
-// The last signature of each function is the released one, which `Parameters<>` still selects.
-
 /** Simulates every packet until all nodes know each other. Default: 100 nodes, fanout 3. */
-export function converge(
-  options?: Optional<convergence.ConvergeOptions>,
-): convergence.ObservedConvergeResult;
-export function converge(options: convergence.ConvergeOptions): convergence.ConvergeResult;
 export function converge(
   given: Optional<convergence.ConvergeOptions> = {},
 ): convergence.ConvergeResult {
   const options = checked(
     given,
     { ...CLUSTER, fanout: 3 },
-    'mode peers latency untilMs heartbeat tuning open',
+    'mode peers failed latency untilMs heartbeat tuning',
   );
   if (typeof given.design !== 'function') return convergence.converge(options);
   const own = designOf(given.design);
@@ -41,20 +37,14 @@ export function converge(
 }
 
 /** A much faster estimate of `converge` for the heartbeat design, using a bitset model. */
-export function estimateConverge(
-  options?: Partial<ModelOptions>,
-): convergence.ObservedConvergeResult;
-export function estimateConverge(options: ModelOptions): convergence.ConvergeResult;
 export function estimateConverge(given: Partial<ModelOptions> = {}): convergence.ConvergeResult {
   const defaults = { ...CLUSTER, fanout: 3, mode: 'push-pull' } as const;
   return convergence.estimateConverge(checked(given, defaults, 'peers intervalMs untilMs'));
 }
 
 /** Crashes nodes, and measures when the others notice. Default: one of 100 nodes. */
-export function detect(options?: Optional<detection.DetectOptions>): detection.ObservedDetectResult;
-export function detect(options: detection.DetectOptions): detection.DetectResult;
 export function detect(given: Optional<detection.DetectOptions> = {}): detection.DetectResult {
-  const others = 'powerOff latency tuning beforeMs afterMs untilMs open';
+  const others = 'powerOff latency tuning beforeMs afterMs untilMs';
   const options = checked(given, { ...CLUSTER, crash: 1 }, others);
   return typeof given.design === 'function'
     ? designOf(given.design).detect(options, {})
@@ -62,14 +52,12 @@ export function detect(given: Optional<detection.DetectOptions> = {}): detection
 }
 
 /** Spreads a rumor many times, and returns the means. Default: 100 pushes to 1,000 nodes. */
-export function rumor(options?: Partial<rumors.RumorOptions>): rumors.RumorResult;
-export function rumor(options: rumors.RumorOptions): rumors.RumorResult;
 export function rumor(given: Partial<rumors.RumorOptions> = {}): rumors.RumorResult {
   const defaults = { mode: 'push', fanout: 1, stop: 'none', nodes: 1000, runs: 100 } as const;
   return rumors.rumor(checked(given, { ...defaults, seed: 1 }, 'k loss latency'));
 }
 
-/** Wider than the limits of the commands, because these functions never had those. */
+/** Wider than the limits of the commands, because a program can choose to wait. */
 const RULES: Readonly<Record<string, Parameter>> = {
   design: DESIGN,
   mode: choice('', RUMOR_MODES),
@@ -87,11 +75,11 @@ function checked<D extends object>(given: object, defaults: D, others: string): 
   for (const warning of unknownOptions(given, known)) warnOnce(warning);
   const options = { ...defaults, ...definedOnly(given) } as Record<string, unknown>;
   const design = known.includes('design') && options['design'];
-  if (!('open' in options) && (isExample(design) || (design && typeof design === 'object')))
+  if (isExample(design) || (design && typeof design === 'object'))
     refuse('design: pass an agent function here, or use experiment() for a module or an example');
   for (const name of known) {
     const [rule, value] = [RULES[name], options[name] ?? undefined];
-    const isCustom = name === 'design' && (typeof value === 'function' || 'open' in options);
+    const isCustom = name === 'design' && typeof value === 'function';
     if (rule && value !== undefined && !isCustom) options[name] = readOption(name, rule, value);
   }
   return options as D;

@@ -7,7 +7,7 @@ import type { Row } from '../../core/table.ts';
 import { TOPOLOGIES } from '../../sim/scenario/topology.ts';
 import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { converge as simulate, estimateConverge } from '../studies/membership/converge.ts';
-import type { ObservedConvergeResult } from '../studies/membership/converge.ts';
+import type { ConvergeResult } from '../studies/membership/converge.ts';
 import { ROUNDS_MAX } from '../studies/membership/converge-rounds.ts';
 import { GOALS, isOwnGoal, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
@@ -43,7 +43,7 @@ export interface ConvergeSetting extends CommonSetting, LimitSetting {
   readonly goal?: Goal | undefined;
 }
 
-export interface ConvergeRow extends ObservedConvergeResult {
+export interface ConvergeRow extends ConvergeResult {
   readonly peers: number | null;
   /** Length of a round. */
   readonly intervalMs: number;

@@ -3,7 +3,7 @@ import {
   CRASH_MS,
   detect as simulate,
   WAIT_MS,
-  type ObservedDetectResult,
+  type DetectResult,
 } from '../studies/membership/detect.ts';
 import { ANY_SCALE, type Experiment } from '../runner/experiment.ts';
 import { LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../basics/parameter.ts';
@@ -20,7 +20,7 @@ export interface DetectSetting extends CommonSetting, LimitSetting {
   readonly powerOff?: boolean;
 }
 
-export const detect: Experiment<DetectSetting, ObservedDetectResult> = {
+export const detect: Experiment<DetectSetting, DetectResult> = {
   parameters: {
     design: DESIGN,
     nodes: sizes(1, NODES_MAX, [100]),

@@ -5,12 +5,8 @@ import type { Outcome, RunObserver } from '../../sim/scenario/scenario-design.ts
 import type { ScenarioDesign } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { converge, trafficOf } from '../studies/membership/converge.ts';
-import type { ConvergeOptions, ObservedConvergeResult } from '../studies/membership/converge.ts';
-import {
-  detect,
-  type DetectOptions,
-  type ObservedDetectResult,
-} from '../studies/membership/detect.ts';
+import type { ConvergeOptions, ConvergeResult } from '../studies/membership/converge.ts';
+import { detect, type DetectOptions, type DetectResult } from '../studies/membership/detect.ts';
 import { ProtocolTrial, type Trial, type TrialOptions } from '../designs/trial.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 import { TOPOLOGIES, type Topology } from '../../sim/scenario/topology.ts';
@@ -274,7 +270,7 @@ export class OwnDesign implements ScenarioDesign {
   }
 
   /** @param given options of this run. Without a fanout among them, the result has null for it. */
-  converge(options: OwnConvergeOptions, given: OwnOptions): ObservedConvergeResult {
+  converge(options: OwnConvergeOptions, given: OwnOptions): ConvergeResult {
     const { design, mode, nodes } = options;
     const topology = this.#topologyOf(options);
     const { fanout, intervalMs = this.roundMs } = given;
@@ -294,7 +290,7 @@ export class OwnDesign implements ScenarioDesign {
     options: OwnConvergeOptions &
       Pick<Scenario, 'faults' | 'untilMs'> & { goal?: Goal | undefined },
     given: OwnOptions,
-  ): ObservedConvergeResult {
+  ): ConvergeResult {
     const { design, latency, loss, mode = null, nodes, peers, seed, untilMs } = options;
     const scenario: Scenario = {
       ...parseScenario({ nodes, seed, network: definedOnly({ latency, loss }) }),
@@ -323,7 +319,7 @@ export class OwnDesign implements ScenarioDesign {
     };
   }
 
-  detect(options: DetectOptions, given: OwnOptions): ObservedDetectResult {
+  detect(options: DetectOptions, given: OwnOptions): DetectResult {
     const design = this.name as DetectOptions['design'];
     return this.#measure(given, this.topology, (open) => detect({ ...options, design, open }));
   }

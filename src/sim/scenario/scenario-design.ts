@@ -27,8 +27,9 @@ export interface ObservedRun {
   on(listener: (host: ObservedHost, event: unknown) => void): () => void;
   /** Runs a function at a time since the start, after any faults due at that time. */
   at(atMs: number, run: () => void): void;
+  /** @internal */
   measureTraffic(): Pick<NodeTraffic, 'messagesOf' | 'bytesOf'>;
-  /** Sets the observer of all messages. Real agents have none. */
+  /** @internal Sets the observer of all messages. Real agents have none. */
   observeMessages?(observer: MessageObserver): void;
 }
 
@@ -49,6 +50,7 @@ export type GivenCommand = Extract<ScenarioFault, { readonly type: 'command' }>;
 
 /** A run that advances step by step, and accepts new faults and commands as it goes. */
 export interface SteeredRun {
+  /** @internal */
   readonly observed: ObservedRun;
   /** The run so far as a scenario. Replaying it produces the same trace hash. */
   readonly scenario: Scenario;
@@ -71,10 +73,11 @@ export interface ObservedHost {
   readonly self: Peer;
   readonly isUp: boolean;
   readonly isFaultFree: boolean;
+  /** @internal */
   readonly protocol: Membership;
 }
 
-/** A design that scenarios can name; see {@link scenarioDesign}. */
+/** A design that scenarios can name. */
 export interface ScenarioDesign {
   /** Calls `observe` before the run starts. */
   run(scenario: Scenario, observe?: RunObserver): Outcome;
@@ -98,11 +101,11 @@ export interface ScenarioDesign {
   readonly faultAdvice?: (type: string) => string | undefined;
   /** Names what a run checks. Default: the types of the scenario's checks. */
   checkedIn?(scenario: Scenario): string[];
-  /** Throws a UsageError if the design rejects a node's configuration. */
+  /** @internal Throws a UsageError if the design rejects a node's configuration. */
   checkConfig?(given: GivenConfig): void;
 }
 
-/** A design whose runs can be steered. `scenarioDesign` returns one. */
+/** A design whose runs can be steered. */
 export interface SteerableDesign extends ScenarioDesign {
   /** Prepares a run. Calls `observe` before it starts. */
   open(scenario: Scenario, observe?: RunObserver): SteeredRun;

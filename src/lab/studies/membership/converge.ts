@@ -33,9 +33,9 @@ export interface ConvergeOptions {
   readonly untilMs?: number | undefined;
   /** Intervals and timeouts of the heartbeat design. */
   readonly heartbeat?: Partial<HeartbeatConfig>;
-  /** Options of any design. */
+  /** @internal Options of any design. */
   readonly tuning?: Tuning;
-  /** Creates the cluster. Default: `openTrial`. */
+  /** @internal Creates the cluster. Default: `openTrial`. */
   readonly open?: typeof openTrial;
 }
 
@@ -56,9 +56,6 @@ export interface ConvergeResult {
   readonly bytesPerNode: number;
   readonly events: number;
   readonly traceHash: string;
-}
-
-export interface ObservedConvergeResult extends ConvergeResult {
   /** Simulated time that the run covered: `timeMs`, or the time limit. */
   readonly observedMs: number;
 }
@@ -69,7 +66,7 @@ const ENTRY_BYTES = 38;
 /** One round of the heartbeat design, so that others have heard of the nodes that fail. */
 export const FAILURE_MS = 500;
 
-export function converge(options: ConvergeOptions): ObservedConvergeResult {
+export function converge(options: ConvergeOptions): ConvergeResult {
   const { design, nodes, fanout, loss, seed, peers, heartbeat = {}, open = openTrial } = options;
   if (design !== 'heartbeat' && options.mode !== undefined) {
     throw new UsageError('BAD_OPTION', 'mode: only the heartbeat design has modes');
@@ -119,7 +116,7 @@ export function estimateConverge(
     readonly intervalMs?: number;
     readonly untilMs?: number | undefined;
   },
-): ObservedConvergeResult {
+): ConvergeResult {
   const { mode, nodes, fanout, loss, seed } = options;
   const { intervalMs = HEARTBEAT_DEFAULTS.gossipIntervalMs } = options;
   const { untilMs = ROUNDS_MAX * intervalMs } = options;

@@ -22,6 +22,7 @@ export interface DetectOptions {
   /** One-way latency; default 1 to 20 ms. */
   readonly latency?: LatencyModel | undefined;
   readonly seed: number;
+  /** @internal */
   readonly tuning?: Tuning;
   /** Time before the crash. Default: 30 s. */
   readonly beforeMs?: number;
@@ -29,7 +30,7 @@ export interface DetectOptions {
   readonly afterMs?: number;
   /** Time limit, counted from the last crash. Default: two minutes. */
   readonly untilMs?: number | undefined;
-  /** Creates the cluster. Default: `openTrial`. */
+  /** @internal Creates the cluster. Default: `openTrial`. */
   readonly open?: typeof openTrial;
 }
 
@@ -51,9 +52,6 @@ export interface DetectResult extends FalseAlarmCounts {
   readonly bytesPerNodePerSecond: number;
   readonly events: number;
   readonly traceHash: string;
-}
-
-export interface ObservedDetectResult extends DetectResult {
   /** Simulated time of the whole run. False suspicions and deaths are counted over all of it. */
   readonly observedMs: number;
   /** False if a survivor still didn't list a crashed node as dead at the time limit. */
@@ -72,7 +70,7 @@ const AFTER_MS = 30_000;
 export const WAIT_MS = 120_000;
 const HOUR_MS = 3_600_000;
 
-export function detect(options: DetectOptions): ObservedDetectResult {
+export function detect(options: DetectOptions): DetectResult {
   const { design, nodes, crash, latency, loss, seed, tuning = {} } = options;
   const { beforeMs = CRASH_MS, afterMs = AFTER_MS, untilMs = WAIT_MS, open = openTrial } = options;
   if (!(crash >= 0 && crash < nodes)) {
