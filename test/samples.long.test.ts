@@ -72,6 +72,7 @@ import { joinCluster, shareCluster, type Cluster, type Referee } from 'hearsay';
 import { HearsayClient } from 'hearsay/client';
 import { createKeyvStore } from 'hearsay/keyv';
 import { kubernetesReferee } from 'hearsay/kubernetes';
+import { experiment } from 'hearsay/lab';
 import { createMetrics } from 'hearsay/metrics';
 import { postgresReferee, postgresSeeds } from 'hearsay/postgres';
 import { explore, memoryReferee, refereeTests, World } from 'hearsay/testing';

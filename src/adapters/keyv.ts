@@ -120,11 +120,7 @@ export class KeyvStore {
   }
 
   /** Calls `set` for each entry, and resolves to one boolean per entry. `ttl` is in ms. */
-  setMany<Result = boolean[]>(entries: readonly KeyvEntry[]): Promise<void & NoInfer<Result>>;
-  // `void` and this overload keep programs and mocks valid that expect `Promise<void>`.
-  /** @internal */
-  setMany<_Result = boolean[]>(entries: readonly KeyvEntry[]): Promise<void>;
-  async setMany(entries: readonly KeyvEntry[]): Promise<unknown> {
+  async setMany(entries: readonly KeyvEntry[]): Promise<boolean[]> {
     return Promise.all(entries.map(({ key, value, ttl }) => this.set(key, value, ttl)));
   }
 

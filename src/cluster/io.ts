@@ -1,4 +1,3 @@
-import type { Cluster } from './cluster.ts';
 import type { DiscoveryOptions } from './options/join-cluster-options.ts';
 import type { Signal } from '../membership/api/node-handle.ts';
 import type { Contract } from './contract/contract.ts';
@@ -14,7 +13,9 @@ export interface Io {
   /** Name of the program. */
   readonly name: string;
   /** Starts a node and joins it to a cluster. */
-  readonly joinCluster: Joiner['joinCluster'];
+  readonly joinCluster: <C extends Contract<C> = never>(
+    options?: DiscoveryOptions,
+  ) => Promise<ClusterOf<C>>;
   /** Monotonic time in ms, like `performance.now()`. */
   readonly now: () => number;
   /** Resolves after `ms` milliseconds. */
@@ -30,13 +31,6 @@ export interface Io {
   readonly external: <T>(promise: Promise<T>) => Promise<T>;
   /** Prints a line. */
   readonly log: (text: string) => void;
-}
-
-/** As a method, it also takes a wrapper whose options must have a `name`. */
-interface Joiner {
-  joinCluster<C extends Contract<C> = never>(options?: DiscoveryOptions): Promise<ClusterOf<C>>;
-  // With a second form, a wrapper needs no type parameter.
-  joinCluster<_C extends Contract<_C> = never>(options?: DiscoveryOptions): Promise<Cluster>;
 }
 
 /** Program that runs on a real network or in a simulated world. */

@@ -1,8 +1,5 @@
 import type { Cluster } from '../cluster/cluster.ts';
-import type {
-  DiscoveryOptions,
-  JoinClusterOptions,
-} from '../cluster/options/join-cluster-options.ts';
+import type { DiscoveryOptions } from '../cluster/options/join-cluster-options.ts';
 import type { Contract } from '../cluster/contract/contract.ts';
 import type { ClusterOf } from '../cluster/contract/typed-cluster.ts';
 import { createNode, joinNode } from './create-node.ts';
@@ -13,33 +10,26 @@ import { liveClusterOf } from './live-cluster.ts';
  * is needed. Across machines, set `HEARSAY_SECRET`, plus either `HEARSAY_JOIN` or a `referee` (an
  * external arbiter such as Postgres). Options override environment variables.
  *
- * Call it once per process, because each call adds a member. If your framework loads modules more
- * than once, as with hot reloading, use `shareCluster`.
+ * Setting `name` disables discovery, so pass `seeds` and `secret` yourself: `HEARSAY_JOIN` and
+ * `HEARSAY_SECRET` are ignored. Without seeds, such a node starts a new cluster.
+ *
+ * Resolves once a seed has accepted the node and sent its member list. If it rejects, all sockets
+ * are closed. Call it once per process, because each call adds a member. If your framework loads
+ * modules more than once, as with hot reloading, use `shareCluster`.
  *
  * @example
  * const cluster = await joinCluster();
  * console.log(`${cluster.name} is one of ${cluster.members.size} members`);
  *
- * @typeParam C the contract: the names and types of your topics, messages, queries, keys and caches
- * @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or NO_SECRET if it cannot find its replicas
- * @throws HearsayError FOLDER_UNUSABLE, or any error from the overload that takes `name`
- */
-export function joinCluster<C extends Contract<C> = never>(
-  options?: DiscoveryOptions,
-): Promise<ClusterOf<C>>;
-/**
- * Joins a cluster under a name of your choice. Setting `name` disables discovery, so pass `seeds`
- * and `secret` yourself: `HEARSAY_JOIN` and `HEARSAY_SECRET` are ignored.
- *
- * Resolves once a seed has accepted the node and sent its member list. Without seeds, it starts a
- * new cluster and resolves immediately. If it rejects, all sockets are closed.
- *
  * @example
  * const cluster = await joinCluster({ name: 'api-1', seeds: ['10.0.0.4:7946'] });
  * cluster.on('member-failed', ({ member }) => console.log(member.name, 'failed'));
  *
+ * @typeParam C the contract: the names and types of your topics, messages, queries, keys and caches
+ * @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or NO_SECRET if it cannot find its replicas
  * @throws UsageError BAD_OPTION, BAD_SECRET, TAGS_TOO_LARGE or NOT_LOOPBACK if an option is invalid
  * @throws HearsayError PORT_IN_USE or ADDRESS_UNAVAILABLE if it can't listen on `bind`
+ * @throws HearsayError FOLDER_UNUSABLE if it can't use the folder for discovery on one machine
  * @throws HearsayError DATA_DIR_TAKEN, DATA_DIR_FOREIGN or DATA_DIR_UNUSABLE if it can't use
  * `dataDir`
  * @throws HearsayError NAME_TAKEN if a live member has this name
@@ -49,9 +39,9 @@ export function joinCluster<C extends Contract<C> = never>(
  * @throws HearsayError BAD_IDENTITY or IDENTITY_REFUSED if this node or a seed rejects `identity`
  * @throws HearsayError ABORTED if `signal` is aborted
  */
-export function joinCluster<_C extends Contract<_C> = never>(
-  options: JoinClusterOptions,
-): Promise<Cluster>;
+export function joinCluster<C extends Contract<C> = never>(
+  options?: DiscoveryOptions,
+): Promise<ClusterOf<C>>;
 export async function joinCluster(options: DiscoveryOptions = {}): Promise<Cluster> {
   const node = createNode(options);
   await joinNode(node, options);

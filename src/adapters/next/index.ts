@@ -1,7 +1,6 @@
 /** Cache handlers for Next.js. Each process has its own cache, and updated tags reach all. */
 import { badArgument, checkCount } from '../../core/arguments.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { SILENT } from '../../core/logger.ts';
 import { withoutErrors } from '../../cluster/events/logger.ts';
 import { isBuild } from '../../live/discovery/build.ts';
@@ -16,13 +15,11 @@ import { stayJoined } from './stay-joined.ts';
 import { checkRole } from './update-sender.ts';
 import { createUseCacheHandler, type UseCacheHandler } from './use-cache-handler.ts';
 
-/** Options for {@link createCacheHandler} with a fixed `name`. */
-export interface CacheHandlerOptions extends Omit<JoinClusterOptions, 'signal'> {
+/** Options for {@link createCacheHandler}. */
+export interface CacheHandlerOptions extends ShareOptions {
   /** Memory limit for each of the two caches, in bytes. Default: 50 MiB. */
   readonly cacheBytesMax?: number | undefined;
 }
-
-type Options = ShareOptions & Pick<CacheHandlerOptions, 'cacheBytesMax'>;
 
 /**
  * Class for the Next.js `cacheHandler` option. Its static methods let you use it in `cacheHandlers`
@@ -44,10 +41,7 @@ export interface CacheHandler extends IncrementalHandlerClass, UseCacheHandler {
  *
  * @throws UsageError if an option is invalid, Next.js is too old, or the role forbids tag updates
  */
-export function createCacheHandler(options?: Options): CacheHandler;
-/** Creates a Next.js cache handler whose node has a fixed `name`, and therefore needs `seeds`. */
-export function createCacheHandler(options: CacheHandlerOptions): CacheHandler;
-export function createCacheHandler(options: Options = {}): CacheHandler {
+export function createCacheHandler(options: CacheHandlerOptions = {}): CacheHandler {
   if (typeof options !== 'object' || options === null || 'signal' in options) {
     throw badArgument('createCacheHandler', 'pass joinCluster options, without signal');
   }
@@ -55,7 +49,7 @@ export function createCacheHandler(options: Options = {}): CacheHandler {
   return (globals[Symbol.for('hearsay/next')] ??= start(options));
 }
 
-function start({ cacheBytesMax = CACHE_BYTES_MAX, ...options }: Options): CacheHandler {
+function start({ cacheBytesMax = CACHE_BYTES_MAX, ...options }: CacheHandlerOptions): CacheHandler {
   const { logger = { ...SILENT, warn: console.warn, error: console.error } } = options;
   checkCount('createCacheHandler: cacheBytesMax', cacheBytesMax, 0);
   const log = withoutErrors(logger);

@@ -161,7 +161,7 @@ export class SimulatedProcess implements Process {
     const random = new Xoshiro128(seed, `program ${name}, run ${number}`);
     return {
       name,
-      joinCluster: (options = {}) => run.promise(this.#join(run, options)),
+      joinCluster: ((options = {}) => run.promise(this.#join(run, options))) as Io['joinCluster'],
       now: () => this.clock.now(),
       sleep: (ms) =>
         run.promise(new Promise<void>((resolve) => void run.after(timeoutMs(ms), resolve))),

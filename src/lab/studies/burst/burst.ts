@@ -48,10 +48,7 @@ const CRASH_AFTER_MS = 1000;
 /** Gossip goes on after the lists agree, and could still revive the crashed member. */
 const AFTERMATH_MS = 4000;
 
-/**
- * @example burst({ change: 'tags', nodes: 200, loss: 0.01, seed: 1 }).agreedMs
- * @throws UsageError BAD_OPTION
- */
+/** @throws UsageError BAD_OPTION */
 export function burst({ seed, tuning = {}, ...given }: BurstOptions): BurstResult {
   const setting = completeBurst({ ...BURST_DEFAULTS, ...given });
   const options = { ...setting, seed, tuning };
