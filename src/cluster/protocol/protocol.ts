@@ -112,11 +112,6 @@ export class HearsayProtocol
     return { members, mapEntries: this.#features?.use(stateFeature).handleTrustChange(env) ?? 0 };
   }
 
-  /** False if `tuning.channels` is off. */
-  get hasChannels(): boolean {
-    return this.view.config.channels;
-  }
-
   override get counts(): ProtocolCounters {
     const topics = this.#features?.find(topicsFeature);
     if (topics === undefined) return super.counts;

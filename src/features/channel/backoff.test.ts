@@ -2,19 +2,18 @@ import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { HELLO_SEQ } from '../../membership/wire/sequence-numbers.ts';
 
-/** Sends to some of 47 members whose channels never reply. Counts the hellos to them in 3 s. */
+/** Sends to members whose channels never reply. Counts the hellos to them in 3 s. */
 function hellos(silent: number, lagFactor: number): number {
-  const names = Array.from({ length: 47 }, (_, i) => `m${i}`);
+  const names = Array.from({ length: silent }, (_, i) => `m${i}`);
   const isolated = new IsolatedNode().startAmong(...names);
-  const targets = names.slice(0, silent);
   isolated.setLagFactor(lagFactor);
-  for (const [i, to] of targets.entries()) {
+  for (const [i, to] of names.entries()) {
     isolated.responsive.delete(to);
     const request = { id: 1 + i, to, name: 'n', payload: new Uint8Array(1), timeoutMs: 5000 };
     isolated.command((node, env) => node.direct.send(env, request));
   }
   isolated.run(3000);
-  const peers = targets.map((name) => isolated.route(name));
+  const peers = names.map((name) => isolated.route(name));
   return isolated.sent.filter(
     ({ to, message }) => peers.includes(to) && message.type === 'ping' && message.seq === HELLO_SEQ,
   ).length;

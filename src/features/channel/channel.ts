@@ -176,7 +176,6 @@ export class Channel {
       oldest: this.#oldest,
       seq,
       sentMs: type === 'channel-batch' ? Math.floor(now) : 0,
-      readsLarge: type === 'channel-batch',
       messages,
     };
     this.#ack = 'sent';
@@ -216,7 +215,7 @@ export class Channel {
   question(now: number): Batch {
     this.#unpark(now);
     const [ack, seq, sentMs] = [this.#expected, this.#oldest, Math.floor(now)];
-    const flags = { hasGap: false, wantsAck: true, readsLarge: true };
+    const flags = { hasGap: false, wantsAck: true };
     return { type: 'channel-batch', ...flags, ack, oldest: seq, seq, sentMs, messages: [] };
   }
 

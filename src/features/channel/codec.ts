@@ -9,7 +9,7 @@
  * | channel-relay    | name, nodeId 8, length and body                                          |
  * | channel-part     | length of the whole, offset, length and bytes                            |
  *
- * `readsLarge` adds 2^46 to `sentMs`.
+ * `sentMs` is written with `READS_LARGE` added.
  */
 import { NODE_ID_BYTES, readNodeId, textBytes, varintBytes } from '../../core/index.ts';
 import { writeNodeId } from '../../core/index.ts';
@@ -106,7 +106,7 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     to.varint(oldest);
     to.varint(seq);
     to.varint(messages.length);
-    if (type === 'channel-batch') to.u48(batch.sentMs + (batch.readsLarge ? READS_LARGE : 0));
+    if (type === 'channel-batch') to.u48(batch.sentMs + READS_LARGE);
     for (const message of messages) {
       const carried = message && this.#byType.get(message.type)!;
       if (type === 'channel-batch') to.varint(carried?.number ?? DROPPED);
@@ -121,9 +121,8 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     const seq = from.varint();
     const count = from.varint();
     if (flags > HAS_GAP + WANTS_ACK || oldest > seq || seq > SEQ_MAX) from.fail();
-    const clock = type === 'channel-batch' ? from.u48() : 0;
-    const readsLarge = clock >= READS_LARGE;
-    const sentMs = readsLarge ? clock - READS_LARGE : clock;
+    const sentMs = type === 'channel-batch' ? from.u48() - READS_LARGE : 0;
+    if (sentMs < 0) from.fail();
     const implied = type === 'channel-batch' ? undefined : this.#byType.get(FRAGMENT_TYPE)!.number;
     const messages: (Message | undefined)[] = [];
     for (let i = 0; i < count && from.ok; i++) {
@@ -135,7 +134,7 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     }
     const hasGap = (flags & HAS_GAP) > 0;
     const wantsAck = (flags & WANTS_ACK) > 0;
-    return { type, ack, hasGap, wantsAck, oldest, seq, sentMs, readsLarge, messages };
+    return { type, ack, hasGap, wantsAck, oldest, seq, sentMs, messages };
   }
 }
 
@@ -162,7 +161,10 @@ function readPart(from: Reader): ChannelPart {
 }
 
 const TYPE_BYTES = 2;
-/** 2,200 years in ms, which no steady clock reaches. */
+/**
+ * Marks a sender that reads `channel-part`. Members running 0.8 open no channel without it.
+ * It is 2,200 years in ms, which no monotonic clock reaches.
+ */
 const READS_LARGE = 2 ** 46;
 const HAS_GAP = 1;
 const WANTS_ACK = 2;

@@ -6,7 +6,7 @@ export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay |
 
 /** Sequenced messages and an acknowledgement. Sent over a stream. */
 export interface Batch {
-  /** `direct-fragments` carries only fragments of `send`. It works without channels. */
+  /** `direct-fragments` is used during the handshake, and carries only fragments of `send`. */
   readonly type: 'channel-batch' | 'direct-fragments';
   /** Next sequence number that the sender expects. */
   readonly ack: number;
@@ -19,13 +19,11 @@ export interface Batch {
   readonly seq: number;
   /** The sender's monotonic clock, in whole ms. 0 in `direct-fragments`. */
   readonly sentMs: number;
-  /** Set in each `channel-batch`, unless its sender runs release 0.2. */
-  readonly readsLarge: boolean;
   /** An element is undefined for a dropped message or a clock probe. */
   readonly messages: readonly (Message | undefined)[];
 }
 
-/** Reply to a `ping` with the number 0: this node has channels. By packet. */
+/** Reply to a `ping` with the number 0. Sent as a packet. */
 export interface ChannelHello {
   readonly type: 'channel-hello';
 }
@@ -59,13 +57,6 @@ export const MESSAGE_BYTES_MAX = 2 ** 20 + 2 ** 16;
 
 /** The only message that `direct-fragments` carries. */
 export const FRAGMENT_TYPE = 'direct-fragment' as const;
-
-/** Channel messages that work even with `tuning.channels: false`. */
-export type DirectMessage = Batch | ChannelDial;
-
-export function isDirect(message: { readonly type: string }): message is DirectMessage {
-  return message.type === 'direct-fragments' || message.type === 'direct-dial';
-}
 
 /** The messages that a batch carries; any other message itself. For observers of the network. */
 export function unbatched(message: Message): readonly Message[] {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withCode } from '../../../test/support/with-code.ts';
 import { worldCluster } from '../../../test/support/world-cluster.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { callers } from '../../../test/support/channel-callers.ts';
@@ -56,20 +57,10 @@ test('a paused member causes no relay', async () => {
   expect([await settle(reply), relays()]).toEqual([[['a', 1]], []]);
 });
 
-test('messages arrive without channels, too', async () => {
-  const { a, settle } = await trio({ tuning: { channels: false } });
-  expect(await settle(a.send('b', 'echo', 1))).toEqual([['a', 1]]);
-});
-
-test('a member that replies as an older release does gets only messages that it knows', () => {
-  const isolated = new IsolatedNode().startAmong('a');
-  const request = { id: 1, to: 'a', name: 'n', payload: new Uint8Array(1), timeoutMs: 5000 };
-  isolated.command((node, env) => node.direct.send(env, request));
-  isolated.receive('a', { type: 'ack', seq: 0, updates: [] });
-  isolated.run(3000);
-  const types = new Set(isolated.sent.map(({ message }) => message.type));
-  expect(types).toContain('direct-fragments');
-  expect([...types].filter((type) => type.startsWith('channel'))).toEqual([]);
+test('`tuning.channels` is an unknown option', async () => {
+  await expect(trio({ tuning: { channels: false } })).rejects.toMatchObject({
+    cause: withCode('BAD_OPTION', 'unknown option `channels`'),
+  });
 });
 
 test('the first message of a turn leaves alone, except right after a burst', () => {
@@ -173,7 +164,7 @@ test('a message sent by a handler does not overtake one that waited for the chan
   isolated.node.queries.handleMessage = (env, from) => void channels.send(env, from, second);
 
   // This batch opens the channel, and its handler runs before waiting messages are released.
-  const flags = { hasGap: false, wantsAck: false, readsLarge: true };
+  const flags = { hasGap: false, wantsAck: false };
   const header = { ...flags, ack: 0, oldest: 0, seq: 0, sentMs: 0 };
   isolated.receive('a', { type: 'channel-batch', ...header, messages: [receipt('0')] });
   const sent = isolated.sent.flatMap(({ message }) =>

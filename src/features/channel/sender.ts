@@ -37,13 +37,13 @@ export class Sender {
 
   /** Searches for a direct way for some seconds, unless that was just tried. */
   open(env: ChannelEnv, remote: Remote | undefined): void {
-    if (remote === undefined || !this.#mayHaveChannels(remote)) return;
+    if (remote === undefined) return;
     if (remote.way.startSearch(env.now)) this.#ask(env, remote);
   }
 
   /** Like {@link open}, but without a pause between searches, and a relay will do. */
   reach(env: ChannelEnv, remote: Remote | undefined, forMs = STALL_MS): void {
-    if (remote === undefined || remote.hasWay || !this.#mayHaveChannels(remote)) return;
+    if (remote === undefined || remote.hasWay) return;
     this.open(env, remote);
     remote.way.extendSearch(env.now + forMs);
     this.schedule(env, remote);
@@ -59,9 +59,9 @@ export class Sender {
   ): Delivery {
     const delivery = new Delivery();
     const bytes = this.#node.batchCodec.carriedBytes(message);
-    // Each member reads fragments, and their feature limits them.
+    // Fragments don't need an open channel, and their feature limits them.
     const isFragment = message.type === FRAGMENT_TYPE;
-    if (remote === undefined || !(isFragment || this.#mayHaveChannels(remote))) {
+    if (remote === undefined) {
       delivery.cancel();
     } else if (isFragment || (remote.waiting.isEmpty && this.#takes(remote, bytes))) {
       this.enqueue(env, remote, message, deadlineMs, bytes);
@@ -78,7 +78,6 @@ export class Sender {
   /** Queues the waiting messages, as far as the channel takes them. */
   release(env: ChannelEnv, remote: Remote): void {
     const { channel, waiting } = remote;
-    if (remote.hasChannels === false) waiting.clear();
     for (let next; (next = waiting.first(env.now)) && this.#takes(remote, next.bytes);) {
       waiting.shift();
       const message = withRemainingTime(next.message, next.deadlineMs, env.now);
@@ -94,17 +93,14 @@ export class Sender {
     deadlineMs = deadlineOf(message, env.now),
     bytes = this.#node.batchCodec.carriedBytes(message),
   ): void {
-    if (
-      isLarge(bytes) &&
-      remote.hasChannels === true &&
-      this.#node.batchCodec.isOfFeature(message)
-    ) {
+    if (isLarge(bytes) && remote.hasOpened && this.#node.batchCodec.isOfFeature(message)) {
       const body = encodeNested(env, this.#node, this.#remotes.infoOf(remote)!.peer, message);
       for (const part of body ? partsOf(body) : []) this.enqueue(env, remote, part, deadlineMs);
       return;
     }
     remote.channel.enqueue(message, bytes, env.now, deadlineMs);
-    if (remote.format === 'unknown' && env.now >= remote.askedMs + ASK_MS) this.#ask(env, remote);
+    if (remote.handshake === 'unanswered' && env.now >= remote.askedMs + ASK_MS)
+      this.#ask(env, remote);
     if (remote === this.answering) return;
     if (remote.turn.add(env) || remote.channel.unsentBytes >= BATCH_BYTES_MAX) {
       this.flush(env, remote);
@@ -127,7 +123,7 @@ export class Sender {
     for (;;) {
       const waitingBytes = relay === undefined ? remote.hostBytes : relay.channel.unsentBytes;
       // Messages wait for a sign of life, so that their remaining time is true when they arrive.
-      const hasRoom = remote.format !== 'unknown' && waitingBytes < HOST_BYTES_MAX;
+      const hasRoom = remote.handshake !== 'unanswered' && waitingBytes < HOST_BYTES_MAX;
       if (!(hasRoom && channel.hasMessages) && !channel.isAckDue) break;
       remote.receivedBytes = 0;
       if (this.#isHurried && channel.hasMessages) channel.requestAck(false);
@@ -208,10 +204,6 @@ export class Sender {
     }
   }
 
-  #mayHaveChannels(remote: Remote): boolean {
-    return this.#node.view.config.channels && remote.hasChannels !== false;
-  }
-
   /** A second window is queued, so that an acknowledgement finds messages to send. */
   #takes({ channel, hasWay }: Remote, bytes: number): boolean {
     // Few channels are bounded by their windows, and a stalled one must not hold up the others.
@@ -262,10 +254,9 @@ export class Sender {
     const silentMs = remote.silentMs(env.now);
     remote.askedMs = env.now;
     if (silentMs >= remote.patienceMs) this.#node.view.reportSilence(env, info.peer);
-    const mayHaveChannels = this.#mayHaveChannels(remote);
-    if (mayHaveChannels) env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });
-    if (remote.format === 'unknown' && silentMs > 0) this.#node.view.checkUdp(env, info.peer);
-    // A member without channels gets a batch only if a program sends it a message.
+    env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });
+    if (remote.handshake === 'unanswered' && silentMs > 0) this.#node.view.checkUdp(env, info.peer);
+    // Before its hello, a member gets a batch only if fragments are queued for it.
     if (remote.batchType === 'channel-batch' || channel.queuedBytes > 0) {
       if (silentMs >= ASK_MS && info.streams !== 'yes')
         env.send(info.peer, { type: 'direct-dial' });
@@ -273,7 +264,7 @@ export class Sender {
       channel.requestAck();
     }
     const needsRelay = way.acceptsRelay || channel.queuedBytes > 0;
-    if (mayHaveChannels && silentMs >= RELAY_MS && way.seemsCut(env.now) && needsRelay) {
+    if (silentMs >= RELAY_MS && way.seemsCut(env.now) && needsRelay) {
       this.relays.ask(env, remote);
     }
     this.flush(env, remote);

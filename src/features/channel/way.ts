@@ -3,7 +3,7 @@
  *
  * | from            | if                                                         | to      |
  * | --------------- | ---------------------------------------------------------- | ------- |
- * | any             | a batch arrives directly, from a member with channels      | direct  |
+ * | any             | a batch arrives directly, and the handshake is complete    | direct  |
  * | any             | a batch arrives by relay, and no direct one for `RELAY_MS` | relayed |
  * | direct          | nothing is acknowledged for `STALL_MS`                     | closed  |
  * | relayed         | nothing is acknowledged for `RELAY_MS`                     | closed  |
@@ -86,12 +86,12 @@ export class Way<Relay> {
     this.#heardMs = now;
   }
 
-  handleDirectBatch(now: number, hasChannels: boolean): void {
+  handleDirectBatch(now: number, hasOpened: boolean): void {
     this.#unblock();
     this.#batchMs = this.#heardMs = now;
     this.hasFailed = false;
-    this.#state = hasChannels ? DIRECT : CLOSED;
-    if (hasChannels) this.endSearch();
+    this.#state = hasOpened ? DIRECT : CLOSED;
+    if (hasOpened) this.endSearch();
   }
 
   handleRelayedBatch(now: number, relay: Relay): void {

@@ -41,21 +41,12 @@ test('a member that is paused for a moment still answers', async () => {
   expect((await settle(answers))[0]).toEqual([true, true, true]);
 });
 
-test.each(['echo', 'report'])(
-  'without a way, a large %s is refused with the cause',
-  async (name) => {
-    const refusal = (cause: string) => ({ why: 'too-large', text: expect.stringContaining(cause) });
-    const plain = await cluster({ tuning: { channels: false } });
-    expect(await plain.ask(name)).toEqual([
-      true,
-      refusal('tuning.channels'),
-      refusal('tuning.channels'),
-    ]);
-    const blocked = await cluster();
-    for (const node of ['a', 'b', 'c']) blocked.world.tcpPort(node, 'drops');
-    expect(await blocked.ask(name)).toEqual([true, refusal('TCP'), refusal('TCP')]);
-  },
-);
+test.each(['echo', 'report'])('without TCP, a large %s is refused with the cause', async (name) => {
+  const refusal = (cause: string) => ({ why: 'too-large', text: expect.stringContaining(cause) });
+  const blocked = await cluster();
+  for (const node of ['a', 'b', 'c']) blocked.world.tcpPort(node, 'drops');
+  expect(await blocked.ask(name)).toEqual([true, refusal('TCP'), refusal('TCP')]);
+});
 
 test.each(['echo', 'report'])('a large %s arrives once TCP is no longer blocked', async (name) => {
   const { ask, world } = await cluster();

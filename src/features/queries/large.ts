@@ -15,14 +15,8 @@ export class LargeSends<Task extends { readonly expiresMs: number }> {
     this.#channels = channels;
   }
 
-  send(
-    env: QueryEnv,
-    task: Task,
-    to: Peer,
-    message: QueryMessage,
-  ): keyof typeof CAUSES | 'sent' | 'wait' {
-    const { hasChannels, isBlocked } = this.#channels.statusOf(to);
-    if (hasChannels === false) return 'no-channel';
+  send(env: QueryEnv, task: Task, to: Peer, message: QueryMessage): 'no-tcp' | 'sent' | 'wait' {
+    const { isBlocked } = this.#channels.statusOf(to);
     if (this.#last.get(task)?.delivery.isPast !== false) {
       const delivery = this.#channels.send(env, to, message, task.expiresMs);
       this.#last.set(task, { delivery, sinceMs: env.now });
@@ -47,8 +41,8 @@ export function isLarge(value: Uint8Array): boolean {
 }
 
 /** Returns the reply that says why a large payload or answer does not reach the member `to`. */
-export function refusalOf(id: QueryId, to: string, why: keyof typeof CAUSES): QueryAnswer {
-  const text = `${to} can receive at most ${QUERY_BYTES_MAX - 1} bytes, because ${CAUSES[why]}`;
+export function refusalOf(id: QueryId, to: string): QueryAnswer {
+  const text = `${to} can receive at most ${QUERY_BYTES_MAX - 1} bytes, because ${NO_TCP}`;
   return { type: 'query-answer', id, outcome: 'too-large', value: encodeError(text) };
 }
 
@@ -57,7 +51,4 @@ const TCP_WAIT_SHARE = 2 / 3;
 /** TCP repeats a handshake four times within this time. */
 const TCP_WAIT_MS_MAX = 30_000;
 
-const CAUSES = {
-  'no-channel': '`tuning.channels` is off: turn it on, or send less data',
-  'no-tcp': 'it is reachable only over UDP: allow TCP between members, or send less data',
-};
+const NO_TCP = 'it is reachable only over UDP: allow TCP between members, or send less data';

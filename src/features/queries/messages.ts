@@ -55,7 +55,7 @@ export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
  * - `no-handler`: the member has no handler for this name.
  * - `busy`: the member has too many open queries.
  * - `too-large`: the answer exceeds the limit, or a large payload or answer can't be sent because
- *   TCP is blocked or `tuning.channels` is off.
+ *   TCP is blocked.
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 

@@ -149,9 +149,9 @@ export class QueryForwarder {
   #sendLarge(env: QueryEnv, copy: QueryCopy): void {
     const { name, peer } = copy.to;
     const result = this.#large.send(env, copy, peer, messageOf(copy, env.now));
-    if (result === 'sent' || result === 'wait') return;
+    if (result !== 'no-tcp') return;
     this.#removeCopy(copy);
-    this.#onRefusal(env, name, refusalOf(copy.query.id, name, result));
+    this.#onRefusal(env, name, refusalOf(copy.query.id, name));
   }
 
   #tryNextDelegate(env: QueryEnv, copy: QueryCopy): void {

@@ -151,7 +151,7 @@ export class ReceivedQueries {
     if (result === 'sent') return;
     inbound.attempts = 1; // The intervals grow only while copies stay without a receipt.
     if (result === 'wait') return;
-    inbound.reply = refusalOf(inbound.id, inbound.asker, result);
+    inbound.reply = refusalOf(inbound.id, inbound.asker);
     this.#sendReply(env, inbound);
   }
 

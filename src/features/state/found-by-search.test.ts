@@ -92,7 +92,7 @@ test('a node syncs with an unknown member that asks for a push-pull', () => {
 });
 
 test('a node syncs soon after the restart of a member, which may have lost its entries', () => {
-  const world = new IsolatedNode({ channels: false }).startAmong('b');
+  const world = new IsolatedNode().startAmong('b');
   world.command(({ data }, env) => data.set(env, 'k', zeros(1)));
   // Syncs without a difference lengthen the interval.
   for (let i = 0; i < 6; i++) {

@@ -1,7 +1,12 @@
 /** State and map in whole clusters. */
 import { expect, test } from 'vitest';
 import type { InlineValue, Value } from './entries/value.ts';
-import { startStateCluster, nodeAt, type StateCluster } from '../../../test/state/state-cluster.ts';
+import {
+  blockTcp,
+  startStateCluster,
+  nodeAt,
+  type StateCluster,
+} from '../../../test/state/state-cluster.ts';
 import { addressOf } from '../../sim/simulation.ts';
 import { hearsayConfig } from '../../membership/contract/config.ts';
 
@@ -81,7 +86,8 @@ test('a joining node gets all entries, and a restart replaces the state', () => 
 });
 
 test('many writes to the map do not delay a write to state', () => {
-  const world = startStateCluster(5, 9, { channels: false });
+  const world = startStateCluster(5, 9);
+  blockTcp(world);
   const a = nodeAt(world, 0);
   a.call(({ data }, env) => data.mapSet(env, 'first', value('x')));
   world.run(5000);

@@ -8,7 +8,7 @@ const FIRST_EVENT = makePublishedEvent({ seq: 1, form: 'whole', ...CONTENT, trac
 
 /** A node that has run since before the first event of the member `b`. */
 function subscriber() {
-  const world = new IsolatedNode({ channels: false }).startAmong('b', 'c');
+  const world = new IsolatedNode().startAmong('b', 'c');
   world.run(20_000);
   const { nodeId } = world.info('b');
   const announce = (by: string, first: number, last: number): void => {
@@ -48,7 +48,7 @@ test('a late gap keeps the log of an ended publisher, so that it is reported onc
 });
 
 test('a gap does not end the doubt about a publisher that was silent since the join', () => {
-  const world = new IsolatedNode({ channels: false }).startAmong('b', 'c');
+  const world = new IsolatedNode().startAmong('b', 'c');
   const { nodeId } = world.info('b');
   world.gossip('c', world.update('b', 'left'));
   world.command(({ topics }, env) => {
@@ -65,7 +65,7 @@ test('a gap does not end the doubt about a publisher that was silent since the j
 });
 
 test('events that were in doubt are not reported again when they turn out to be lost', () => {
-  const world = new IsolatedNode({ channels: false }).startAmong('b', 'c');
+  const world = new IsolatedNode().startAmong('b', 'c');
   const { nodeId } = world.info('b');
   const announce = (first: number, last: number): void => {
     const ranges = [{ nodeId, first, last }];

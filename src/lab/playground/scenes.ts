@@ -78,8 +78,10 @@ const SCENES: Record<SceneName, (settings: PlaygroundSettings, value: number) =>
     return { config: { key, value: '17', newValue } };
   },
   repair: ({ nodes }, missed) => ({
-    // A channel would keep the writes and deliver them later, before any comparison.
-    config: { channels: false },
+    // Within a zone, n0 would push the missed writes over its channel, before any comparison.
+    nodes: named(nodes, (node) => ({
+      config: { zones: node === 0, tags: { zone: node === 0 ? 'a' : 'b' } },
+    })),
     faults: [
       ...syncing(nodes),
       command(1000, 0, 'map-fill', `old=${REPAIR.keys}*8`),

@@ -1,7 +1,7 @@
 /** Pings and acks with reserved sequence numbers serve other purposes than probing. */
 import { announcementIn, ANNOUNCEMENT_SEQ } from './announcement.ts';
 
-/** Asks if the receiver supports channels. */
+/** Starts the handshake of a channel. */
 export const HELLO_SEQ = 0;
 /** These three acks are about the member in their first update, see `lost-machines/`. */
 export const SILENCE_REPORT_SEQ = 0xfffffffa;

@@ -63,8 +63,8 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     what: 'a channel counts as open too early, so a large query is not cut into parts',
     checker: 'invariants',
     file: 'features/channel/receiver.ts',
-    text: 'remote.hasChannels === true',
-    instead: 'true',
+    text: 'way.handleDirectBatch(now, remote.hasOpened)',
+    instead: 'way.handleDirectBatch(now, true)',
   },
   {
     id: 'application-deploy-beyond-partition',

@@ -212,7 +212,7 @@ export class LargeValues {
     if (references.length > HOLDER_REQUESTS_MAX) {
       this.#sendBatch(env, to, { type: 'values-offer', references });
     }
-    // Members without channels also answer a request for the list of chunk hashes.
+    // A request for the list of chunk hashes is also answered while no channel is open.
     for (const of of references.slice(0, HOLDER_REQUESTS_MAX)) {
       env.send(to, { type: 'want', of, have: this.#chunkBits(of), indices: [HASH_LIST] });
     }

@@ -1,7 +1,7 @@
 /** Mail and confirmations in whole clusters. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { identityOf } from '../../../../test/hostile/signed-cluster.ts';
-import { nodeAt, startStateCluster } from '../../../../test/state/state-cluster.ts';
+import { blockTcp, nodeAt, startStateCluster } from '../../../../test/state/state-cluster.ts';
 import type { Node, StateCluster } from '../../../../test/state/state-cluster.ts';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { hearsayConfig, type HearsayConfig } from '../../../membership/contract/config.ts';
@@ -53,6 +53,17 @@ function warmCluster(count: number, seed: number, config: Partial<HearsayConfig>
   return { world, writer };
 }
 
+/** Like `warmCluster`, but no channel opens. */
+function clusterWithoutTcp(count: number, seed: number) {
+  const world = startStateCluster(count, seed, { compareIntervalMs: 600_000 });
+  world.run(5000);
+  blockTcp(world);
+  const writer = nodeAt(world, 0);
+  write(writer, 'first');
+  world.run(20_000);
+  return { world, writer };
+}
+
 test('a write reaches all members in one hop, and nobody gossips it', () => {
   const { world, writer } = warmCluster(8, 1);
   const counts = countMessages(world);
@@ -85,9 +96,11 @@ test.each([
   expect(nodeAt(world, 7).protocol.data.mapGet('k')).toBeDefined();
 });
 
-test('a member without channels gets writes by gossip', () => {
+test('a member without TCP gets writes by gossip', () => {
   const { world, writer } = warmCluster(4, 3);
-  world.add('plain', hearsayConfig({ name: 'plain', seeds: [addressOf(1)], channels: false }));
+  world.add('plain', hearsayConfig({ name: 'plain', seeds: [addressOf(1)] }));
+  world.run(5000);
+  blockTcp(world);
   world.run(15_000);
   for (const key of ['cold', 'warm']) {
     write(writer, key);
@@ -115,8 +128,8 @@ test('a paused member holds nothing up, and gets only the newest values', () => 
   expect(changes).toBeLessThan(5000);
 });
 
-test.each([true, false])('requests take the outbox or have a window, channels: %s', (channels) => {
-  const { world, writer } = warmCluster(3, 5, { channels });
+test.each([true, false])('requests take the outbox or have a window, TCP: %s', (hasTcp) => {
+  const { world, writer } = hasTcp ? warmCluster(3, 5) : clusterWithoutTcp(3, 5);
   const counts = countMessages(world);
   let confirmed = 0;
   writer.on((event) => void (confirmed += Number(event.type === 'write-confirmed')));
@@ -125,7 +138,7 @@ test.each([true, false])('requests take the outbox or have a window, channels: %
     writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', `k${i}`, 2));
   }
   world.run(0.5);
-  expect(counts.get('replica-request')).toBe(channels ? undefined : 2 * 64);
+  expect(counts.get('replica-request')).toBe(hasTcp ? undefined : 2 * 64);
   expect(world.runUntil(() => confirmed === 4000, 5000)).toBe(true);
   expect(counts.get('replica-request') ?? 0).toBeLessThan(8000);
 });
@@ -148,7 +161,7 @@ test.each([4, 33])('a value of 2 kB is confirmed in the first round, members: %i
 });
 
 test('writes that nobody confirms do not delay a new one', () => {
-  const { world, writer } = warmCluster(3, 8, { channels: false });
+  const { world, writer } = clusterWithoutTcp(3, 8);
   world.apply({ type: 'pause', node: 'n2' });
   const start = (wanted: number) =>
     writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', 'first', wanted));

@@ -3,7 +3,7 @@
  * Values of up to 64 kB and requests for confirmation travel with them.
  *
  * If all members have an open channel, nobody gossips these entries. Otherwise gossip carries them,
- * too: to members without channels or in other zones, and around broken links. Large clusters only
+ * too: to members in other zones, and around blocked TCP and broken links. Large clusters only
  * gossip. A burst also does without gossip while a channel is being opened, because that member
  * is probably starting, and must not read many copies of each entry.
  *
@@ -211,8 +211,8 @@ export class EntryMail {
   }
 
   get #isInUse(): boolean {
-    const { config, roster, selfSlot } = this.#view;
-    return config.channels && selfSlot >= 0 && roster.live > 1 && roster.live <= MAIL_MEMBERS_MAX;
+    const { roster, selfSlot } = this.#view;
+    return selfSlot >= 0 && roster.live > 1 && roster.live <= MAIL_MEMBERS_MAX;
   }
 
   /** True if no gossip is needed: all channels are open, or a burst awaits those that open. */
@@ -276,11 +276,11 @@ export class EntryMail {
   /** Opens the channel if there is mail for it, and updates the trust. */
   #checkChannel(env: StateEnv, receiver: Receiver): void {
     const { peer, isNear, checksLeft } = receiver;
-    const { isOpen, hasChannels } = this.#channels.statusOf(peer);
+    const { isOpen } = this.#channels.statusOf(peer);
     if (isNear && !isOpen && this.#isBehind(receiver)) this.#channels.open(env, peer);
     if (isNear && isOpen) {
       receiver.trust = 'open';
-    } else if (receiver.trust === 'new' && isNear && hasChannels !== false && checksLeft > 0) {
+    } else if (receiver.trust === 'new' && isNear && checksLeft > 0) {
       this.#checks.set(env, CHECK_MS);
     } else if (receiver.trust !== 'none') {
       receiver.trust = 'none';
@@ -334,7 +334,7 @@ export class EntryMail {
 
   #reportIfDropped(env: StateEnv, receiver: Receiver): void {
     const { peer, positions, isNear, isReported } = receiver;
-    if (isReported || !isNear || this.#channels.statusOf(peer).hasChannels !== true) return;
+    if (isReported || !isNear || !this.#channels.statusOf(peer).hasOpened) return;
     if (this.#outboxes.every(({ lostEnd }, index) => positions[index]! >= lostEnd)) return;
     const { roster } = this.#view;
     const slot = roster.slotOfPeer(peer);

@@ -26,18 +26,17 @@ async function start(count: number, options = {}) {
 }
 
 test.each([
-  { members: 3, channels: true, count: 20_000, size: 200 },
-  { members: 3, channels: true, count: 400, size: 45_000 },
-  { members: 3, channels: false, count: 300, size: 45_000 },
-  { members: 14, channels: true, count: 12_000, size: 200 },
-  { members: 14, channels: true, count: 400, size: 45_000 },
-])('a publisher that waits causes no gap: %o', async ({ members, channels, count, size }) => {
-  const { received, topic, world } = await start(members, { tuning: { channels } });
+  { members: 3, count: 20_000, size: 200 },
+  { members: 3, count: 400, size: 45_000 },
+  { members: 14, count: 12_000, size: 200 },
+  { members: 14, count: 400, size: 45_000 },
+])('a publisher that waits causes no gap: %o', async ({ members, count, size }) => {
+  const { received, topic, world } = await start(members);
   const value = new Uint8Array(size);
   void (async () => {
     for (let i = 0; i < count; i++) await topic.publish(value, WAIT);
   })();
-  await world.run(channels ? 3000 : 25_000);
+  await world.run(3000);
   for (const got of received) expect(got.join()).toBe(numbers(count).join());
 });
 
@@ -244,14 +243,15 @@ test('in a small cluster each member gets one copy, from the publisher', async (
 });
 
 test.each([
-  { members: 3, channels: true, size: 60_000, perStep: 2 },
-  { members: 3, channels: false, size: 200, perStep: 30 },
-  { members: 6, channels: false, size: 200, perStep: 30 },
-  { members: 6, channels: false, size: 1000, perStep: 10 },
+  { members: 3, size: 60_000, perStep: 2 },
+  { members: 3, isTcpBlocked: true, size: 200, perStep: 30 },
+  { members: 6, isTcpBlocked: true, size: 200, perStep: 30 },
+  { members: 6, isTcpBlocked: true, size: 1000, perStep: 10 },
 ])(
   'a slow member holds a publisher up for about ten seconds: %o',
-  async ({ members, channels, size, perStep }) => {
-    const { received, topic, world } = await start(members, { tuning: { channels } });
+  async ({ members, isTcpBlocked, size, perStep }) => {
+    const { nodes, received, topic, world } = await start(members);
+    if (isTcpBlocked) for (const node of Object.keys(nodes)) world.tcpPort(node, 'drops');
     const value = new Uint8Array(size);
     const rate = async (seconds: number): Promise<number> => {
       const before = received[1]!.length;

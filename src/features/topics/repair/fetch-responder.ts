@@ -1,9 +1,4 @@
-/**
- * Sends stored events to members that fetch them, at a limited rate.
- *
- * A reply with a large event takes the channel. A member without channels cannot get it. When
- * it has all earlier events, it is told that the log starts later, and so reports a gap.
- */
+/** Sends stored events to members that fetch them, at a limited rate. Large ones need a channel. */
 import { BoundedMap, RateLimit } from '../../../core/index.ts';
 import type { Peer } from '../../../core/index.ts';
 import type { Delivery } from '../../channel/waiting.ts';
@@ -17,7 +12,6 @@ import { preparedPages } from '../../../membership/wire/pages.ts';
 import type { OriginLog } from '../origins/origin-log.ts';
 import { RunList } from '../wire/run-list.ts';
 import type { TopicContext } from '../store/topic-context.ts';
-import type { PublisherRangeRequests } from './publisher-range-requests.ts';
 
 interface RepeatedRequest {
   readonly seq: number;
@@ -28,16 +22,14 @@ interface RepeatedRequest {
 
 export class FetchResponder {
   readonly #topics: TopicContext;
-  readonly #rangeRequests: PublisherRangeRequests;
   readonly #byteLimit = new RateLimit(REPLY_BYTES_PER_SECOND_MAX);
   /** The replies that took a channel, by member and first event. */
   readonly #largeReplies = new BoundedMap<string, Delivery>(LARGE_REPLIES_MAX);
   /** The event that each member asks for, by member and publisher. */
   readonly #requests = new BoundedMap<string, RepeatedRequest>(REQUESTS_MAX);
 
-  constructor(topics: TopicContext, rangeRequests: PublisherRangeRequests) {
+  constructor(topics: TopicContext) {
     this.#topics = topics;
-    this.#rangeRequests = rangeRequests;
   }
 
   handleFetch(env: TopicEnv, from: Peer, { ranges }: TopicFetch): void {
@@ -67,11 +59,10 @@ export class FetchResponder {
 
   #sendLarge(env: TopicEnv, to: Peer, origin: OriginLog, item: PublishedEvent): void {
     const { channels, counters, traces } = this.#topics;
-    const { hasChannels = true, isBlocked } = channels.statusOf(to);
-    if (!hasChannels || isBlocked)
-      this.#topics.warnOf(env, to, hasChannels ? 'no-tcp' : 'no-channel');
-    if (!hasChannels) return this.#sendGap(env, to, origin, item.seq);
-    if (isBlocked) return channels.open(env, to, 'any');
+    if (channels.statusOf(to).isBlocked) {
+      this.#topics.warnOf(env, to, 'no-tcp');
+      return channels.open(env, to, 'any');
+    }
     const id = `${to} ${origin.nodeId} ${item.seq}`;
     // The member repeats its request.
     if (this.#largeReplies.get(id)?.isPast === false) return;
@@ -81,19 +72,6 @@ export class FetchResponder {
     const runs = [{ origin: origin.publisher, events }];
     const page: TopicFetchReply = { type: 'topic-page', ranges: [origin.range], runs };
     this.#largeReplies.set(id, channels.send(env, to, page, env.now + LARGE_LIFETIME_MS, STALL_MS));
-  }
-
-  #sendGap(env: TopicEnv, to: Peer, origin: OriginLog, seq: number): void {
-    let first = seq;
-    for (const item of origin.log.peek(seq, origin.last)) {
-      if (!isLarge(item)) break;
-      first++;
-    }
-    if (first === seq) return; // This node has not delivered it yet.
-    if (origin === this.#topics.origins.own) this.#rangeRequests.sendGap(env, to, first);
-    // The member skips events only for a later one. The reply to its next fetch corrects `last`.
-    const range = { nodeId: origin.nodeId, first, last: Math.max(first, origin.last) };
-    env.send(to, { type: 'topic-page', ranges: [range], runs: [] });
   }
 
   sendPages(env: TopicEnv, from: Peer, ranges: readonly FetchRange[]): void {

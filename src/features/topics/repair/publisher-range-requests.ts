@@ -2,7 +2,7 @@
  * Asks a publisher which of its events it still has. If it has deleted a missing event, the gap is
  * reported at once.
  */
-import { BoundedMap, coverageMark, type NodeId, type Peer } from '../../../core/index.ts';
+import { coverageMark, type Peer } from '../../../core/index.ts';
 import type { TopicEnv } from '../wire/env.ts';
 import type { LogRangeRequest, LogRange } from '../wire/messages.ts';
 import type { OriginLog } from '../origins/origin-log.ts';
@@ -10,8 +10,6 @@ import type { TopicContext } from '../store/topic-context.ts';
 
 export class PublisherRangeRequests {
   readonly #topics: TopicContext;
-  /** For members without channels: the event after the large one that they have asked for. */
-  readonly #resumeAt = new BoundedMap<NodeId, number>(RESUMING_MEMBERS_MAX);
 
   constructor(topics: TopicContext) {
     this.#topics = topics;
@@ -38,16 +36,8 @@ export class PublisherRangeRequests {
 
   /** Reports to another member which of its events this node has. */
   handleRangeRequest(env: TopicEnv, from: Peer): void {
-    const { origins, view } = this.#topics;
-    const { first = 1, last = 0 } = origins.own?.range ?? {};
-    const resumeAt = this.#resumeAt.get(view.book.nodeIdOf(from)) ?? first;
-    env.send(from, { type: 'topic-word', first: Math.max(first, resumeAt), last });
-  }
-
-  /** Tells a member that the own events before this one are gone, so that it reports a gap. */
-  sendGap(env: TopicEnv, to: Peer, resumeAt: number): void {
-    this.#resumeAt.setNewest(this.#topics.view.book.nodeIdOf(to), resumeAt);
-    this.handleRangeRequest(env, to);
+    const { first = 1, last = 0 } = this.#topics.origins.own?.range ?? {};
+    env.send(from, { type: 'topic-word', first, last });
   }
 
   /** Applies a publisher's report. Returns undefined if the sender has published nothing. */
@@ -67,5 +57,3 @@ export class PublisherRangeRequests {
 const TIMEOUT_MS = 500;
 /** The timeout grows with each attempt up to this. */
 const TIMEOUT_MS_MAX = 4000;
-/** A member that is forgotten asks for its event again. */
-const RESUMING_MEMBERS_MAX = 1024;

@@ -137,7 +137,7 @@ export class LinkMonitor implements OverlayListener {
       now - lastReceivedMs > ANSWER_MS &&
       !this.#channels.statusOf(peer).isOpen;
     if (!isSilent && !isUnanswered) return undefined;
-    return this.#topics.view.config.channels && traffic.wantsChannel(now) ? 'channel' : 'packet';
+    return traffic.wantsChannel(now) ? 'channel' : 'packet';
   }
 
   #noteOffered({ now }: TopicEnv): void {

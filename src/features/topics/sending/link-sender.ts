@@ -3,7 +3,7 @@
  * numbers (IHAVE in Plumtree) over pruned links.
  *
  * A link sends rare events in packets, and all others in the channel to its member. Packets also
- * carry events while the channel is not open: with `tuning.channels` off, and where TCP is blocked.
+ * carry events while the channel is not open, for example where TCP is blocked.
  *
  * As in Nagle's algorithm (RFC 896), a packet that is not full is sent at once if no other packet
  * is in flight. Otherwise it waits a few milliseconds for more events.
@@ -168,8 +168,7 @@ export class LinkSender {
       return false;
     if (isLarge(item)) channels.open(env, peer, 'any');
     const status = channels.statusOf(peer);
-    const isDecided =
-      status.isOpen || status.isRelayed || status.isBlocked || status.hasChannels === false;
+    const isDecided = status.isOpen || status.isRelayed || status.isBlocked;
     if (isLarge(item) && !isDecided) return true;
     if (status.staysBlocked(env.now)) return false;
     return fetchedMs > env.now + FETCH_LEAD_MS || status.isOpening(env.now);
@@ -270,7 +269,7 @@ export class LinkSender {
   #canCarry(link: OverlayLink, origin: OriginLog, event: PublishedEvent, by: Carrier): boolean {
     if (by === 'packet')
       return FLOW_BYTES + runBytes(origin.publisher) + event.bytes <= this.#packetBytesMax;
-    return !isLarge(event) || this.#topics.channels.statusOf(link.peer).hasChannels === true;
+    return !isLarge(event) || this.#topics.channels.statusOf(link.peer).hasOpened;
   }
 
   /** Sends the sequence numbers of events that this link does not carry. */

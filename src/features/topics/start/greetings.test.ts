@@ -8,7 +8,7 @@ test.for([
   { from: 's2', afterMs: 500, hasListener: true, isOld: false },
   { from: 's2', afterMs: 500, hasListener: false, isOld: true },
 ])('during the first sync through s1: %o', ({ from, afterMs, hasListener, isOld }) => {
-  const node = newcomer({ channels: false });
+  const node = newcomer();
   node.command((protocol, env) => protocol.startInitialSync(env));
   if (hasListener) node.command(({ topics }) => topics.emitPacks());
   admit(node);

@@ -83,7 +83,7 @@ export interface ReceiverLags {
   /**
    * - `slow`: publishers no longer wait for it.
    * - `behind`: this node has dropped some of its own events before the member got them.
-   * - `no-channel`, `no-tcp`: it can't receive a large event.
+   * - `no-tcp`: it can't receive a large event.
    */
-  readonly why: 'slow' | 'behind' | 'no-channel' | 'no-tcp';
+  readonly why: 'slow' | 'behind' | 'no-tcp';
 }

@@ -121,10 +121,10 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
       en:
         `n4 has all ${keys} keys at ${done} s. A checksum reveals the mismatch, and finding ` +
         `the ${value} missing keys takes ${count(finding)} bytes. The search works in batches, ` +
-        'so 2 keys can cost as much as 10.',
+        'so its cost grows in steps.',
       zh:
         `第 ${done} 秒，n4 补齐了全部 ${keys} 个键。校验和先发现数据不一致，找出缺少的 ${value} 个键用了 ${count(finding)} 字节。` +
-        '查找用的数据成批发送，所以缺 2 个键和缺 10 个键的开销可能相同。',
+        '查找用的数据成批发送，所以开销呈阶梯式增长。',
       unit: { en: 'bytes', zh: '字节' },
       bars: [
         ['send one checksum', '发送一个校验和', checksum],

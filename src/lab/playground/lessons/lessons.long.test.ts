@@ -66,8 +66,8 @@ test.for([
   expect(column(field, atMs + 10)).not.toContain(old);
 });
 
-test('a comparison brings the missed keys, and no late copy of the writes', () => {
-  const { events, packets } = played('rumors&step=repair', 30_000);
+test.for([1, 4, 5])('a comparison brings the missed keys, not the channel: seed %i', (seed) => {
+  const { events, packets } = played(`rumors&step=repair&seed=${seed}`, 30_000);
   const arriving = packets!.at(events.at(-1)!.atMs - 2).filter(({ to }) => to === 4);
   expect(arriving.map(({ kind }) => kind)).toContain('data-page');
 });

@@ -120,7 +120,7 @@ function generalScenario(options: RandomScenarioOptions, target: SearchTarget): 
     seed,
     design,
     config: { seeds: names.slice(0, seeds).map((_, i) => addressOf(i)), ...config, ...bounds },
-    nodes: design === 'hearsay' ? withOlderNodes(seed, allNodes) : allNodes,
+    nodes: allNodes,
     network: { ...network, ...bandwidth },
     faults: [faults, writes, asks, events, forged, calls, packets, forgottenFlows(seed, place)]
       .flat()
@@ -288,15 +288,6 @@ function initialNodes(choices: ScenarioChoices, nodes: number): ScenarioNode[] {
 
 function zoneCount(random: Xoshiro128): number | undefined {
   return random.float() < ZONED ? 2 + random.below(3) : undefined;
-}
-
-/** In one scenario of five, half of the nodes have no channels. */
-function withOlderNodes(seed: number, nodes: readonly ScenarioNode[]): readonly ScenarioNode[] {
-  const random = new Xoshiro128(seed, 'releases');
-  if (random.below(5) > 0) return nodes;
-  return nodes.map((node) =>
-    random.below(2) === 0 ? node : { ...node, config: { ...node.config, channels: false } },
-  );
 }
 
 /** Nodes that start later have no zone, so mixed clusters are searched, too. */

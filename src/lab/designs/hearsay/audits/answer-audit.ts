@@ -1,10 +1,9 @@
 /**
  * Checks the content of the queries of the command `ask`. Each member gets the payload that was
  * sent, and the caller gets the answer of that member. At rest and with enough time, all members
- * answer. Only a large value is refused then, and only if one of its ends has no channels.
+ * answer.
  */
 import { equalBytes } from '../../../../core/index.ts';
-import { QUERY_BYTES_MAX } from '../../../../features/queries/messages.ts';
 import type { Checker, Observed, Report } from '../../../../sim/checkers/checker.ts';
 import type { HearsaySimulation, HearsaySimulationHost } from '../hearsay-simulation.ts';
 import { payloadOf, type AuditedEvent, type EventOf } from './call-commands.ts';
@@ -52,7 +51,6 @@ export class AnswerAudit implements Checker {
       if (!equalBytes(value, this.answerOf(id, by) ?? value))
         this.#violations.add({ node: host.name }, `an answer from ${by} arrived corrupted`);
     }
-    if (event.type === 'query-refused') this.#handleRefused(event);
   }
 
   observe({ elapsedMs, quietSinceMs = Infinity }: Observed, report: Report): void {
@@ -80,15 +78,6 @@ export class AnswerAudit implements Checker {
     this.#unjudged.add(ask);
     const shares = Math.ceil(ask.owing.size / CONNECTIONS_PER_LINK);
     this.#loads.push({ atMs, bytes: shares * (event.payload.length + event.answerBytes) });
-  }
-
-  #handleRefused({ by, id, why }: EventOf<'query-refused'>): void {
-    const ask = this.#asks.get(id);
-    const member = ask?.owing.get(by);
-    if (ask === undefined || member === undefined) return;
-    const isLarge = Math.max(ask.payload.length, ask.answerBytes) > QUERY_BYTES_MAX;
-    const hasWay = ask.caller.protocol.hasChannels && member.protocol.hasChannels;
-    if (why === 'too-large' && isLarge && !hasWay) ask.owing.delete(by);
   }
 }
 

@@ -227,7 +227,7 @@ class CacheAudit implements Checker, CacheRecord {
     const act = (left: number): void => {
       if (left > 1)
         this.#simulation.after((random.float() * 2 * spanMs) / calls, () => act(left - 1));
-      if (!host.isRunning || !host.protocol.hasChannels || host.protocol.isLeaving) return;
+      if (!host.isRunning || host.protocol.isLeaving) return;
       if (host.protocol.member(host.protocol.info.name)?.nodeId !== host.nodeId) return;
       (this.#users.get(host.nodeId) ?? this.#addUser(host, wanted)).act(writesPercent);
     };
