@@ -1,3 +1,4 @@
+import { checkOptionNames } from '../core/arguments.ts';
 import type { LockNode } from '../features/locks/api/lock-node.ts';
 import type { Offers } from '../features/services/api/offers.ts';
 import type { Instances } from './instances.ts';
@@ -25,7 +26,7 @@ export class Arrival {
   }
 
   async join(request: JoinRequest): Promise<void> {
-    this.#node.warnOfOptions('join', request, JOIN_OPTIONS);
+    checkOptionNames('join', request, JOIN_OPTIONS);
     const {
       retry = this.#options.retry,
       timeoutMs = this.#options.joinTimeoutMs,

@@ -27,14 +27,24 @@ test.each<[string, (cluster: Cluster) => unknown]>([
   ['join', (cluster) => cluster.join(wrong)],
   ['state.watch', (cluster) => cluster.state.watch('', wrong)],
   ['map.watch', (cluster) => cluster.map.watch('', wrong)],
-])('%s accepts an unknown option, and warns once', async (what, call) => {
-  const { a, settle, warnings } = await pair();
-  const use = async () => void (await call(a));
-  expect(await settle(use(), use())).toEqual([undefined, undefined]);
-  expect(warnings).toEqual([expect.stringMatching(`^${what}: .*mispelt`)]);
+])('%s refuses an unknown option', async (what, call) => {
+  const { a } = await pair();
+  const use = async () => call(a);
+  await expect(use()).rejects.toThrow(withCode('BAD_OPTION', new RegExp(`^${what}: .*mispelt`)));
 });
 
-test('known options cause no warning', async () => {
+test('calls that return a promise reject for an unknown option, instead of throwing', async () => {
+  const { a, settle } = await pair();
+  const calls = [a.topic('t').publish(1, wrong), a.trace(traced, wrong), a.join(wrong)];
+  expect(await settle(...calls)).toEqual(['BAD_OPTION', 'BAD_OPTION', 'BAD_OPTION']);
+});
+
+test('watch refuses a listener in place of its options', async () => {
+  const { a } = await pair();
+  expect(() => a.map.watch('a', (() => {}) as never)).toThrow(withCode('BAD_OPTION', 'for await'));
+});
+
+test('known options are accepted without a warning', async () => {
   const { a, settle, warnings } = await pair();
   a.topic('t').on(() => {}, { replay: true });
   a.topic('t').events({ replay: true, bufferMax: 1 });
@@ -121,9 +131,9 @@ test.each([
 });
 
 test('a topic has no event names: its listener comes first', async () => {
-  const { a, warnings } = await pair();
-  a.topic('t').on('message' as never, (() => {}) as never);
-  expect(warnings).toEqual([expect.stringMatching(/^topic.on: .*listener/)]);
+  const { a } = await pair();
+  const listen = () => a.topic('t').on('message' as never, (() => {}) as never);
+  expect(listen).toThrow(withCode('BAD_OPTION', /^topic.on: .*listener/));
 });
 
 test('a listener of a topic that throws fails a simulated world', async () => {
@@ -144,7 +154,6 @@ test.each<[string, (cluster: Cluster) => unknown]>([
   ['map: keys cannot be numbers', ({ map }) => map.get(42 as never)],
   ['map.delete: only the first', ({ map }) => map.delete('a', 'b' as never)],
   ['state.delete: only the first', ({ state }) => state.delete('a', 'b' as never)],
-  ['map.watch does not take a listener', ({ map }) => map.watch('a', (() => {}) as never)],
 ])('a habit from Redis gives one warning: %s', async (start, call) => {
   const { a, settle, warnings } = await pair();
   const use = async () => void (await call(a));

@@ -39,16 +39,11 @@ export function checkTimeout(what: string, ms: unknown): void {
 
 /** Refuses unknown options, because a misspelled one would silently drop a guarantee. */
 export function checkOptionNames(what: string, options: unknown, known: readonly string[]): void {
-  const problem = optionProblem(options, known);
-  if (problem !== undefined) throw badArgument(what, problem);
-}
-
-/** Says what is wrong with the names of the options, if anything. */
-export function optionProblem(options: unknown, known: readonly string[]): string | undefined {
-  if (!isObject(options)) return `pass the options as an object: { ${known.join(', ')} }`;
+  if (!isObject(options))
+    throw badArgument(what, `pass the options as an object: { ${known.join(', ')} }`);
   for (const name of Object.keys(options))
-    if (!known.includes(name)) return `unknown option ${name}: use ${known.join(', ')}`;
-  return undefined;
+    if (!known.includes(name))
+      throw badArgument(what, `unknown option ${name}: use ${known.join(', ')}`);
 }
 
 export function isObject(value: unknown): value is object {

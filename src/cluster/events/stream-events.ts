@@ -1,3 +1,4 @@
+import { checkOptionNames } from '../../core/arguments.ts';
 import { EventStream, streamOptions } from '../../features/kit/event-stream.ts';
 import { signalOf, type SubscribeOptions } from '../../membership/api/subscription.ts';
 import type { Instances } from '../instances.ts';
@@ -11,7 +12,7 @@ interface EventsOptions extends SubscribeOptions {
 
 /** See `Cluster.events`. */
 export function streamEvents(node: Instances, options: EventsOptions): EventStream<ClusterEvent> {
-  node.warnOfOptions('events', options, ['bufferMax', 'signal']);
+  checkOptionNames('events', options, ['bufferMax', 'signal']);
   const signal = signalOf('events', options);
   const onEnd = node.listenToAll('events', (event) => {
     stream.push(event, eventBytesOf(event));

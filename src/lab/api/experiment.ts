@@ -30,7 +30,7 @@ import {
   SCENARIO_PARAMETERS,
   type CommonSetting,
 } from '../runner/common-settings.ts';
-import { designOf, unknownOptions, warnOnce } from './options.ts';
+import { designOf, refuseUnknownOptions, warnOnce } from './options.ts';
 
 type All = typeof EXPERIMENTS & {
   compare: Experiment<CommonSetting & { nodes: number; loss: number; latency: number }, SweepRow>;
@@ -113,13 +113,7 @@ function readOptions(
   parameters: Readonly<Record<string, Parameter>>,
   options: object,
 ): Omit<Request, 'name'> & { own: OwnDesign | undefined; workers: number | undefined } {
-  const [unknown] = unknownOptions(options, [
-    ...Object.keys(parameters),
-    'runs',
-    'seed',
-    'workers',
-  ]);
-  if (unknown !== undefined) refuse(unknown);
+  refuseUnknownOptions(options, [...Object.keys(parameters), 'runs', 'seed', 'workers']);
   const { runs, seed = 1, workers, ...settings } = definedOnly(options as Record<string, unknown>);
   let own: OwnDesign | undefined;
   const given = Object.entries(settings).map(([name, values]) => {

@@ -10,17 +10,15 @@ import { systemKey } from '../designs/system-names.ts';
 import type { Topology } from '../../sim/scenario/topology.ts';
 import type { OwnOptions } from '../own/own-config.ts';
 
-/** Returns a message for each option that is not known. */
-export function unknownOptions(options: unknown, known: readonly string[]): string[] {
+/** @throws UsageError BAD_OPTION */
+export function refuseUnknownOptions(options: unknown, known: readonly string[]): void {
   if (typeof options !== 'object' || options === null)
     refuse('pass the options as an object, such as { nodes: 100 }');
-  return Object.keys(options)
-    .filter((name) => !known.includes(name))
-    .map((name) => {
-      const nearest = nearestName(name, known);
-      const advice = nearest ? `did you mean ${nearest}?` : `choose from ${known.join(', ')}`;
-      return `${name}: unknown option; ${advice}`;
-    });
+  const name = Object.keys(options).find((key) => !known.includes(key));
+  if (name === undefined) return;
+  const nearest = nearestName(name, known);
+  const advice = nearest ? `did you mean ${nearest}?` : `choose from ${known.join(', ')}`;
+  refuse(`${name}: unknown option; ${advice}`);
 }
 
 const warned = new Set<string>();

@@ -30,7 +30,7 @@ import {
   type Parameter,
 } from '../basics/parameter.ts';
 import { startMeasures, type Measures } from '../scenario/measure-scenario.ts';
-import { designOf, unknownOptions, warnOnce } from './options.ts';
+import { designOf, refuseUnknownOptions, warnOnce } from './options.ts';
 
 interface DesignOptions<M extends object = object> {
   /** An agent function, a module from `import * as design`, or the name of an example. */
@@ -162,7 +162,7 @@ function prepare<O extends DesignOptions>(
 ): [OwnDesign, O] {
   const rules: typeof ownRules = { ...ownRules, seed: SEED };
   const known = ['design', 'options', 'topology', ...Object.keys(rules), other];
-  for (const unknown of unknownOptions(given, known)) refuse(unknown);
+  refuseUnknownOptions(given, known);
   const entries = Object.entries(definedOnly(given)).map(([name, value]) => [
     name,
     name in rules ? readOption(name, rules[name]!, value) : value,

@@ -11,7 +11,7 @@ import * as rumors from '../studies/rumor/rumor.ts';
 import { choice, LOSS, readOption, refuse, time, whole } from '../basics/parameter.ts';
 import type { Parameter } from '../basics/parameter.ts';
 import { DESIGN } from '../runner/common-settings.ts';
-import { designOf, unknownOptions, warnOnce } from './options.ts';
+import { designOf, refuseUnknownOptions } from './options.ts';
 
 type Optional<O> = Partial<Omit<O, 'design' | 'open'>> & {
   readonly design?: DesignName | LabProgram;
@@ -69,10 +69,9 @@ const RULES: Readonly<Record<string, Parameter>> = {
   loss: { ...LOSS, read: (text) => (text === '1' ? 1 : LOSS.read(text)) },
 };
 
-/** Unknown options only warn, because released programs may pass them. */
 function checked<D extends object>(given: object, defaults: D, others: string): D {
   const known = [...Object.keys(defaults), ...others.split(' ')];
-  for (const warning of unknownOptions(given, known)) warnOnce(warning);
+  refuseUnknownOptions(given, known);
   const options = { ...defaults, ...definedOnly(given) } as Record<string, unknown>;
   const design = known.includes('design') && options['design'];
   if (isExample(design) || (design && typeof design === 'object'))

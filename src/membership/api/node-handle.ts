@@ -46,10 +46,8 @@ export interface NodeHandle {
   listenToAll(what: string, listener: (event: Typed) => void, skipsQueued?: boolean): () => void;
   /** Logs a warning. Without a logger, the process shows it. */
   warn(text: string): void;
-  /** Warns once of wrong use that cannot throw, because released programs rely on the call. */
+  /** Warns once about a call that is valid, but probably a mistake. */
   warnOfUse(text: string): void;
-  /** Like `checkOptionNames`, but only warns. */
-  warnOfOptions(what: string, options: unknown, known: readonly string[]): void;
 }
 
 export interface InstanceHandle {

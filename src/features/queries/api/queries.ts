@@ -1,4 +1,5 @@
 /** Sends queries and runs the handlers for received ones. */
+import { checkOptionNames } from '../../../core/arguments.ts';
 import { HearsayError, UsageError } from '../../../core/index.ts';
 import { checkQueryName } from '../sent-queries.ts';
 import type { QueryCounts, QueryEvent } from '../env.ts';
@@ -83,8 +84,8 @@ export class QueriesApi {
     const { node } = this.#handle;
     const { where, names, timeoutMs = TIMEOUT_MS, limit } = options;
     const signal = signalOf('query', options);
-    node.warnOfOptions('query', options, ['where', 'names', 'timeoutMs', 'limit', 'signal']);
-    if (where !== undefined) node.warnOfOptions('query: where', where, ['tags']);
+    checkOptionNames('query', options, ['where', 'names', 'timeoutMs', 'limit', 'signal']);
+    if (where !== undefined) checkOptionNames('query: where', where, ['tags']);
     const spec = {
       name,
       payload: encodePayload('query', payload, LIMIT),

@@ -1,5 +1,5 @@
 import type { HeldValue } from '../entries/value.ts';
-import { checkCount, checkText } from '../../../core/arguments.ts';
+import { badArgument, checkCount, checkOptionNames, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
@@ -108,11 +108,9 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     const { label, type, toChange, includesChange } = this.#source;
     const { bufferMax = CHANGES_MAX, present = false } = options;
     const { node } = this.#handle;
-    if (typeof options !== 'function') node.warnOfOptions(`${label}.watch`, options, WATCH_OPTIONS);
-    else
-      node.warnOfUse(
-        `${label}.watch does not take a listener: iterate over its result with \`for await\``,
-      );
+    if (typeof options === 'function')
+      throw badArgument(`${label}.watch`, 'takes no listener: iterate over it with `for await`');
+    checkOptionNames(`${label}.watch`, options, WATCH_OPTIONS);
     warnOfPrefix(node, label, prefix);
     const signal = signalOf(`${label}.watch`, options);
     checkText(`${label}.watch: prefix`, prefix);

@@ -166,7 +166,6 @@ function nodeOf(program: Program): FeatureNode {
     warn: ignore,
     warnOfTimeout: ignore,
     warnOfUse: ignore,
-    warnOfOptions: ignore,
   };
 }
 
