@@ -35,8 +35,8 @@ export const keyRoutes = [
     summary: 'Encrypt with this key. All members must have it, unless `force` is set',
     body: change,
     answer: answers.keyChanged,
-    handle: async ({ agent, body: { fingerprint, force }, context }): Promise<KeyChanged> => {
-      const unconfirmed = isForced(context, force) ? [] : await checkUse(agent, fingerprint);
+    handle: async ({ agent, body: { fingerprint, force } }): Promise<KeyChanged> => {
+      const unconfirmed = force ? [] : await checkUse(agent, fingerprint);
       agent.keys.use(fingerprint);
       return { unconfirmed };
     },
@@ -46,8 +46,8 @@ export const keyRoutes = [
     summary: 'Remove a key. No member may be encrypting with it, unless `force` is set',
     body: change,
     answer: answers.keyChanged,
-    handle: async ({ agent, body: { fingerprint, force }, context }): Promise<KeyChanged> => {
-      const unconfirmed = isForced(context, force) ? [] : await checkRemoval(agent, fingerprint);
+    handle: async ({ agent, body: { fingerprint, force } }): Promise<KeyChanged> => {
+      const unconfirmed = force ? [] : await checkRemoval(agent, fingerprint);
       agent.keys.remove(fingerprint);
       return { unconfirmed };
     },
@@ -64,11 +64,6 @@ export const keyRoutes = [
     handle: async ({ agent, body, context }) => sendRotation(context, agent.cluster, body),
   }),
 ];
-
-/** Clients of version 0.1.0 check the members themselves, and use the control socket. */
-function isForced({ env }: ApiContext, force = env.caller.isLocal): boolean {
-  return force;
-}
 
 /**
  * Rotates the keys and responds with the progress. An error before the first step has an HTTP
