@@ -38,11 +38,11 @@ async function expectSameShape(release: Release, line: string): Promise<void> {
 }
 
 test.for([
-  'converge --runs 1 --mode pull --loss 0',
-  'converge --nodes 10',
-  'converge --nodes 10 --runs 1',
-  'converge --nodes 5,10',
-  'converge --nodes 6 --loss 0,10%',
+  'converge --runs 1 --mode pull --loss 0 --engine model',
+  'converge --nodes 10 --mode push-pull',
+  'converge --nodes 10 --mode push-pull --runs 1',
+  'converge --nodes 5,10 --mode push',
+  'converge --nodes 6 --mode push-pull --loss 0,10%',
   'converge --nodes 6 --fanout 1,2 --mode push,pull --loss 0,0.2 --runs 2 --seed 4',
   'converge --nodes 5 --design cassandra --mode push --fanout 2,3 --runs 1',
   'converge --classic --nodes 5,10 --runs 2',
@@ -67,7 +67,7 @@ test.for([
 // The experiments that 0.6 added, or extended with new columns.
 test.for([
   'burst --nodes 6 --change churn --count 2 --rate 2 --tombstones 10 --crash 1 --crash-after 2s',
-  'converge --nodes 5,10 --runs 1',
+  'converge --nodes 5,10 --mode push --runs 1',
   'converge --nodes 5 --design examples/gossip/average.mjs --max-rounds 50 --runs 1',
   'detect --nodes 4,5 --runs 1',
   'compare --vary nodes=4 --vary design=serf --runs 1',
@@ -77,7 +77,7 @@ test.for([
 test.for([
   'load --nodes 4 --design hearsay --runs 1',
   'zones --nodes 6 --runs 1',
-  'converge --nodes 6 --failed 0,30% --runs 1',
+  'converge --nodes 6 --mode push-pull --failed 0,30% --runs 1',
   'rumor --nodes 100 --failed 30% --runs 2',
   'quorum --cut-off 1 --runs 1',
   'redis --timeout 1s --failed-masters 1,2 --runs 1',

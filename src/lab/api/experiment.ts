@@ -79,11 +79,7 @@ export async function experiment(name: keyof All, options: object = {}): Promise
   const given = name === 'converge' && own ? withGoal(read.given, own) : read.given;
   const request = { ...read, given, name };
   if (declared === undefined) return compare(request, own, workers);
-  const {
-    runs: planned,
-    varied,
-    warnings,
-  } = planExperiment(declared, request, { isShown: false, isExported: true });
+  const { runs: planned, varied, warnings } = planExperiment(declared, request);
   for (const warning of warnings) warnOnce(warning);
   const runs = await runAll(experimentWork(declared, planned, { own, cpuMs }), workers);
   for (const option of own?.unreadOptions ?? [])

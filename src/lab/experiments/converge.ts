@@ -5,14 +5,13 @@
 import { ln } from '../../core/index.ts';
 import type { Row } from '../../core/table.ts';
 import { TOPOLOGIES } from '../../sim/scenario/topology.ts';
-import type { HeartbeatMode } from '../../systems/heartbeat/config.ts';
 import { converge as simulate, estimateConverge } from '../studies/membership/converge.ts';
 import type { ConvergeResult } from '../studies/membership/converge.ts';
 import { ROUNDS_MAX } from '../studies/membership/converge-rounds.ts';
 import { GOALS, isOwnGoal, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
-import type { Lists, Output, Results, Run } from '../runner/experiment.ts';
+import type { Lists, Results, Run } from '../runner/experiment.ts';
 import {
   checkFailed,
   choice,
@@ -154,10 +153,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
         }),
 };
 
-function defaults(
-  given: Lists<ConvergeSetting>,
-  { isExported, isShown }: Output,
-): Lists<ConvergeSetting> & { runs?: number } {
+function defaults(given: Lists<ConvergeSetting>): Lists<ConvergeSetting> & { runs?: number } {
   const { classic, design = DESIGN.defaults!, engine, loss: _, mode = [], ...others } = given;
   for (const name of ['goal', 'topology'] as const)
     if (given[name] && !design.some(isOwn))
@@ -165,14 +161,16 @@ function defaults(
   if (classic?.[0]) return { ...SMALL_TABLE, peers: [2], ...given };
   if (design.some(isOwn)) return { nodes: SMALL_TABLE.nodes, ...given };
   const isPlain = design.join() === 'heartbeat' && mode.length < 2 && !engine?.includes('packets');
-  // Programs rely on the model's large table. People only get it if they choose an engine.
-  if (isPlain && Object.keys(others).length === 0 && (isExported || engine))
+  // Only the model is fast enough for the large table.
+  if (isPlain && Object.keys(others).length === 0 && engine)
     return { ...OVERVIEW, mode: BOTH_MODES, ...given, engine: ['model'] };
   const lists = (given.nodes ?? given.fanout) ? given : { ...SMALL_TABLE, ...given };
   const isTable = [lists.nodes, lists.fanout, mode].some((list = []) => list.length > 1);
-  // People see both modes. Programs rely on the one that the first release chose.
-  const modes: readonly HeartbeatMode[] = isShown ? BOTH_MODES : [isTable ? 'push' : 'push-pull'];
-  return { ...(design.includes('heartbeat') && { mode: modes }), ...lists, runs: isTable ? 5 : 1 };
+  return {
+    ...(design.includes('heartbeat') && { mode: BOTH_MODES }),
+    ...lists,
+    runs: isTable ? 5 : 1,
+  };
 }
 
 function complete(setting: ConvergeSetting): ConvergeSetting {
@@ -280,17 +278,14 @@ function ratesOf(result: ConvergeRow): Rates {
 }
 
 function rowsOf({ given, runs, varied }: ConvergeResults): JsonRow[] {
-  const modes = defaults(given, { isShown: false, isExported: true }).mode;
   const times = varied.filter((name) => name in TIMES);
   const later = LATER_SETTINGS.filter((name) => name in given);
-  return runs
-    .filter(({ result: { mode } }) => mode === null || (modes?.includes(mode) ?? true))
-    .map(({ result, settings }) => {
-      const { finished: _, observedMs: __, ...released } = result as JsonRow;
-      const ending = { observedMs: observedMsOf(result) ?? null, finished: result.converged };
-      const added = { ...ending, ...ratesOf(result), ...pick(settings, later) };
-      return { ...released, ...pick(settings, times), ...added } as JsonRow;
-    });
+  return runs.map(({ result, settings }) => {
+    const { finished: _, observedMs: __, ...released } = result as JsonRow;
+    const ending = { observedMs: observedMsOf(result) ?? null, finished: result.converged };
+    const added = { ...ending, ...ratesOf(result), ...pick(settings, later) };
+    return { ...released, ...pick(settings, times), ...added } as JsonRow;
+  });
 }
 
 /** One row per setting, with the column names that introductions to gossip use. */

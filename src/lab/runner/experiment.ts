@@ -19,7 +19,7 @@ export interface Experiment<S = object, R = unknown, J = R extends readonly (inf
   cost(setting: S): RunCost;
 
   /** Defaults that depend on other options, or on what becomes of the results. */
-  defaults?(given: Lists<S>, output: Output): Lists<S> & { readonly runs?: number };
+  defaults?(given: Lists<S>): Lists<S> & { readonly runs?: number };
   /** Checks a setting and fills in what follows from it, before anything runs. */
   complete?(setting: S): S;
   warnings?(lists: Lists<S>): string[];
@@ -36,14 +36,6 @@ export interface Experiment<S = object, R = unknown, J = R extends readonly (inf
   csv?(results: Results<S, R>): Row[];
   /** True if it measures CPU time, so that runs must not overlap. */
   readonly isTimed?: boolean;
-}
-
-/** What becomes of the results. */
-export interface Output {
-  /** True if a table or chart may follow. */
-  readonly isShown: boolean;
-  /** True if a program or a file gets the rows. */
-  readonly isExported: boolean;
 }
 
 /** In place of decimal places, it asks for four significant digits. */

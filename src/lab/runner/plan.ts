@@ -2,7 +2,7 @@
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Row } from '../../core/table.ts';
 import { combinations } from '../basics/combinations.ts';
-import type { Experiment, Output, Request, Run } from './experiment.ts';
+import type { Experiment, Request, Run } from './experiment.ts';
 import { refuse, type Parameter } from '../basics/parameter.ts';
 
 export type PlannedRun = Omit<Run, 'result'> & { readonly name: string };
@@ -16,9 +16,8 @@ export interface Plan {
 type AnyLists = Readonly<Record<string, readonly unknown[]>>;
 
 /** @throws UsageError if any setting is invalid */
-export function planExperiment(experiment: Experiment, request: Request, output: Output): Plan {
-  const { runs = experiment.runs, ...defaults } =
-    experiment.defaults?.(request.given, output) ?? {};
+export function planExperiment(experiment: Experiment, request: Request): Plan {
+  const { runs = experiment.runs, ...defaults } = experiment.defaults?.(request.given) ?? {};
   const chosen: AnyLists = { ...request.given, ...defaults };
   const entries = Object.entries<Parameter>({ ...experiment.parameters }).map(
     ([name, parameter]) => [name, chosen[name] ?? parameter.defaults] as const,

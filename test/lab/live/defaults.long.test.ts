@@ -5,13 +5,21 @@ import { Program } from '../../support/program.ts';
 
 const program = new Program();
 
-test('plain `converge` shows packets to people, and warns programs about the model', () => {
+test('plain `converge` measures the same for the table and for --json', () => {
   const { out } = program.run(['sim', 'converge', '--runs', '1']);
   expect(out).toMatch(/^push-pull +100 +2 +packets/m);
   expect(out).not.toContain('model');
-  const json = program.run(['sim', 'converge', '--runs', '1', '--json']);
-  expect(JSON.parse(json.out)).toHaveLength(192);
-  expect(json.error).toContain('the model can halve the rounds');
+  const json = program.run(['sim', 'converge', '--runs', '1', '--json']).out;
+  const rows = JSON.parse(json) as Record<string, unknown>[];
+  expect(rows).toHaveLength(2 * 5 * 3); // Modes, sizes and fanouts.
+  for (const { mode, nodes, fanout, engine, rounds } of rows)
+    expect(out).toMatch(new RegExp(`^${[mode, nodes, fanout, engine, rounds].join(' +')}\\b`, 'm'));
+});
+
+test('the large table of the model comes with a warning', () => {
+  const { error, out } = program.run('sim converge --engine model --runs 1 --json'.split(' '));
+  expect(JSON.parse(out)).toHaveLength(192);
+  expect(error).toContain('the model can halve the rounds');
 });
 
 test('a custom protocol that leaks stops within the memory limit', () => {

@@ -14,10 +14,12 @@ test('the library uses workers, and their number changes no result', () => {
   const program = `import { experiment } from 'hearsay/lab';
     let workers = 0;
     process.on('worker', () => workers++);
-    const rows = await experiment('converge', { nodes: [10000, 20], runs: 32, workers: 2 });
+    const options = { nodes: [10000, 20], mode: 'push', runs: 32, workers: 2 };
+    const rows = await experiment('converge', options);
     console.log(JSON.stringify({ workers, rows }));`;
   const out = execFileSync(process.execPath, ['--input-type=module', '-e', program]);
-  const rows = JSON.parse(run('sim converge --nodes 10000,20 --runs 32 --workers 1 --json').stdout);
+  const line = 'sim converge --nodes 10000,20 --mode push --runs 32 --workers 1 --json';
+  const rows = JSON.parse(run(line).stdout);
   expect(JSON.parse(String(out))).toEqual({ workers: 2, rows });
 });
 
@@ -31,7 +33,7 @@ test('a bundle of hearsay/lab is one file that runs experiments without workers'
   expect(output).toHaveLength(1);
   expect(output[0].imports).not.toContain('node:worker_threads');
   const program = `import(process.argv[1])
-    .then((lab) => lab.experiment('converge', { nodes: 10000, runs: 10 }))
+    .then((lab) => lab.experiment('converge', { nodes: 10000, mode: 'push-pull', runs: 10 }))
     .then((rows) => process.stdout.write(String(rows.length)));`;
   expect(String(execFileSync(process.execPath, ['-e', program, file]))).toBe('10');
 });

@@ -50,7 +50,6 @@ const en = {
     `A round takes ${listed(rounds.map(([name, duration]) => `${duration} with ${name}`))}. ` +
     'For equal rounds, pass --interval.',
   model: 'The model has no latency or timeouts, and counts a whole table as one message.',
-  oneMode: 'CSV and JSON include only one mode, unless you pass --mode push,push-pull.',
   mixed: `Sizes above ${AUTO_PACKETS_MAX} use the model.`,
   optimistic:
     'With a seed node, the model is optimistic for pull and push-pull, especially at fanout 1. ' +
@@ -109,7 +108,6 @@ const zh: typeof en = {
   unequal: (rounds) =>
     `每轮的时长不同：${rounds.map((round) => round.join(' ')).join('，')}。用 --interval 可以统一。`,
   model: '模型（model）不考虑延迟和超时，并把整张表算作一条消息。',
-  oneMode: 'CSV 和 JSON 只包含其中一种模式，除非指定 --mode push,push-pull。',
   mixed: `超过 ${AUTO_PACKETS_MAX} 个节点时使用模型。`,
   optimistic:
     '使用种子节点时，模型对 pull 和 push-pull 的估计偏快，扇出为 1 时最明显。' +
@@ -163,8 +161,8 @@ export const view: ViewOf<typeof converge> = {
   experiment: converge,
   description: 'rounds until all nodes know each other, or your protocol is done',
   help: `
-Without options, this simulates 5 to 100 nodes, while --json, --csv and --out
-give the model's results for 5 to 1,000 nodes.
+Without options, this simulates 5 to 100 nodes. With only --engine model, it
+gives the model's results for 5 to 1,000 nodes.
 
 Otherwise --engine auto simulates every packet up to ${AUTO_PACKETS_MAX} nodes, and uses the
 model above that. Only the heartbeat protocol has a model, and it ignores
@@ -176,8 +174,8 @@ which it returns true. A file with only write() and values() runs until one
 write is everywhere. With --peers or a --topology other than full, such a run
 stops after ${SPARSE_ROUNDS_MAX} rounds.
 
-Without --mode, the table shows push and push-pull. --json and --csv then use
-push-pull for one size and fanout (1 run), and push for several (5 runs).
+Without --mode, the heartbeat protocol runs with push and with push-pull. One
+size and fanout gets 1 run, and several get 5 runs each.
 
 --classic is short for --nodes 5,10,20,50,100 --fanout 2,3,5 --peers 2
 --mode push --runs 5. Its CSV has one row per setting; --json has every run.
@@ -231,8 +229,7 @@ Examples:
     // With the usual gaps, the five classic columns would be 81 characters wide.
     return text.replaceAll(/^(.{61}) ( (?:max_rounds_reached|-{18}|true|false))$/gm, '$1$2');
   },
-  notes(results, lang) {
-    const { given, runs } = results;
+  notes({ given, runs }, lang) {
     const texts = { en, zh }[lang];
     const failed = runs.find(({ result }) => !result.converged);
     const failedGoal = failed && ownGoalOf([failed]);
@@ -248,7 +245,6 @@ Examples:
       isOwn(design) && !given.interval && OWN_TEXTS[lang].rounds(intervalMs),
       !given.interval && unequalRoundsText(runs, lang),
       runs.some(({ result }) => result.engine === 'model') && texts.model,
-      converge.json!(results).length < runs.length && texts.oneMode,
       !!failed && (failedGoal ? texts[failedGoal].remedy : !hasLimit && remedy),
     ];
   },

@@ -43,10 +43,7 @@ async function measure(command: Command, view: View): Promise<void> {
   const own = loaded?.ownDesign();
   const given = givenLists(command, Object.keys(experiment.parameters), own);
   const request = { name: command.name(), given, runs: flags.runs, seed: flags.seed };
-  const isForPrograms = flags.json === true || flags.csv === '-';
-  const isShown = !isForPrograms || (flags.chart ?? flags.report ?? flags.out) !== undefined;
-  const isExported = (flags.json ?? flags.csv ?? flags.out) !== undefined;
-  const { runs, varied, warnings } = planExperiment(experiment, request, { isShown, isExported });
+  const { runs, varied, warnings } = planExperiment(experiment, request);
   // `--set` wins over a setting, so its column would be wrong.
   const columns = [...varied, ...(view.columns ?? []).filter((name) => name in given)];
   const { set = {} } = flags;

@@ -86,17 +86,19 @@ export async function runPlan<I, R, T extends SavedRow>(
   return rows;
 }
 
-async function earlierResults(command: Command, { plan }: SavedHead): Promise<Saved | undefined> {
+async function earlierResults(command: Command, head: SavedHead): Promise<Saved | undefined> {
   const { out, resume } = command.opts<PlanFlags>();
   if (out === undefined && resume) exitWithUsageError(command, '--resume', 'needs --out');
   if (out === undefined || !existsSync(out)) return undefined;
   if (!resume)
     exitWithUsageError(command, '--out', `${out} exists: continue it with --resume, or delete it`);
   const earlier = await readResults([out]);
-  if (earlier === undefined || earlier.head.plan === plan) return earlier;
-  return exitWithUsageError(
-    command,
-    '--resume',
-    `${out} contains results from another sweep: use the same settings`,
-  );
+  if (earlier === undefined) return undefined;
+  const refuse = (why: string): never => exitWithUsageError(command, '--resume', why);
+  if (earlier.head.plan !== head.plan)
+    refuse(`${out} contains results from another sweep: use the same settings`);
+  // The plan's ID covers only the given settings, and another release may have other defaults.
+  if (earlier.head.runs !== head.runs)
+    refuse(`${out} was started with other defaults: read it with \`hearsay sim merge\``);
+  return earlier;
 }

@@ -172,6 +172,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'needs --out': '需要同时给出 --out',
   '{0} contains results from another sweep: use the same settings':
     '{0} 中是另一次参数扫描的结果：请使用相同的设置',
+  '{0} was started with other defaults: read it with `hearsay sim merge`':
+    '{0} 是按另一套默认值开始的：请用 `hearsay sim merge` 读取',
   'this line belongs to another sweep': '属于另一次参数扫描',
   'this line was not written by {0}': '不是 {0} 的结果',
   'they contain no results yet': '还没有结果',

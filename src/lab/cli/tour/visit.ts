@@ -51,10 +51,7 @@ export async function runStop(
   const parameters: Readonly<Record<string, Parameter>> = { ...view.experiment.parameters };
   const given = mapValues(stop.settings, (text, key) => readList(parameters[key]!, text));
   const request = { name: stop.experiment, given, runs: stop.runs, seed };
-  const { runs: planned, varied } = planExperiment(view.experiment, request, {
-    isShown: true,
-    isExported: false,
-  });
+  const { runs: planned, varied } = planExperiment(view.experiment, request);
   const work = experimentWork(view.experiment, planned, { cpuMs });
   const runs = await measureRuns(work, { lang, workers });
   return { given, varied, runs, view, lang, texts: SIM_TEXTS[lang] };
