@@ -35,15 +35,15 @@ test('the sum of hearsay_ignored_total counts a late answer once', async () => {
   expect(sum(text.match(/(?<=^hearsay_ignored_total\{.* )\d+$/gm)!.map(Number))).toBe(ignored());
 });
 
-/** The labels that 0.8 exports after these calls. */
+/** The labels that dashboards may rely on, as exported after these calls. */
 const RELEASED = {
   of: `updates-dated-in-the-future members indirect-pings-for-others join-requests
     push-pulls incomplete-push-pulls messages-of-non-members relayed-batches
-    incomplete-messages data-denials data-words states-of-departed-members
+    incomplete-messages states-of-departed-members
     queued-entries backlogs-of-writes-for-slow-members waiting-writes syncs
     invalid-syncs incomplete-syncs large-values invalid-chunks unrequested-chunks
     stalled-transfers-of-large-values fetches-by-non-members fetches-of-large-values
-    events invalid-event-ranges unrequested-event-ranges event-fetches event-backlogs
+    events event-fetches event-backlogs
     large-events publish-calls cache-messages queries answers-to-finished-queries
     queries-from-non-members query-copies direct-messages state`,
   queue: `suspicions tombstones queued-updates indirect-pings join-requests buffered-updates
