@@ -31,7 +31,7 @@ test('an agent lists itself and the other members', async () => {
   const info = await a.client.info();
   expect(info).toMatchObject({ name: 'a', cluster: 'red', phase: 'running', members: 1 });
   expect(info).toMatchObject({ address: a.address, pid: process.pid, health: 0 });
-  expect(info.load).toMatchObject({ members: 1, turnedAway: { starts: 0 } });
+  expect(info.load).toMatchObject({ members: 1, turnedAway: { updatesDatedInTheFuture: 0 } });
   expect(info.version).toMatch(/^\d+\.\d+\.\d+/);
   expect(Object.keys(info.counters)).toContain('packetBytesOut');
   const self = { name: 'a', tags: { role: 'boss' }, rttMs: null };

@@ -18,25 +18,25 @@ export interface ResourceCounts {
   /** Indirect pings on behalf of other nodes; at most 1,024. */
   readonly relays: number;
   /** Pending join requests; at most 1,024. */
-  readonly admissions: number;
+  readonly joinRequests: number;
   /** Updates buffered from partially received member lists; at most 131,072. */
-  readonly told: number;
+  readonly bufferedUpdates: number;
   /** Members this node recently connected to over TCP; at most 4,096. */
-  readonly dialled: number;
+  readonly recentStreams: number;
   /** Number of items held in memory by each feature in use. */
   readonly parts: Readonly<Record<string, number>>;
   /** Items rejected since this instance started. */
   readonly turnedAway: {
     /** Updates about a member whose start time is more than a day in the future. */
-    readonly starts: number;
+    readonly updatesDatedInTheFuture: number;
     /** Updates about members that didn't fit in the address table. */
     readonly members: number;
     readonly relays: number;
-    readonly admissions: number;
+    readonly joinRequests: number;
     /** Member list sync (push-pull) requests that exceeded the rate limit. */
     readonly exchanges: number;
     /** Partially received member lists dropped after a timeout or because the buffer was full. */
-    readonly readings: number;
+    readonly incompletePushPulls: number;
     /** Rejected by the features. */
     readonly [what: string]: number;
   };
@@ -49,12 +49,12 @@ export function resourceCounts(parts: Parts): ResourceCounts {
     ...itemCounts(parts),
     parts: Object.fromEntries(featureUsage.map(({ what, count }) => [what, count])),
     turnedAway: {
-      starts: view.clusterClock.rejected,
+      updatesDatedInTheFuture: view.clusterClock.rejected,
       members: view.rejectedByAddressBook,
       relays: pingRequests.rejectedCount,
-      admissions: joinServer.rejectedCount,
+      joinRequests: joinServer.rejectedCount,
       exchanges: pushPull.rejectedRequests,
-      readings: pushPull.abandonedStates,
+      incompletePushPulls: pushPull.abandonedStates,
       ...view.refusalCounts,
       ...view.features?.rejectionCounts(),
     },
@@ -70,10 +70,10 @@ export function resourceUsage(parts: Parts): ResourceUsage[] {
     { what: 'tombstones', count: counts.certificates, countMax: counts.members },
     { what: 'queued updates', count: counts.hot, countMax: counts.members },
     { what: 'indirect pings', count: counts.relays, countMax: INDIRECT_PINGS_MAX },
-    { what: 'join requests', count: counts.admissions, countMax: PENDING_JOINS_MAX },
+    { what: 'join requests', count: counts.joinRequests, countMax: PENDING_JOINS_MAX },
     { what: 'queued joins', count: parts.joinServer.queuedCount, countMax: QUEUED_JOINS_MAX },
-    { what: 'buffered updates', count: counts.told, countMax: BUFFERED_UPDATES_MAX },
-    { what: 'recent streams', count: counts.dialled, countMax: RECENT_DIALS_MAX },
+    { what: 'buffered updates', count: counts.bufferedUpdates, countMax: BUFFERED_UPDATES_MAX },
+    { what: 'recent streams', count: counts.recentStreams, countMax: RECENT_DIALS_MAX },
     ...(features?.resourceUsage() ?? []),
     ...(self.signer?.resourceUsage() ?? []),
   ];
@@ -87,8 +87,8 @@ function itemCounts(parts: Parts): Omit<ResourceCounts, 'parts' | 'turnedAway'> 
     certificates: view.tombstones.size,
     hot: view.broadcasts.size,
     relays: pingRequests.openCount,
-    admissions: joinServer.pendingCount,
-    told: pushPull.bufferedUpdates,
-    dialled: pingSender.recentDialCount,
+    joinRequests: joinServer.pendingCount,
+    bufferedUpdates: pushPull.bufferedUpdates,
+    recentStreams: pingSender.recentDialCount,
   };
 }

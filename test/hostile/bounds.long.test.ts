@@ -39,7 +39,7 @@ test('forgets old connections for indirect pings', () => {
     }
   };
   dial(0, 2000);
-  expect(world.node.load.dialled).toBeLessThanOrEqual(1001);
+  expect(world.node.load.recentStreams).toBeLessThanOrEqual(1001);
 });
 
 const ID = '00000000000000bb';
@@ -51,10 +51,10 @@ test('limits open and queued join requests', () => {
     const info = world.info('new', { peer });
     world.command((node, env) => node.receive(env, peer, { type: 'join', info: info }));
   }
-  const { admissions, turnedAway } = world.node.load;
-  expect([admissions, turnedAway.admissions]).toEqual([1024, 476]);
+  const { joinRequests, turnedAway } = world.node.load;
+  expect([joinRequests, turnedAway.joinRequests]).toEqual([1024, 476]);
   world.run(5000);
-  expect(world.node.load.admissions).toBe(0);
+  expect(world.node.load.joinRequests).toBe(0);
 });
 
 test('answers at most 64 push-pull requests per second', () => {
@@ -76,7 +76,7 @@ test('drops endless member lists if the address book is full', () => {
     const updates = range(500).map((i): MemberUpdate => world.update(`${page}-${i}`));
     world.receive('b', { type: 'page', updates: updates, last: false, wantsReply: true });
   }
-  expect(world.node.load).toMatchObject({ told: 0, members: 3 });
+  expect(world.node.load).toMatchObject({ bufferedUpdates: 0, members: 3 });
   expect(world.node.load.turnedAway.members).toBe(10_000);
 });
 
@@ -93,10 +93,10 @@ test('limits updates of incomplete member lists', () => {
   for (const name of names.slice(0, 60)) {
     world.receive(name, { type: 'page', updates: updates, last: false, wantsReply: true });
   }
-  const { told, turnedAway } = world.node.load;
-  expect(told).toBeGreaterThan(100_000);
-  expect(told).toBeLessThanOrEqual(131_072);
-  expect(turnedAway.readings).toBeGreaterThan(10);
+  const { bufferedUpdates, turnedAway } = world.node.load;
+  expect(bufferedUpdates).toBeGreaterThan(100_000);
+  expect(bufferedUpdates).toBeLessThanOrEqual(131_072);
+  expect(turnedAway.incompletePushPulls).toBeGreaterThan(10);
 });
 
 test('many suspicions of one member set few timers', () => {

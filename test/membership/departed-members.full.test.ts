@@ -55,10 +55,10 @@ async function useFeatures(node: Cluster): Promise<void> {
 function countsOf({ load: { members, parts } }: Cluster) {
   return {
     members,
-    dataBytes: parts['bytes of data'],
+    dataBytes: parts['bytes of state and map'],
     deletedBytes: parts['bytes of deleted keys'],
     valueBytes: parts['bytes of large values'],
-    publishers: parts['origins of events'],
+    publishers: parts['publishers'],
     invalidators: parts['origins of invalidations'],
   };
 }

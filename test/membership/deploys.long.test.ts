@@ -16,8 +16,8 @@ test.for([4, 13])('with a deploy each %i minutes, no table grows', async (minute
   const within = (ms: number): number => PODS.length * (1 + Math.ceil(ms / MINUTE_MS / minutes));
   for (const { load } of deploys.nodes) {
     expect(load.members).toBeLessThanOrEqual(1 + within(limits.tombstoneMs));
-    expect(load.parts['comparisons answered']).toBeLessThanOrEqual(PODS.length);
-    expect(load.parts['origins of events']).toBeLessThanOrEqual(within(12 * MINUTE_MS));
+    expect(load.parts['syncs for others']).toBeLessThanOrEqual(PODS.length);
+    expect(load.parts['publishers']).toBeLessThanOrEqual(within(12 * MINUTE_MS));
   }
 });
 

@@ -195,13 +195,13 @@ export class QueryFeature implements Feature {
     const { openCopies } = this.#forwarder;
     return [
       {
-        what: 'queries of its own',
+        what: 'own queries',
         count: this.#sentQueries.openCount,
         countMax: SENT_QUERIES_MAX,
       },
-      { what: 'queries to be answered', count: openCount, countMax: OPEN_QUERIES_MAX },
+      { what: 'unanswered queries', count: openCount, countMax: OPEN_QUERIES_MAX },
       { what: 'queries remembered', count: size, countMax: REMEMBERED_QUERIES_MAX },
-      { what: 'queries on their way', count: openCopies, countMax: QUERY_COPIES_MAX },
+      { what: 'forwarded queries', count: openCopies, countMax: QUERY_COPIES_MAX },
     ];
   }
 
@@ -209,9 +209,9 @@ export class QueryFeature implements Feature {
     const { busy, strayAnswers, strangers, notPassedOn } = this.counts;
     return {
       queries: busy,
-      strayAnswers,
-      queriesOfStrangers: strangers,
-      copiesOfQueries: notPassedOn,
+      answersToFinishedQueries: strayAnswers,
+      queriesFromNonMembers: strangers,
+      queryCopies: notPassedOn,
     };
   }
 

@@ -44,7 +44,7 @@ test('a late gap keeps the log of an ended publisher, so that it is reported onc
     world.run(5000);
   }
   expect(world.eventsOf('events-missed')).toMatchObject([{ from: 2, to: 4 }]);
-  expect(world.node.load.parts['origins of events']).toBe(1);
+  expect(world.node.load.parts['publishers']).toBe(1);
 });
 
 test('a gap does not end the doubt about a publisher that was silent since the join', () => {

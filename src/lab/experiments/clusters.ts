@@ -52,7 +52,7 @@ export function measureClusters(
   const writingBytesPerSecond = bytesPerSecond('load');
   const held = run.hosts
     .flatMap(({ protocol }) => [...protocol.holdings()])
-    .filter(({ what }) => what === 'bytes of data');
+    .filter(({ what }) => what === 'bytes of state and map');
   return {
     clusters,
     seed,

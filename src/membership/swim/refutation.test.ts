@@ -422,7 +422,7 @@ test('a generation more than a day ahead is rejected, counted and reported', () 
   }
   expect(world.node.info.generation).toBe(generation);
   expect(world.node.member('c')?.start).toBeLessThan(generation);
-  expect(world.node.load.turnedAway.starts).toBe(6);
+  expect(world.node.load.turnedAway.updatesDatedInTheFuture).toBe(6);
   const told = { type: 'start-refused', name: 'self', start: far, count: 1 };
   expect(world.events).toEqual([{ ...told, from: world.address('b') }]);
   world.run(60_000);

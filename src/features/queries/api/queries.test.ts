@@ -112,7 +112,7 @@ test('a limit, a timeout, an abort and leaving the loop each end the query', asy
   const stopped = a.query('x');
   await world.until(stopped.return());
   await expect(stopped.result).resolves.toMatchObject({ why: 'cancelled' });
-  expect(a.load.parts).toMatchObject({ 'queries of its own': 0 });
+  expect(a.load.parts).toMatchObject({ 'own queries': 0 });
 });
 
 test('a query ends when its node leaves', async () => {

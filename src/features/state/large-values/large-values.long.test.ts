@@ -238,7 +238,7 @@ test('no transfer is left after all values have arrived', () => {
   for (const host of world.hosts) {
     const { parts } = host.protocol.load;
     expect(parts['large values being fetched']).toBe(0);
-    expect(parts['members served large values']).toBe(0);
+    expect(parts['members fetching large values']).toBe(0);
     expect(parts['bytes of large values']).toBe(600_015);
   }
 });

@@ -75,7 +75,7 @@ export class LargeValues {
     if (this.#store.has(reference)) return;
     const content = contentOf(bytes, this.#crypto, isTrusted ? reference : undefined);
     if (content.reference.hash !== reference.hash) {
-      this.fetcher.rejected['chunks-false']++;
+      this.fetcher.rejected['invalid-chunks']++;
       return;
     }
     if (!this.#store.put(content, env.now, -this.fetcher.bytes)) return;
@@ -156,7 +156,7 @@ export class LargeValues {
       this.fetcher.handleUnavailable(env, from, message, chunks);
     } else if (fetch === undefined) {
       if (message.index !== HASH_LIST || !this.#store.has(of))
-        this.fetcher.rejected['chunks-unasked']++;
+        this.fetcher.rejected['unrequested-chunks']++;
       // Ends a request of `requestHolders`, or one that has arrived after its cancellation.
       env.send(from, { type: 'want', of, have: this.#chunkBits(of), indices: [] });
     } else if (this.fetcher.handleChunk(env, from, fetch, message, chunks)) this.#setTimer(env);
@@ -239,14 +239,18 @@ export class LargeValues {
     return [
       { what: 'bytes of large values', count: bytes, countMax: bytesMax + this.#ownBytesMax },
       { what: 'large values being fetched', count: this.fetcher.size, countMax: FETCHES_MAX },
-      { what: 'members served large values', count: served, countMax: REQUESTERS_MAX },
+      { what: 'members fetching large values', count: served, countMax: REQUESTERS_MAX },
     ];
   }
 
   rejectionCounts(): Readonly<Record<string, number>> {
     const { rejected } = this.fetcher;
     const { refused: busy } = this.#chunkService;
-    return { ...rejected, 'values-strangers': this.#strangers, 'values-busy': busy };
+    return {
+      ...rejected,
+      'fetches-by-non-members': this.#strangers,
+      'fetches-of-large-values': busy,
+    };
   }
 
   get #ownBytesMax(): number {
@@ -276,7 +280,7 @@ export class LargeValues {
     const available = indices.filter((index) => this.#chunkOrList(of, index) !== undefined);
     const isBusy = !this.#chunkService.handleRequest(from, of, available);
     if (isBusy || available.length < indices.length) {
-      if (isBusy) coverageMark('values-busy');
+      if (isBusy) coverageMark('fetches-of-large-values');
       env.send(from, { type: 'lack', of, have: this.#chunkBits(of), isBusy });
     }
     this.#sendChunks(env);

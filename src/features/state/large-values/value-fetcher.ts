@@ -25,9 +25,9 @@ export interface LargeValueListener {
 
 export class ValueFetcher {
   readonly rejected = {
-    'values-no-room': 0,
-    'chunks-false': 0,
-    'chunks-unasked': 0,
+    'large-values': 0,
+    'invalid-chunks': 0,
+    'unrequested-chunks': 0,
     'values-overdue': 0,
   };
   readonly #view: FeatureView;
@@ -206,7 +206,7 @@ export class ValueFetcher {
     const result = fetch.handleChunk(from, index, bytes, env.now);
     if (result === 'false') coverageMark('chunk-false');
     if (result !== 'taken') {
-      this.rejected[`chunks-${result}`]++;
+      this.rejected[result === 'false' ? 'invalid-chunks' : 'unrequested-chunks']++;
       return false;
     }
     this.#missing.get(of)?.lackedBy.clear();
@@ -251,7 +251,7 @@ export class ValueFetcher {
     missing.isRefused = !this.#store.fits(reference.length);
     if (missing.isRefused && !isRefused) {
       coverageMark('value-refused');
-      this.rejected['values-no-room']++;
+      this.rejected['large-values']++;
       this.#listener.handleValueRefused(env, reference);
     }
     return missing.isRefused;

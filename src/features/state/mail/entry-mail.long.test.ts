@@ -211,7 +211,7 @@ test('with identities, false bytes are counted, and neither shown nor confirmed'
     return [reader.protocol.data.get('n0', 'k') !== undefined, receipts.length > 0];
   };
   expect(deliver(0)).toEqual([false, false]);
-  expect(reader.protocol.load.turnedAway['chunks-false']).toBe(1);
+  expect(reader.protocol.load.turnedAway['invalid-chunks']).toBe(1);
   expect(deliver(1)).toEqual([true, true]);
 });
 

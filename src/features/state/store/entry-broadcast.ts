@@ -34,8 +34,12 @@ export class EntryBroadcast {
 
   resourceUsage(): ResourceUsage[] {
     return [
-      { what: 'bytes of state to tell', count: this.#stateQueue.bytes, countMax: QUEUE_BYTES_MAX },
-      { what: 'bytes of the map to tell', count: this.#mapQueue.bytes, countMax: QUEUE_BYTES_MAX },
+      { what: 'bytes of queued state', count: this.#stateQueue.bytes, countMax: QUEUE_BYTES_MAX },
+      {
+        what: 'bytes of queued map entries',
+        count: this.#mapQueue.bytes,
+        countMax: QUEUE_BYTES_MAX,
+      },
     ];
   }
 

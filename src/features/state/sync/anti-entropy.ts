@@ -64,17 +64,17 @@ export class AntiEntropy {
     const asked = this.#initiator.sessions.size;
     const answered = this.#responder.sessions.size;
     return [
-      { what: 'comparisons asked for', count: asked, countMax: INITIATOR_SESSIONS_MAX },
-      { what: 'comparisons answered', count: answered, countMax: RESPONDER_SESSIONS_MAX },
-      { what: 'keys being compared', count: this.#receivedCount, countMax: RECEIVED_ROWS_MAX },
+      { what: 'syncs', count: asked, countMax: INITIATOR_SESSIONS_MAX },
+      { what: 'syncs for others', count: answered, countMax: RESPONDER_SESSIONS_MAX },
+      { what: 'keys in syncs', count: this.#receivedCount, countMax: RECEIVED_ROWS_MAX },
     ];
   }
 
   rejectionCounts(): Readonly<Record<string, number>> {
     return {
-      comparisons: this.#responder.rejectedCount,
-      'data-symbols': this.#initiator.invalidSyncs,
-      'data-readings': this.#abandonedSyncs,
+      syncs: this.#responder.rejectedCount,
+      'invalid-syncs': this.#initiator.invalidSyncs,
+      'incomplete-syncs': this.#abandonedSyncs,
     };
   }
 

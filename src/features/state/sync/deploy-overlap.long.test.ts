@@ -122,5 +122,5 @@ test('a leave starts no links for events in a program without topics', async (co
   leaveOld();
   await world.run(10_000);
   const resources = ['c', 'd', 'e'].flatMap((name) => clusters.get(name)!.counters().resources);
-  expect(resources.filter(({ what, count }) => what === 'links' && count > 0)).toEqual([]);
+  expect(resources.filter(({ what, count }) => what === 'event links' && count > 0)).toEqual([]);
 });
