@@ -280,7 +280,7 @@ export class LargeValues {
     const available = indices.filter((index) => this.#chunkOrList(of, index) !== undefined);
     const isBusy = !this.#chunkService.handleRequest(from, of, available);
     if (isBusy || available.length < indices.length) {
-      if (isBusy) coverageMark('fetches-of-large-values');
+      if (isBusy) coverageMark('values-busy');
       env.send(from, { type: 'lack', of, have: this.#chunkBits(of), isBusy });
     }
     this.#sendChunks(env);
