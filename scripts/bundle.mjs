@@ -37,9 +37,11 @@ const STARTED = [
 ];
 /**
  * Packages that are bundled instead of installed, so they belong in `devDependencies`.
- * `@noble/hashes` has no CommonJS build, and the others are slow to load file by file.
+ * `@noble/hashes` and `@exodus/bytes` have no CommonJS build, and the others are slow to load file
+ * by file.
  */
-const BUNDLED = /^(zod|@noble\/hashes|commander|lru-cache|hono|@hono\/node-server)(\/|$)/;
+const BUNDLED =
+  /^(zod|@noble\/hashes|@exodus\/bytes|commander|lru-cache|hono|@hono\/node-server)(\/|$)/;
 const COMMON_JS = { format: 'cjs', dynamicImportInCjs: false, strict: true };
 
 rmSync(bundle, { recursive: true, force: true });

@@ -25,21 +25,27 @@ test.each([
   ['UTF-8 with a byte-order mark', `\uFEFF${TEXT}`],
   ['lines that end with CR and LF', TEXT.replaceAll('\n', '\r\n')],
   ['UTF-16', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
-  ['UTF-16 without a byte-order mark', Buffer.from(TEXT, 'utf16le')],
   ['UTF-16, big-endian', bigEndian(`\uFEFF${TEXT}`)],
-  ['UTF-16, big-endian, without a byte-order mark', bigEndian(TEXT)],
 ])('reads %s', async (_encoding, content) => {
   expect(await readBoth(content)).toBe(TEXT);
+});
+
+test('keeps a replacement character that is part of the text', async () => {
+  expect(await readBoth('a\uFFFD')).toBe('a\uFFFD');
+});
+
+test.each([
+  ['Latin-1', Buffer.from(TEXT, 'latin1')],
+  ['UTF-16 that is cut off', Uint8Array.of(0xff, 0xfe, 65)],
+  ['UTF-16 without a byte-order mark', Buffer.from('zone: 1', 'utf16le')],
+  ['binary data', 'a\0b'],
+])('refuses %s, and names the file', async (_kind, content) => {
+  await expect(readBoth(content)).rejects.toThrow(withCode('BAD_OPTION', /file is not UTF-8/));
 });
 
 test('an unusable file is refused with the reason', async () => {
   const refusal = async (content: string | Uint8Array, bytesMax?: number) =>
     readBoth(content, bytesMax).catch((error: Error) => error.message.replace(path, 'FILE'));
-  expect(await refusal(Buffer.from(`a\n${TEXT}`, 'latin1'))).toMatch(
-    /^FILE:2:8: .*Latin-1.*UTF-8$/,
-  );
-  expect(await refusal(Uint8Array.of(0xff, 0xfe, 65))).toMatch(/^FILE contains invalid UTF-16/);
-  expect(await refusal('a\0b')).toMatch(/^FILE is not a text file/);
   expect(await refusal('x'.repeat(2 ** 21))).toMatch(/^FILE .*1 MB/);
   expect(await refusal('12345', 4)).toMatch(/^FILE is larger than/);
   expect(await refusal('1234', 4)).toBe('1234');

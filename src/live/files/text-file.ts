@@ -2,6 +2,7 @@
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { isObject } from '../../core/arguments.ts';
 import { UsageError } from '../../core/index.ts';
 import { withoutSecrets } from '../../core/without-secrets.ts';
@@ -133,41 +134,26 @@ function homeFolder(): string {
 }
 
 /**
- * Decodes UTF-8, or UTF-16 as Windows programs write it.
+ * Decodes UTF-8, or UTF-16 with a byte order mark.
  *
- * @throws UsageError BAD_OPTION if it is in another encoding
+ * @throws UsageError BAD_OPTION for anything else
  */
 export function decodeText(bytes: Uint8Array, path: string): string {
-  const encoding = encodingOf(bytes);
-  let text: string;
-  try {
-    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new UsageError('BAD_OPTION', `${path}${undecodableText(bytes, encoding)}`);
-  }
-  if (text.includes('\0')) {
-    throw new UsageError('BAD_OPTION', `${path} is not a text file: save it as UTF-8 text`);
-  }
-  return text;
+  return textDecoder(bytes, path)(bytes);
 }
 
-/** Without a byte-order mark, zeros beside the first two letters show UTF-16. */
-export function encodingOf([a = 1, b = 1, c = 1, d = 1]: Uint8Array):
-  | 'utf-8'
-  | 'utf-16le'
-  | 'utf-16be' {
-  if ((a === 0xff && b === 0xfe) || (a > 0 && b === 0 && c > 0 && d === 0)) return 'utf-16le';
-  if ((a === 0xfe && b === 0xff) || (a === 0 && b > 0 && c === 0 && d > 0)) return 'utf-16be';
-  return 'utf-8';
-}
-
-/** Names the place of the first byte that is not UTF-8, such as a letter in Latin-1. */
-function undecodableText(bytes: Uint8Array, encoding: string): string {
-  if (encoding !== 'utf-8') return ` contains invalid UTF-16: save it as UTF-8`;
-  const valid = new TextDecoder().decode(bytes).split('\uFFFD', 1)[0] ?? '';
-  const lines = valid.split(/\r\n?|\n/);
-  const place = `:${lines.length}:${(lines.at(-1) ?? '').length + 1}`;
-  return `${place}: this character is not valid UTF-8 (it may be Latin-1): save the file as UTF-8`;
+/** Like `decodeText`, for a file that is decoded in parts. `start` is its first part. */
+export function textDecoder(start: Uint8Array, path: string) {
+  const decoder = new TextDecoder(getBOMEncoding(start) ?? 'utf-8', { fatal: true });
+  return (part: Uint8Array, options?: { readonly stream: boolean }): string => {
+    try {
+      const text = decoder.decode(part, options);
+      if (!text.includes('\0')) return text;
+    } catch {
+      // The decoder's error doesn't name the file.
+    }
+    throw new UsageError('BAD_OPTION', `${path} is not UTF-8 text: save it as UTF-8`);
+  };
 }
 
 function tooLargeError(path: string, bytesMax: number): UsageError {

@@ -4,7 +4,7 @@ import { extname } from 'node:path';
 import { writeError } from '../../../cli/output.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { UsageError } from '../../../core/index.ts';
-import { encodingOf, loadBytes } from '../../../live/files/text-file.ts';
+import { loadBytes, textDecoder } from '../../../live/files/text-file.ts';
 import type { Request, Results, Run } from '../../runner/experiment.ts';
 import type { SweepHead, SweepRow } from '../../sweep/sweep-results.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
@@ -56,7 +56,7 @@ export async function readResults(paths: readonly string[]): Promise<Saved | und
   const releases = new Set<string>();
   let measuredBy: readonly string[] = [];
   for (const path of paths) {
-    for (const [i, line] of completeLines(await loadBytes(path, FILE_BYTES_MAX)).entries()) {
+    for (const [i, line] of completeLines(await loadLines(path)).entries()) {
       if (line === '') continue;
       const value = parsed(line);
       const fail = (what: string): never => {
@@ -96,8 +96,8 @@ function releasesIn(head: object): string[] {
   return 'releases' in head && Array.isArray(head.releases) ? head.releases.map(String) : ['<=0.5'];
 }
 
-function completeLines(bytes: Uint8Array): string[] {
-  const lines = linesOf(bytes);
+function completeLines(lines: string[]): string[] {
+  while (lines.at(-1) === '') lines.pop();
   const last = lines.at(-1) ?? '';
   const isSweep = lines.length > 1 || HEAD_START.startsWith(last.slice(0, HEAD_START.length));
   if (isSweep && parsed(last) === undefined) lines.pop();
@@ -105,24 +105,16 @@ function completeLines(bytes: Uint8Array): string[] {
 }
 
 /** Lines without the spaces and byte-order marks that editors add. */
-function linesOf(bytes: Uint8Array): string[] {
-  const encoding = encodingOf(bytes);
-  const text = encoding === 'utf-8' ? bytes : encoded(new TextDecoder(encoding).decode(bytes));
-  const decoder = new TextDecoder();
-  const lines: string[] = [];
-  // All lines together can be longer than the longest string.
-  for (let start = 0; start < text.length;) {
-    const end = text.indexOf(NEWLINE, start);
-    const next = end < 0 ? text.length : end + 1;
-    lines.push(decoder.decode(text.subarray(start, next)).trim());
-    start = next;
+async function loadLines(path: string): Promise<string[]> {
+  const bytes = await loadBytes(path, FILE_BYTES_MAX);
+  const decode = textDecoder(bytes, path);
+  const lines = [''];
+  // Never flushes the decoder, because a crash can cut the last line within a character.
+  for (let start = 0; start < bytes.length; start += PART_BYTES) {
+    const text = decode(bytes.subarray(start, start + PART_BYTES), { stream: true });
+    for (const line of (lines.pop()! + text).split('\n')) lines.push(line);
   }
-  while (lines.at(-1) === '') lines.pop();
-  return lines;
-}
-
-function encoded(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
+  return lines.map((line) => line.trim());
 }
 
 function parsed(line: string): unknown {
@@ -158,6 +150,7 @@ const FLAG_BY_EXTENSION = new Map([
   ['.html', '--report'],
 ]);
 const HEAD_START = '{"type":"hearsay-sweep"';
-const NEWLINE = 0x0a;
+/** Fits in a string, which a whole file may not. */
+const PART_BYTES = 2 ** 24;
 /** More than a sweep can have. */
 const FILE_BYTES_MAX = 2 ** 32;

@@ -159,6 +159,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} cannot be read: ENOENT{1}': '文件 {0} 不存在',
   '{0} cannot be read: {1}: {2}': '无法读取 {0}（{1}）',
   "ENOENT: no such file or directory, open '{0}'": '文件 {0} 不存在',
+  '{0} is not UTF-8 text: save it as UTF-8': '{0} 不是 UTF-8 文本：请另存为 UTF-8',
   'the folder {0} does not exist': '文件夹 {0} 不存在',
   '{0} is a folder: choose a file name': '{0} 是文件夹：请指定文件名',
   '{0} would be overwritten: choose another name': '{0} 会被覆盖：请换一个名称',
@@ -182,8 +183,6 @@ const ENTRIES: Readonly<Record<string, string>> = {
   // Syntax of scenarios:
   'this is not valid YAML or JSON: check indentation, commas, colons and brackets here':
     '这不是 YAML 或 JSON：请检查此处的缩进、逗号、冒号和括号',
-  'this character is not valid UTF-8 (it may be Latin-1): save the file as UTF-8':
-    '此字符不是 UTF-8 编码：请将文件另存为 UTF-8',
   'a closing quote is missing before this point': '此处之前缺少右引号',
   'a closing {0} is missing before this point': '此处之前缺少 {0}',
   'a comma is missing near here': '此处附近缺少逗号',
