@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { withCode } from '../../../test/support/with-code.ts';
@@ -27,4 +28,24 @@ test.each([
   ['[1]', /:1:1: /],
 ])('%s is refused with its place', (text, message) => {
   expect(() => read(text)).toThrow(withCode('BAD_OPTION', message));
+});
+
+test.each(['token: |s3cret', 'token: >s3cret', '{ a: 1 }\n]s3cret', 'token: "s3cret'])(
+  'the error for %j does not quote the file',
+  (text) => {
+    expect(() => read(text)).toThrow(withCode('BAD_OPTION', /^(?!.*s3cret).*invalid syntax/));
+  },
+);
+
+test('any JSON object is read as JSON.parse reads it', () => {
+  const object = fc.dictionary(
+    fc.string({ unit: 'binary' }),
+    fc.jsonValue({ stringUnit: 'binary' }),
+  );
+  fc.assert(
+    fc.property(object, fc.constantFrom('', '  ', '\t'), (value, indent) => {
+      const content = JSON.stringify(value, undefined, indent);
+      expect(new YamlFile('a.json', { content }).data).toEqual(JSON.parse(content));
+    }),
+  );
 });
