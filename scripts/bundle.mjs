@@ -40,8 +40,16 @@ const STARTED = [
  * `@noble/hashes` and `@exodus/bytes` have no CommonJS build, and the others are slow to load file
  * by file.
  */
-const BUNDLED =
-  /^(zod|@noble\/hashes|@exodus\/bytes|commander|lru-cache|hono|@hono\/node-server)(\/|$)/;
+const BUNDLED = [
+  '@exodus/bytes',
+  '@hono/node-server',
+  '@noble/hashes',
+  'commander',
+  'eventsource-parser',
+  'hono',
+  'lru-cache',
+  'zod',
+];
 const COMMON_JS = { format: 'cjs', dynamicImportInCjs: false, strict: true };
 
 rmSync(bundle, { recursive: true, force: true });
@@ -88,7 +96,8 @@ function inChunks(extension) {
 }
 
 function writeBundle(paths, output, ...plugins) {
-  const isContained = (name) => name.startsWith('.') || isAbsolute(name) || BUNDLED.test(name);
+  const isBundled = (name) => BUNDLED.some((one) => `${name}/`.startsWith(`${one}/`));
+  const isContained = (name) => name.startsWith('.') || isAbsolute(name) || isBundled(name);
   return build({
     cwd: root,
     input: Object.fromEntries(paths.map((path) => [path, fileOf(path)])),

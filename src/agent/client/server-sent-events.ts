@@ -1,3 +1,4 @@
+import { createParser } from 'eventsource-parser';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import { onAbort } from '../../membership/api/subscription.ts';
 import type { FetchResponse } from './fetch.ts';
@@ -25,29 +26,18 @@ export async function* readServerSentEvents(
   const cancel = (): void => void reader.cancel().catch(() => {});
   const leaveSignal = onAbort(signal, cancel);
   const decoder = new TextDecoder();
-  let rest = '';
+  const events: ServerSentEvent[] = [];
+  const parser = createParser({ onEvent: ({ id, data }) => events.push({ id, data }) });
   try {
     for (;;) {
       const timer = silenceMsMax === undefined ? undefined : setTimeout(cancel, silenceMsMax);
       const { done, value } = await reader.read().finally(() => clearTimeout(timer));
       if (done) return;
-      const blocks = (rest + decoder.decode(value, { stream: true })).split('\n\n');
-      rest = blocks.pop() ?? '';
-      for (const block of blocks) {
-        const data = fieldOf(block, 'data');
-        if (data !== undefined) yield { id: fieldOf(block, 'id'), data };
-      }
+      parser.feed(decoder.decode(value, { stream: true }));
+      yield* events.splice(0);
     }
   } finally {
     leaveSignal();
     cancel();
   }
-}
-
-/** Joins the lines of a field. Undefined if there is none, as in a comment. */
-function fieldOf(block: string, field: string): string | undefined {
-  const prefix = `${field}:`;
-  const lines = block.split('\n').filter((line) => line.startsWith(prefix));
-  if (lines.length === 0) return undefined;
-  return lines.map((line) => line.slice(prefix.length).replace(/^ /, '')).join('\n');
 }
