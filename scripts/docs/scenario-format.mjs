@@ -3,24 +3,20 @@ import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 
 export async function scenarioSchemaFile() {
-  const { schemaWithDesigns } = await compiled('lab/scenario/scenario-schema.js');
-  return `${JSON.stringify(schemaWithDesigns(), undefined, 1)}\n`;
+  return `${JSON.stringify(await scenarioSchema(), undefined, 1)}\n`;
 }
 
 export async function scenarioFields() {
-  const { scenarioSchema } = await compiled('sim/scenario/scenario-format.js');
-  return fieldTable(scenarioSchema);
+  return fieldTable(await scenarioSchema());
 }
 
 export async function scenarioNodeFields() {
-  const { scenarioSchema } = await compiled('sim/scenario/scenario-format.js');
-  const [, list] = scenarioSchema.properties.nodes.anyOf;
+  const [, list] = (await scenarioSchema()).properties.nodes.anyOf;
   return fieldTable(list.items);
 }
 
 export async function scenarioNetworkFields() {
-  const { scenarioSchema } = await compiled('sim/scenario/scenario-format.js');
-  return fieldTable(scenarioSchema.properties.network);
+  return fieldTable((await scenarioSchema()).properties.network);
 }
 
 /** The options of all models. Those of hearsay are in the reference of its protocol. */
@@ -43,10 +39,15 @@ export async function designOptions() {
   return sections.join('\n\n');
 }
 
-function fieldTable({ properties, required }) {
-  const rows = Object.entries(properties).map(([name, { description }]) => [
+async function scenarioSchema() {
+  const { schemaWithDesigns } = await compiled('lab/scenario/scenario-schema.js');
+  return schemaWithDesigns();
+}
+
+function fieldTable({ properties, required = [] }) {
+  const rows = Object.entries(properties).map(([name, { allOf, description }]) => [
     `\`${name}${required.includes(name) ? '' : '?'}\``,
-    description ?? '–',
+    description ?? allOf?.[0].description ?? '–',
   ]);
   return table(['Field', 'Meaning'], rows);
 }

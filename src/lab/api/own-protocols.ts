@@ -1,9 +1,10 @@
 /** Measures and tests a user's own protocol from code, in the caller's thread. */
 import { definedOnly } from '../../core/defined-only.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
-import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
+import { parseField } from '../../sim/scenario/field-schemas.ts';
+import { NODES_MAX, topologyFormat } from '../../sim/scenario/scenario-format.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { topologyFormat, type Topology } from '../../sim/scenario/topology.ts';
+import type { Topology } from '../../sim/scenario/topology.ts';
 import type { ExampleName } from '../own/examples.ts';
 import { readFaults, type FaultName } from '../own/fault-episodes.ts';
 import type { GossipModule, GossipWorld, LabProgram } from '../own/gossip-program.ts';
@@ -167,7 +168,7 @@ function prepare<O extends DesignOptions>(
     name,
     name in rules ? readOption(name, rules[name]!, value) : value,
   ]);
-  if (given.topology !== undefined) topologyFormat.read(given.topology, ['topology']);
+  if (given.topology !== undefined) parseField(topologyFormat, given.topology, ['topology']);
   const design = designOf(given.design as GossipModule, given.options, given.topology);
   for (const name of design.ignoredExports)
     refuse(`design: ${name}(world) needs an agent that returns state()`);

@@ -1,15 +1,19 @@
+import { z } from 'zod';
 import { groupBy } from '../../core/group-by.ts';
-import type { JsonSchema } from '../../sim/scenario/json-shape.ts';
-import { scenarioSchema } from '../../sim/scenario/scenario-format.ts';
+import { scenarioFormat } from '../../sim/scenario/scenario-format.ts';
 import { DESIGN_OPTIONS } from '../designs/design-options.ts';
 import { SYSTEM_NAMES, systemTitle } from '../designs/system-names.ts';
 
+type JsonSchema = Readonly<Record<string, unknown>>;
+
 /** The JSON schema of scenario files, with the names and options of all designs. */
 export function schemaWithDesigns(): JsonSchema {
-  const { definitions, properties } = scenarioSchema as Record<string, Record<string, JsonSchema>>;
+  const schema = z.toJSONSchema(scenarioFormat, { target: 'draft-7', io: 'input' });
+  const { definitions, properties } = schema as Record<string, Record<string, JsonSchema>>;
   const examples = Object.entries(SYSTEM_NAMES).flatMap(([key, { aliases }]) => [key, ...aliases]);
   return {
-    ...scenarioSchema,
+    title: 'hearsay scenario',
+    ...schema,
     properties: { ...properties, design: { ...properties!['design'], examples } },
     definitions: { ...definitions, config: { type: 'object', properties: optionSchemas() } },
   };

@@ -1,8 +1,7 @@
 /** Finds out before a run that a scenario cannot work. */
 import { UsageError } from '../../core/index.ts';
 import { nearestName } from '../../core/setting-text.ts';
-import { FieldError } from './field-error.ts';
-import { fail } from './json-shape.ts';
+import { fail, FieldError } from './field-error.ts';
 import type { ScenarioDesign, ScenarioDesigns } from './scenario-design.ts';
 import { givenConfig, nodesOf } from './scenario-nodes.ts';
 import type { Scenario } from './scenario.ts';

@@ -24,6 +24,23 @@ export class FieldError extends UsageError {
   }
 }
 
+export function fail(path: FieldPath, wanted: string, value: unknown): never {
+  throw new FieldError(path, expectedText(wanted, value));
+}
+
+export function expectedText(wanted: string, value: unknown): string {
+  return `expected ${wanted}, not ${valueText(value)}`;
+}
+
+/** A value in an error, which must stay readable. */
+export function valueText(value: unknown): string {
+  if (typeof value === 'number') return String(value); // JSON has no infinity.
+  const given = value === undefined ? 'nothing' : JSON.stringify(value);
+  return given.length > GIVEN_CHARS_MAX ? `${given.slice(0, GIVEN_CHARS_MAX)}…` : given;
+}
+
+const GIVEN_CHARS_MAX = 60;
+
 /** `faults[0].node` */
 function fieldText(path: FieldPath): string {
   const parts = path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${part}`));

@@ -162,3 +162,22 @@ test('a field of the network at the top names its place', () => {
     withCode('BAD_OPTION', /^loss: .*`network: /),
   );
 });
+
+test('an optional field that is null is not set', () => {
+  const timeline = [{ atMs: 0, type: 'heal', name: null }];
+  expect(parseScenario({ nodes: 3, seed: null, timeline })).toMatchObject({ seed: 1 });
+  expect(faultsOf(...timeline)).toStrictEqual([{ atMs: 0, type: 'heal' }]);
+});
+
+test.each<[object, RegExp]>([
+  [{ nodes: [{ nmae: 'a' }] }, /^nodes\[0\]: .*`nmae`.*`name`\?/],
+  [{ nodes: [{ name: 'a', atMs: 'soon' }] }, /^nodes\[0\]\.atMs: .*"soon"/],
+  [{ network: { latency: { type: 'unifrm' } } }, /^network\.latency\.type: .* uniform\?/],
+  [{ network: { latency: 'slow' } }, /^network\.latency: .*5s.*"slow"/],
+  [{ config: { probeIntervalMs: 'x' } }, /^config\.probeIntervalMs: .*"x"/],
+  [{ timeline: [{ atMs: 0 }] }, /^timeline\[0\]\.type: .*crash.*nothing/],
+  // YAML reads `node: n1, n2` in braces as this.
+  [{ timeline: [{ atMs: 0, type: 'crash', node: 'n1', n2: null }] }, /^timeline\[0\]: .*`n2`/],
+])('the error for %j names the field and the cause', (change, message) => {
+  expect(() => parseScenario({ nodes: 5, ...change })).toThrow(withCode('BAD_OPTION', message));
+});

@@ -1,7 +1,7 @@
 import type { LatencyModel } from '../../core/network/latency.ts';
 import { checkScenario } from './check-scenario.ts';
-import { FieldError } from './field-error.ts';
-import { fail } from './json-shape.ts';
+import { fail, FieldError } from './field-error.ts';
+import { parseField } from './field-schemas.ts';
 import { NodeNames, rangeOf } from './node-names.ts';
 import type { ScenarioDesigns } from './scenario-design.ts';
 import { NODES_MAX, scenarioFormat } from './scenario-format.ts';
@@ -35,7 +35,7 @@ type WrittenNode = ScenarioNode & { readonly stepMs?: number };
  */
 export function parseScenario(value: unknown, designs?: ScenarioDesigns): Scenario {
   checkPlaces(value);
-  const written = scenarioFormat.read(value, []) as WrittenScenario;
+  const written = parseField(scenarioFormat, value) as WrittenScenario;
   const { timeline, faults: older, network, design = 'hearsay', ...rest } = written;
   if (timeline !== undefined && older !== undefined) {
     throw new FieldError(['faults'], 'move these entries to `timeline`, which has the same format');

@@ -1,6 +1,6 @@
 import { definedOnly } from '../../core/defined-only.ts';
 import { FieldError } from './field-error.ts';
-import { fields, oneOf, record, text } from './json-shape.ts';
+import { fields, oneOf, parseField, record, text } from './field-schemas.ts';
 import { parseScenario } from './parse-scenario.ts';
 import { runScenario } from './run-scenario.ts';
 import type { Outcome, ScenarioDesigns } from './scenario-design.ts';
@@ -27,7 +27,7 @@ export function recordReplay(scenario: Scenario, outcome: Outcome): Replay {
 
 /** Validates JSON data. Throws a UsageError that names the invalid field. */
 export function parseReplay(value: unknown): Replay {
-  const replay = replayFormat.read(value, []) as Replay;
+  const replay = parseField(replayFormat, value) as Replay;
   try {
     return { ...replay, scenario: migrated(parseScenario(replay.scenario)) };
   } catch (error) {

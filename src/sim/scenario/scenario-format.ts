@@ -1,8 +1,9 @@
 /** Format of scenario files. Checks them, and is the source of their JSON schema. */
+import { z } from 'zod';
 import { parseAddress } from '../../core/bytes/address.ts';
 import {
-  described,
   duration,
+  expected,
   fields,
   flag,
   fraction,
@@ -10,24 +11,22 @@ import {
   list,
   number,
   oneOf,
-  oneOrMore,
   record,
-  shape,
   text,
   variant,
-  type JsonSchema,
-  type Shape,
-  type Shapes,
-} from './json-shape.ts';
+  type Fields,
+} from './field-schemas.ts';
 import type { ScenarioCheck, ScenarioFault } from './scenario.ts';
-import { topologyFormat } from './topology.ts';
+import { TOPOLOGIES } from './topology.ts';
 
-/** Parts of the JSON schema that occur often. */
-const definitions: Record<string, JsonSchema> = {};
+/** Gives a part that occurs often its own definition in the JSON schema. */
+function defined(id: string, schema: z.ZodType): z.ZodType {
+  return schema.meta({ id });
+}
 
-function defined(name: string, { read, schema }: Shape): Shape {
-  definitions[name] = schema;
-  return { read, schema: { $ref: `#/definitions/${name}` } };
+/** Adds a sentence that editors and the documentation show. */
+function described(description: string, schema: z.ZodType): z.ZodType {
+  return schema.describe(description);
 }
 
 const time = defined('time', described('Milliseconds, or a time such as 5s.', duration()));
@@ -43,12 +42,7 @@ const distributions = {
 
 const distribution = defined('distribution', variant(distributions));
 
-const pair = shape(
-  'two names',
-  { type: 'array', items: { type: 'string' }, minItems: 2, maxItems: 2 },
-  (value) =>
-    Array.isArray(value) && value.length === 2 && value.every((name) => typeof name === 'string'),
-);
+const pair = z.array(text, expected('two names')).length(2);
 
 const latencyModel = variant({
   ...distributions,
@@ -60,23 +54,18 @@ const latencyModel = variant({
 });
 
 /** A model, or the time that all packets take. */
-const latency = defined('latency', {
-  read: (value, path) =>
-    typeof value === 'object'
-      ? latencyModel.read(value, path)
-      : { type: 'constant', ms: time.read(value, path) },
-  schema: { anyOf: [time.schema, latencyModel.schema] },
-});
-
-const address = shape(
-  'an address such as 10.0.0.4:7946',
-  { type: 'string' },
-  (value) => typeof value === 'string' && parseAddress(value) === value,
+const latency = defined(
+  'latency',
+  z.union([time.transform((ms) => ({ type: 'constant', ms })), latencyModel]),
 );
+
+const address = z
+  .string(expected('an address such as 10.0.0.4:7946'))
+  .refine((value) => parseAddress(value) === value);
 
 const names = defined(
   'names',
-  described('Node names: n3, n0..n9, all, or a list of them.', oneOrMore(text)),
+  described('Node names: n3, n0..n9, all, or a list of them.', z.union([text, list(text)])),
 );
 
 const cut = { 'mode?': defined('mode', oneOf('drop', 'reject')), 'name?': text };
@@ -111,7 +100,7 @@ const fault = variant(
     move: { node: names, address },
     latency: { latency },
     command: { node: names, command: text, 'argument?': text },
-  } satisfies Record<ScenarioFault['type'], Shapes>),
+  } satisfies Record<ScenarioFault['type'], Fields>),
   'command',
 );
 
@@ -130,21 +119,22 @@ const check = variant({
   'watched-crash': { boundMs: time },
   'broken-minority': { broken: list(text), 'markedAtMs?': time },
   data: { boundMs: time, rememberedMs: time, 'errorMs?': time, 'ghosts?': flag },
-} satisfies Record<ScenarioCheck['type'], Shapes>);
+} satisfies Record<ScenarioCheck['type'], Fields>);
 
 /** Options of a design. Those with a unit accept a time such as `5s`. */
-const config = defined('config', {
-  read(value, path) {
-    const options = Object.entries(record.read(value, path) as object);
-    return Object.fromEntries(
-      options.map(([name, option]: [string, unknown]) => {
-        const isTime = name.endsWith('Ms') && typeof option === 'string';
-        return [name, isTime ? time.read(option, [...path, name]) : option];
-      }),
-    );
-  },
-  schema: record.schema,
-});
+const config = defined(
+  'config',
+  record.transform((options, context) => {
+    for (const [name, option] of Object.entries(options)) {
+      if (!name.endsWith('Ms') || typeof option !== 'string') continue;
+      const { data, error } = time.safeParse(option);
+      if (error)
+        context.addIssue({ code: 'custom', message: error.issues[0]!.message, path: [name] });
+      options[name] = data;
+    }
+    return options;
+  }),
+);
 
 const nodeList = list(
   fields({
@@ -162,12 +152,14 @@ const nodeList = list(
   }),
 );
 
-const nodeCount = integer(1, NODES_MAX);
+const nodes = z.union([integer(1, NODES_MAX), nodeList]);
 
-const nodes: Shape = {
-  read: (value, path) => (Array.isArray(value) ? nodeList : nodeCount).read(value, path),
-  schema: { anyOf: [nodeCount.schema, nodeList.schema] },
-};
+const twoNodes = expected('two node numbers, such as [0, 1]');
+
+export const topologyFormat = z.union([
+  z.enum(TOPOLOGIES, expected(`${TOPOLOGIES.join(', ')}, or edges such as [[0, 1], [1, 2]]`)),
+  list(z.array(z.int(twoNodes).min(0), twoNodes).length(2)),
+]);
 
 const timeline = defined('timeline', list(fault));
 
@@ -215,16 +207,8 @@ export const scenarioFormat = fields({
   'build?': described('Program that wrote the file.', text),
 });
 
-/** JSON schema of scenario files, for editors. */
-export const scenarioSchema: JsonSchema = {
-  $schema: 'http://json-schema.org/draft-07/schema#',
-  title: 'hearsay scenario',
-  ...scenarioFormat.schema,
-  definitions,
-};
-
 /** Adds the time of an entry, and how it is repeated. */
-function timed(types: Readonly<Record<string, Shapes>>): Record<string, Shapes> {
+function timed(types: Readonly<Record<string, Fields>>): Record<string, Fields> {
   const when = {
     atMs: defined('atMs', described('Time since the start of the run.', duration())),
     'stepMs?': defined('stepMs', described('Delay between consecutive nodes.', duration())),
@@ -232,6 +216,6 @@ function timed(types: Readonly<Record<string, Shapes>>): Record<string, Shapes> 
     'times?': defined('times', described('Number of repetitions.', integer(1))),
   };
   return Object.fromEntries(
-    Object.entries(types).map(([type, shapes]) => [type, { ...when, ...shapes }]),
+    Object.entries(types).map(([type, known]) => [type, { ...when, ...known }]),
   );
 }
