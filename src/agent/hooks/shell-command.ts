@@ -7,6 +7,7 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
+import { durationText } from '../../core/quantity-text.ts';
 import { withoutNamedSecrets } from '../../core/without-secrets.ts';
 import { HAS_GROUPS, signalGroup } from './process-group.ts';
 
@@ -75,7 +76,10 @@ export class ShellCommand {
     const { input, outputBytesMax, timeoutMs } = this.#options;
     const child = this.#child;
     const timer = setTimeout(() => {
-      this.#kill('hung', this.#withReason(`killed: it took longer than ${secondsText(timeoutMs)}`));
+      this.#kill(
+        'hung',
+        this.#withReason(`killed: it took longer than ${durationText(timeoutMs)}`),
+      );
     }, timeoutMs);
     const collect = (chunk: Uint8Array): void => {
       this.#bytes += chunk.length;
@@ -178,10 +182,6 @@ function withoutNulCharacters(
 ): Record<string, string> {
   const entries = Object.entries(environment);
   return Object.fromEntries(entries.map(([key, value]) => [key, value.replaceAll('\0', '')]));
-}
-
-function secondsText(ms: number): string {
-  return `${Math.round(ms) / 1000} s`;
 }
 
 /** Enough for a whole private key. */

@@ -1,5 +1,5 @@
 import type { ProbeFailure } from '../../membership/members/accusation.ts';
-import { chineseDuration } from '../text/quantities.ts';
+import { chineseDuration } from '../../core/quantity-text.ts';
 import { KEY, LOCK, SERVICE, VALUE } from './demo-messages.ts';
 import { groupByResult, probeResultGroups, side, type ResultGroups } from './demo-texts.ts';
 import type { DemoTexts } from './english.ts';

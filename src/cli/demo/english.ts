@@ -1,5 +1,5 @@
 import type { Accusation, ProbeFailure } from '../../membership/members/accusation.ts';
-import { durationText } from '../text/quantities.ts';
+import { durationText } from '../../core/quantity-text.ts';
 import { KEY, LOCK, SERVICE, VALUE } from './demo-messages.ts';
 import { groupByResult, probeResultGroups, side, type ResultGroups } from './demo-texts.ts';
 import type { ProbePath } from '../../membership/contract/events.ts';

@@ -1,6 +1,6 @@
 import type { IdentityInfo } from '../../agent/client/agent-info.ts';
 import { timeText } from '../../live/identity/grant-text.ts';
-import { durationText } from './quantities.ts';
+import { durationText } from '../../core/quantity-text.ts';
 import { LIMITS } from '../../membership/trust/certificate.ts';
 
 const DAY_MS = 86_400_000;

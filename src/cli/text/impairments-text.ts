@@ -1,5 +1,5 @@
 import type { ImpairmentSettings } from '../../core/network/impairment-settings.ts';
-import { durationText } from './quantities.ts';
+import { durationText } from '../../core/quantity-text.ts';
 
 /** The settings in one line. */
 export function impairmentsText(settings: ImpairmentSettings): string {

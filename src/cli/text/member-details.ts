@@ -3,7 +3,7 @@ import type { MemberDetails } from '../../agent/client/messages.ts';
 import { shownSince, shownStatus } from '../../agent/client/shown-status.ts';
 import { accusersText, failureText, probeText } from '../../cluster/events/log-event.ts';
 import type { ProbeRecord } from '../../membership/swim/probe-records.ts';
-import { durationText } from './quantities.ts';
+import { durationText } from '../../core/quantity-text.ts';
 import { span, type StyledLine } from './paint.ts';
 import { paragraph } from './width.ts';
 import { tagsText } from './member-table.ts';

@@ -1,7 +1,7 @@
 import type { ListedMember } from '../../agent/client/messages.ts';
 import { shownSince, shownStatus, type ShownStatus } from '../../agent/client/shown-status.ts';
 import type { ObservedMember } from '../../systems/observe/observed-member.ts';
-import { durationText } from './quantities.ts';
+import { durationText } from '../../core/quantity-text.ts';
 import { span, type StyledLine, type Style } from './paint.ts';
 import { fitLine, padEnd, widthOf } from './width.ts';
 

@@ -1,5 +1,5 @@
 import type { QueryNotice } from '../../agent/client/messages.ts';
-import { durationText } from './quantities.ts';
+import { durationText } from '../../core/quantity-text.ts';
 import { padEnd } from './width.ts';
 
 type AnswerNotice = Extract<QueryNotice, { readonly type: 'answer' }>;

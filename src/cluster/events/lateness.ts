@@ -1,5 +1,5 @@
+import { secondsText } from '../../core/quantity-text.ts';
 import type { Platform } from '../platform.ts';
-import { secondsText } from './log-event.ts';
 
 /**
  * Knows whether this process runs late, and says so once a minute at most. Timeouts of a late

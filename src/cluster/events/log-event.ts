@@ -1,3 +1,4 @@
+import { secondsText } from '../../core/quantity-text.ts';
 import { INLINE_BYTES_MAX } from '../../features/state/entries/value.ts';
 import { zoneOf } from '../../membership/members/member-info.ts';
 import type { Accusation } from '../../membership/members/accusation.ts';
@@ -219,10 +220,6 @@ export function undeliveredText({ events, map, state, tags }: Undelivered): stri
     ...keys('map', map),
   ];
   return `no remaining member is known to have ${parts.join(', ')}`;
-}
-
-export function secondsText(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }
 
 const KEYS_LISTED = 5;

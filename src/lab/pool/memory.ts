@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { bytesText } from '../../core/quantity-text.ts';
 import { refuse } from '../basics/parameter.ts';
 import type { RunCost } from '../runner/run-cost.ts';
 import { cgroupMemory } from './cgroup.ts';
@@ -25,20 +26,16 @@ export function memoryLimit(): number {
  */
 export function fittingRuns({ bytes, heapBytes = bytes }: RunCost, isLocal: boolean): number {
   const total = memoryLimit();
-  const needs = `this run needs ${gigabytes(bytes)} of memory`;
+  const needs = `this run needs ${bytesText(bytes, 3)} of memory`;
   if (bytes > total)
-    refuse(`${needs}, but the limit is ${gigabytes(total)}: reduce its size or set ${OVERRIDE}`);
+    refuse(`${needs}, but the limit is ${bytesText(total, 3)}: reduce its size or set ${OVERRIDE}`);
   const options = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
   const limit = getHeapStatistics().heap_size_limit;
   if (heapBytes > limit && (isLocal || /max.old.space.size/.test(options))) {
     const option = `NODE_OPTIONS=--max-old-space-size=${Math.ceil(bytes / 1e9) * 1024}`;
-    refuse(`${needs}, but Node.js only allows ${gigabytes(limit)}: set ${option}`);
+    refuse(`${needs}, but Node.js only allows ${bytesText(limit, 3)}: set ${option}`);
   }
   // Containers and macOS count the file cache as used, so assume that half can always be had.
   const free = Math.min(total - THREAD_BYTES, Math.max(process.availableMemory(), total / 2));
   return Math.max(1, Math.floor(free / (bytes + THREAD_BYTES)));
-}
-
-function gigabytes(bytes: number): string {
-  return `${(bytes / 1e9).toFixed(1)} GB`;
 }

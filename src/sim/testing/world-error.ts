@@ -1,6 +1,7 @@
+import { secondsText } from '../../core/quantity-text.ts';
 import { RunError } from '../run-error.ts';
 import type { Fault } from '../faults/fault.ts';
-import { lineText, seconds, type LogLine } from './world-log.ts';
+import { lineText, type LogLine } from './world-log.ts';
 
 /** A fault scheduled for `atMs` milliseconds into the simulation. */
 export type TimedFault = { readonly atMs: number } & Fault;
@@ -50,7 +51,7 @@ export function describeWorld({ seed, elapsedMs, trace, faults, log }: WorldStat
   const shown = faults.slice(-FAULTS_SHOWN);
   const hidden = faults.length - shown.length;
   return [
-    `  at ${seconds(elapsedMs)} with seed ${seed}, trace ${trace}`,
+    `  at ${secondsText(elapsedMs, 3)} with seed ${seed}, trace ${trace}`,
     ...(faults.length > 0 ? ['  faults:'] : []),
     ...(hidden > 0 ? [`    (${hidden} earlier faults omitted)`] : []),
     ...shown.map((fault) => `    ${faultText(fault)}`),

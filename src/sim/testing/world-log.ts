@@ -1,3 +1,4 @@
+import { secondsText } from '../../core/quantity-text.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { hashText } from '../../core/index.ts';
 
@@ -54,9 +55,5 @@ export class WorldLog {
 
 /** Example: `12.345 s  a  info  joined the cluster, live members: 3`. */
 export function lineText({ atMs, by, level, text }: LogLine): string {
-  return `${seconds(atMs)}  ${by}  ${level}  ${text}`;
-}
-
-export function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(3)} s`;
+  return `${secondsText(atMs, 3)}  ${by}  ${level}  ${text}`;
 }

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { ListedEntry } from '../../../src/agent/client/messages.ts';
-import { bytesText } from '../../shared/format.ts';
+import { bytesText } from '../../../src/core/quantity-text.ts';
 import { textsOf } from '../../shared/language.ts';
 
 const TEXTS = {
@@ -57,7 +57,7 @@ export function EntryTable(props: {
 function EntryValue({ entry: { base64, value } }: { entry: ListedEntry }): JSX.Element {
   const texts = textsOf(TEXTS);
   if (base64 !== undefined) {
-    return <span class="quiet">{texts.bytes(bytesText(Math.floor(base64.length * 0.75)))}</span>;
+    return <span class="quiet">{texts.bytes(bytesText(Math.floor(base64.length * 0.75), 3))}</span>;
   }
   if (value === undefined) return <span class="quiet">{texts.missing}</span>;
   const text = JSON.stringify(value, undefined, 1);
@@ -65,7 +65,7 @@ function EntryValue({ entry: { base64, value } }: { entry: ListedEntry }): JSX.E
   return (
     <details>
       <summary>
-        <code>{text.slice(0, SHORT)}…</code> {texts.more(bytesText(text.length))}
+        <code>{text.slice(0, SHORT)}…</code> {texts.more(bytesText(text.length, 3))}
       </summary>
       <pre>{text}</pre>
     </details>

@@ -1,3 +1,4 @@
+import { chineseUnits, secondsText, wholeDurationText } from '../../../core/quantity-text.ts';
 import type { ExplanationTexts, SuspicionStart } from './english.ts';
 
 const start = ({ time, name, by }: SuspicionStart): string =>
@@ -11,8 +12,7 @@ const departure = { left: '离开了集群', evicted: '被管理员移除' };
 
 export const chinese: ExplanationTexts = {
   nameList: (names) => (names.length === 0 ? '另一个成员' : names.join('、')),
-  duration: (ms) =>
-    ms < 60_000 ? `${(ms / 1000).toFixed(1)} 秒` : `${Math.round(ms / 60_000)} 分钟`,
+  duration: (ms) => chineseUnits(ms < 60_000 ? secondsText(ms) : wholeDurationText(ms)),
   time: (at) => new Date(at).toISOString(),
   recordedBy: (name) => `以下记录来自 ${name}（即“本节点”），从它第一次见到该成员时开始。`,
   neverSuspected: (name, since) =>

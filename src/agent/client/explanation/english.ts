@@ -1,3 +1,4 @@
+import { secondsText, wholeDurationText } from '../../../core/quantity-text.ts';
 import type { ProbePath } from '../../../membership/contract/events.ts';
 import type { DisablingTrouble } from '../../../membership/members/quality.ts';
 import { TROUBLES } from '../../../cluster/trouble-causes.ts';
@@ -19,8 +20,7 @@ export const english = {
     if (names.length < 2) return names[0] ?? 'another member';
     return `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;
   },
-  duration: (ms: number) =>
-    ms < 60_000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 60_000)} min`,
+  duration: (ms: number) => (ms < 60_000 ? secondsText(ms) : wholeDurationText(ms)),
   /** Time of an event, in ms since 1970. */
   time: (at: number) => new Date(at).toISOString(),
   recordedBy: (name: string) =>

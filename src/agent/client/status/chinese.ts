@@ -1,6 +1,7 @@
+import { chineseUnits, wholeDurationText } from '../../../core/quantity-text.ts';
 import type { MemberGroup } from './cluster-status.ts';
 import type { StatusTexts } from './english.ts';
-import { countText, isExact, isOneEvent, nameText, timeText } from './phrases.ts';
+import { countText, isExact, isOneEvent, nameText } from './phrases.ts';
 import { addressesText, commonText, reasonText, tagText } from './phrases.ts';
 
 export const chinese: StatusTexts = {
@@ -84,4 +85,4 @@ function losses(lost: number, unhealthy: number): string {
 const share = ({ count }: MemberGroup, total: number): string =>
   `${members(total)}中有 ${countText(count)} 个`;
 const members = (count: number): string => `${countText(count)} 个成员`;
-const time = (ms: number): string => timeText(ms, ['秒', '分钟', '小时']);
+const time = (ms: number): string => chineseUnits(wholeDurationText(ms));

@@ -1,7 +1,8 @@
+import { wholeDurationText as time } from '../../../core/quantity-text.ts';
 import type { FlappingMember, MemberGroup, ServiceCounts } from './cluster-status.ts';
 import type { ExpectedCount } from './facts.ts';
 import { isPattern } from './generated-names.ts';
-import { countText, isExact, isOneEvent, nameText, timeText } from './phrases.ts';
+import { countText, isExact, isOneEvent, nameText } from './phrases.ts';
 import { addressesText, commonText, reasonText, tagText, type Addresses } from './phrases.ts';
 
 export type StatusTexts = typeof english;
@@ -109,4 +110,3 @@ const share = ({ count }: MemberGroup, total: number): string =>
 const counted = (count: number, noun: string): string =>
   `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
 const is = (count: number): string => (count === 1 ? 'is' : 'are');
-const time = (ms: number): string => timeText(ms, ['s', 'min', 'h']);

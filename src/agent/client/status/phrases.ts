@@ -36,14 +36,6 @@ export function reasonText(why: string): string {
   return text.length > REASON_LENGTH_MAX ? `${text.slice(0, REASON_LENGTH_MAX)}…` : text;
 }
 
-/** @param units for seconds, minutes and hours */
-export function timeText(ms: number, units: readonly [string, string, string]): string {
-  const seconds = Math.max(1, Math.round(ms / 1000));
-  if (seconds < 120) return `${seconds} ${units[0]}`;
-  if (seconds < 7200) return `${Math.round(seconds / 60)} ${units[1]}`;
-  return `${Math.round(seconds / 3600)} ${units[2]}`;
-}
-
 /** True if the members changed close enough together to count as one event. */
 export function isOneEvent({ firstAgoMs, lastAgoMs }: MemberGroup): boolean {
   return firstAgoMs! - lastAgoMs! <= Math.max(1000, firstAgoMs! * AGE_ERROR_MAX);

@@ -1,6 +1,7 @@
 /** Says how long the runs of an experiment observed, and which of them didn't finish. */
 import type { Language } from '../../../cli/text/language.ts';
-import { chineseUnits, counted, durationText } from '../../../cli/text/quantities.ts';
+import { chineseUnits, durationText } from '../../../core/quantity-text.ts';
+import { counted } from '../../../cli/text/quantities.ts';
 import { pick, type Ending, type Run } from '../../runner/experiment.ts';
 import { sorted } from '../../basics/statistics.ts';
 import { sentences, spanText } from '../text/results.ts';

@@ -1,5 +1,6 @@
 import type { ProbePath } from '../../../membership/contract/events.ts';
-import { chineseDuration, percentText } from '../../../cli/text/quantities.ts';
+import { chineseDuration } from '../../../core/quantity-text.ts';
+import { percentText } from '../../../cli/text/quantities.ts';
 import type { Formula } from '../../scenario/theory.ts';
 import { systemTitle } from '../../designs/system-names.ts';
 import { chineseComparison } from './chinese-comparison.ts';

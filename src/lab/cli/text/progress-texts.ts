@@ -1,6 +1,7 @@
 /** What the commands write to stderr while they work. */
 import type { Language } from '../../../cli/text/language.ts';
-import { chineseUnits, counted, estimateText } from '../../../cli/text/quantities.ts';
+import { chineseUnits, estimateText } from '../../../core/quantity-text.ts';
+import { counted } from '../../../cli/text/quantities.ts';
 
 const en = {
   units: { runs: 'runs', seeds: 'seeds', settings: 'settings', live: 'seconds with real agents' },

@@ -1,4 +1,5 @@
 /** The tour's figures, rounded for a sentence or a slide. Its tables keep all digits. */
+import { bytesText } from '../../../core/quantity-text.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
@@ -13,11 +14,4 @@ export function quantityText(value: number, measure: string, lang: Language): st
   const digits =
     shown < 1 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: shown < 100 ? 1 : 0 };
   return shown.toLocaleString('en', digits);
-}
-
-function bytesText(bytes: number): string {
-  const rounded = Number(bytes.toPrecision(2));
-  if (rounded < 1000) return `${rounded} B`;
-  const [size, unit] = rounded < 1e6 ? [rounded / 1e3, 'kB'] : [rounded / 1e6, 'MB'];
-  return `${size.toFixed(size < 10 ? 1 : 0)} ${unit}`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { durationText, estimateText } from './quantities.ts';
+import { bytesText, durationText, estimateText, wholeDurationText } from './quantity-text.ts';
 
 test.each([
   [-5, '0 ms'],
@@ -25,4 +25,25 @@ test.each([
   [77 * 3_600_000, '3 d 5 h'],
 ])('an estimate of %d ms is %s', (ms, text) => {
   expect(estimateText(ms)).toBe(text);
+});
+
+test.each([
+  [0, '1 s'],
+  [52_300, '52 s'],
+  [119_600, '2 min'],
+  [170_000, '3 min'],
+  [10_500_000, '3 h'],
+])('%d ms in whole units is %s', (ms, text) => {
+  expect(wholeDurationText(ms)).toBe(text);
+});
+
+test.each([
+  [0, 2, '0 B'],
+  [512, 3, '512 B'],
+  [999, 2, '1.0 kB'],
+  [34_400_000, 2, '34 MB'],
+  [12_440_000_000, 3, '12.4 GB'],
+  [2e15, 2, '2000 TB'],
+])('%d bytes with %d figures are %s', (bytes, figures, text) => {
+  expect(bytesText(bytes, figures)).toBe(text);
 });
