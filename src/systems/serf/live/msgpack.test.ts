@@ -50,3 +50,11 @@ test('random and deeply nested input fails the reader, and never throws', () => 
   unpack(nested);
   expect(nested.ok).toBe(false);
 });
+
+test('lengths that the input only claims cost nothing', () => {
+  for (const head of ['dcffff', 'ddffffffff', 'dfffffffff', 'dbffffffff']) {
+    const from = new ByteReader(Buffer.alloc(65_000, head, 'hex'));
+    expect(JSON.stringify(unpack(from)).length).toBeLessThan(100);
+    expect(from.ok).toBe(false);
+  }
+});

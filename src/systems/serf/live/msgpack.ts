@@ -1,6 +1,9 @@
 /**
  * MessagePack as memberlist and Serf write it: structs are maps with the names of their fields, and
  * text has no type of its own.
+ *
+ * The reader of `@msgpack/msgpack` isn't safe for remote input: it has no depth limit, and
+ * allocates each list at its claimed length. It also doesn't say where a value ends.
  */
 import { ByteWriter, type ByteReader } from '../../../core/index.ts';
 
