@@ -51,7 +51,7 @@ export function compareReplay(replay: Replay, outcome: Outcome, build: string): 
 }
 
 /** Updates the options of hearsay's design, which a saved replay can have under former names. */
-function migrated(scenario: Scenario): Scenario {
+export function migrated(scenario: Scenario): Scenario {
   if (scenario.design !== 'hearsay') return scenario;
   const { nodes } = scenario;
   return {

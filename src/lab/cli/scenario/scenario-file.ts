@@ -6,6 +6,7 @@ import { YamlFile } from '../../../live/files/yaml-file.ts';
 import { UsageError } from '../../../core/index.ts';
 import { FieldError } from '../../../sim/scenario/field-error.ts';
 import { parseScenario } from '../../../sim/scenario/parse-scenario.ts';
+import { migrated } from '../../../sim/scenario/replay.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
 import { usualScenario } from '../../own/own-scenarios.ts';
@@ -69,7 +70,8 @@ export function scenarioIn(data: object, given: object = {}): Scenario {
   const changes = withOwnDesign(given);
   if (!('scenario' in data)) return parseScenario({ ...data, ...changes }, knownDesigns());
   try {
-    return parseScenario({ ...(data.scenario as object), ...changes }, knownDesigns());
+    const recorded = migrated(parseScenario(data.scenario));
+    return parseScenario({ ...recorded, ...changes }, knownDesigns());
   } catch (error) {
     throw error instanceof FieldError ? error.within('scenario') : error;
   }
