@@ -21,7 +21,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # Tests build earlier releases from their commits.
+          fetch-depth: 0 # Tests build the last release from its commit.
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -1,6 +1,8 @@
 /** Simulated joins under faults and loss, and ordinary ones beside those of the last release. */
-import * as lab from '../../src/entries/lab.ts';
-import * as testing from '../../src/entries/testing.ts';
+import { converge, experiment } from '../../src/entries/lab.ts';
+import { World } from '../../src/entries/testing.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
+import { openTrial } from '../../src/lab/designs/trial.ts';
 import { missInBlip } from '../../test/membership/blip.ts';
 import { JoinStory, KEYS, warnsOfData } from '../../test/membership/join-story.ts';
 import { failSeedInCrowd, SEED_FAILURES } from '../../test/membership/seed-failures.ts';
@@ -14,8 +16,8 @@ import {
   type Measurement,
 } from '../support/measurement.ts';
 
-type Build = Pick<typeof lab, 'converge' | 'experiment' | 'openTrial'> &
-  Pick<typeof testing, 'World'>;
+const CURRENT = { converge, experiment, openTrial, World };
+type Build = typeof CURRENT;
 
 /** Lower is better. `max` limits the median; without it, the last release plus a tenth does. */
 interface Figure {
@@ -55,29 +57,33 @@ async function* measure(
   const runAll = async (build: Build): Promise<Float64Array[]> => {
     const runs: number[][] = [];
     for (let seed = 1; seed <= rounds; seed++) runs.push(await run(build, seed));
-    return figures.map((_, i) => lab.sorted(runs.map((values) => values[i]!)));
+    return figures.map((_, i) => sorted(runs.map((values) => values[i]!)));
   };
-  const [now, before] = [await runAll({ ...lab, ...testing }), old && (await runAll(old))];
+  const [now, before] = [await runAll(CURRENT), old && (await runAll(old))];
   for (const [i, { what, unit, ...figure }] of figures.entries()) {
     const text = (value: number): string =>
       unit === 's' ? seconds(value) : `${count(value)} ${unit}`.trim();
     const columns = (values: Float64Array, of = ''): string =>
-      `${of}median: ${text(lab.median(values))}; ${of}worst: ${text(values.at(-1)!)}`;
+      `${of}median: ${text(median(values))}; ${of}worst: ${text(values.at(-1)!)}`;
     const released = before ? `; ${columns(before[i]!, `${SYSTEMS.released.title} `)}` : '';
-    const max = figure.max ?? RATIO_MAX * lab.median(before![i]!);
+    const max = figure.max ?? RATIO_MAX * median(before![i]!);
     yield {
       what: `${on}: ${what}`,
       on: `${rounds} seeds`,
       measured: columns(now[i]!) + released,
       target: max < Infinity ? `≤ ${text(max)}` : '–',
-      met: max < Infinity ? lab.median(now[i]!) <= max : undefined,
+      met: max < Infinity ? median(now[i]!) <= max : undefined,
     };
   }
 }
 
 function releasedBuild(): Build {
   const load = (path: string) => LAST_RELEASE.load(path, process.cwd()) as Build;
-  return { ...load('hearsay/lab'), ...load('hearsay/testing') };
+  return {
+    ...load('hearsay/lab'),
+    ...load('hearsay/testing'),
+    ...load('./dist/lab/designs/trial.js'),
+  };
 }
 
 function hardCases(scale: number): Case[] {
@@ -106,7 +112,7 @@ const seedFailures: Case = {
     for (const failure of SEED_FAILURES)
       all.push(...(await failSeedInCrowd(new World({ seed }), failure)));
     const joined = all.filter(({ code }) => code === undefined);
-    const times = lab.sorted(all.map(({ code, tookMs }) => (code ? Infinity : tookMs)));
+    const times = sorted(all.map(({ code, tookMs }) => (code ? Infinity : tookMs)));
     return [
       joined.filter((each) => each.keys < KEYS && !warnsOfData(each)).length,
       all.length - joined.length,

@@ -2,7 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type * as Library from '../../src/entries/hearsay.ts';
-import type * as Lab from '../../src/entries/lab.ts';
+import { median, sorted } from '../../src/lab/basics/statistics.ts';
+import type * as Lab from '../../src/lab/designs/trial.ts';
 import { cpuMs } from '../support/cpu-load.ts';
 import { heldBytes } from '../support/held-bytes.ts';
 
@@ -35,7 +36,7 @@ async function simulator(nodes: number): Promise<Costs> {
 
 /** Equal in every process, so it takes the medians of many seeds itself. */
 async function detection(nodes: number): Promise<Costs> {
-  const { openTrial, median, sorted } = (await import(url)) as typeof Lab;
+  const { openTrial } = (await import(url)) as typeof Lab;
   const runs = Array.from({ length: 20_000 / nodes }, (_, seed) => {
     const trial = openTrial({ design: 'hearsay', nodes, seed, start: 'converged' });
     trial.runUntil(15_000);

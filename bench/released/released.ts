@@ -1,4 +1,4 @@
-/** Costs of this build beside those of the last release, each with the files of its package. */
+/** Costs of this build beside those of the last release, each with its own compiled files. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { LAST_RELEASE } from '../../test/released/build.ts';
@@ -14,10 +14,12 @@ export function* released({ quick, rounds }: BenchOptions): Iterable<Measurement
     yield NO_RELEASE;
     return;
   }
-  const now = join(process.cwd(), 'dist', 'bundle', 'entries');
-  const old = join(LAST_RELEASE.build(process.cwd()), 'dist', 'bundle', 'entries');
-  const library = { now: join(now, 'hearsay.js'), old: join(old, 'hearsay.js') };
-  const lab = { now: join(now, 'lab.js'), old: join(old, 'lab.js') };
+  const inBoth = (path: string) => ({
+    now: join(process.cwd(), 'dist', path),
+    old: join(LAST_RELEASE.build(process.cwd()), 'dist', path),
+  });
+  const library = inBoth('bundle/entries/hearsay.js');
+  const lab = inBoth('lab/designs/trial.js'); // No import path exports it.
   // Single pairs differ by a quarter on a shared machine.
   const pairs = (count: number): number => rounds ?? (quick ? 2 : count);
   yield* compare('a new process', pairs(61), library, 'import-peer');

@@ -114,8 +114,8 @@ process.once('SIGTERM', async () => {
 async function hold({ payload: { id, resultBytes = 1, nextMember }, signal }) {
   log('starts', id);
   const logAbort = () => log('aborts', id, signal.reason.code, signal.reason.message);
-  if (signal?.aborted) logAbort();
-  else signal?.addEventListener('abort', logAbort);
+  if (signal.aborted) logAbort();
+  else signal.addEventListener('abort', logAbort);
   await new Promise((resolve) => releases.set(id, resolve));
   if (nextMember) await cluster.send(nextMember, 'ping', id, { timeoutMs: 60_000 });
   log('finishes', id);

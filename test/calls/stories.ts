@@ -78,11 +78,7 @@ export async function cancels(team: Team, build: Build, callsPerWorker: number):
     await caller.ask('call', name, calls);
     ids.push(...idsOf(calls));
   }
-  // 0.7 rejects a call that has a signal.
-  await team.history.until(
-    'the calls to start',
-    () => team.lines('starts').length + team.lines('fails').length >= ids.length,
-  );
+  await team.untilEach('starts', ids);
   for (const id of ids) {
     await caller.ask('cancel', id);
     await sleep(CANCEL_INTERVAL_MS);

@@ -5,11 +5,12 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DiscoveryOptions } from '../../src/entries/hearsay.ts';
 import { History, monotonicMs, type Entry } from '../recipes/history.ts';
-import type { Release } from '../released/build.ts';
 import { oneMachineEnv } from '../support/own-home.ts';
 import { StepProcess } from '../support/step-process.ts';
 
-export type Build = Release | 'current';
+/** The folder of a built package. */
+export type Build = string;
+export const CURRENT: Build = process.cwd();
 
 /** A call whose handler runs until it's released. */
 export interface Call {
@@ -101,7 +102,7 @@ export class Team {
     const folder = this.#folder;
     const child = new StepProcess<Steps>(
       resolve('test/calls/agent.mjs'),
-      { build: build === 'current' ? process.cwd() : build.build(process.cwd()), folder, options },
+      { build, folder, options },
       { ...oneMachineEnv(folder), ...this.history.env },
     );
     this.#processes.push(child);

@@ -1,5 +1,5 @@
 /** Loads the compiled product with one changed line. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -56,6 +56,22 @@ export function load(root: string, files: readonly string[], mutation?: Mutation
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/**
+ * Writes a package whose import path `hearsay` has the bug, for tests that start processes. The
+ * caller removes the folder that it returns.
+ */
+export function plantInPackage(root: string, mutation: Mutation): string {
+  mkdirSync(join(root, '.cache'), { recursive: true });
+  const folder = mkdtempSync(join(root, '.cache', 'planted-'));
+  const filter = (path: string): boolean => !/\.(ts|map)$|[\\/]dist[\\/]bundle$/.test(path);
+  cpSync(join(root, 'dist'), join(folder, 'dist'), { recursive: true, filter });
+  const manifest = { name: 'hearsay', type: 'module', exports: './dist/entries/hearsay.js' };
+  writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
+  const changed = join(folder, 'dist', mutation.file.replace(/\.ts$/, '.js'));
+  writeFileSync(changed, replaced(readFileSync(changed, 'utf8'), mutation));
+  return folder;
 }
 
 /** Counts a text in another one, ignoring white space. */

@@ -13,33 +13,23 @@ const program = new Program(() => {
   return project.main;
 });
 
-test.each(['5.4', '7'])(
-  'TypeScript %s checks contracts, and compiles programs without',
-  (version) => {
-    const read = (path: string) => readFileSync(join(root, 'test', path), 'utf8');
-    const released = readdirSync(join(root, 'test/released/typed')).map((name) => {
-      project.write(`${name}.mts`, read(`released/typed/${name}`));
-      return `${name}.mts`;
-    });
-    const lines = read('package/contract.mts.txt').split('\n');
-    project.write('contract.mts', ...lines);
-    const { stdout } = project.attempt(
-      project.compiler(version),
-      ...'--strict --noEmit --skipLibCheck --target es2022 --types node --module nodenext'.split(
-        ' ',
-      ),
-      'contract.mts',
-      ...released,
-    );
-    const errors = stdout.trim().split(/\n(?! )/);
-    expect(errors.map((error) => [error.split(',')[0], error])).toEqual(
-      lines.flatMap((line, index) => {
-        const [, words] = line.split('; // error: ');
-        return words ? [[`contract.mts(${index + 1}`, expect.stringContaining(words)]] : [];
-      }),
-    );
-  },
-);
+test.each(['5.4', '7'])('TypeScript %s checks contracts', (version) => {
+  const read = (path: string) => readFileSync(join(root, 'test', path), 'utf8');
+  const lines = read('package/contract.mts.txt').split('\n');
+  project.write('contract.mts', ...lines);
+  const { stdout } = project.attempt(
+    project.compiler(version),
+    ...'--strict --noEmit --skipLibCheck --target es2022 --types node --module nodenext'.split(' '),
+    'contract.mts',
+  );
+  const errors = stdout.trim().split(/\n(?! )/);
+  expect(errors.map((error) => [error.split(',')[0], error])).toEqual(
+    lines.flatMap((line, index) => {
+      const [, words] = line.split('; // error: ');
+      return words ? [[`contract.mts(${index + 1}`, expect.stringContaining(words)]] : [];
+    }),
+  );
+});
 
 test("no import path loads code that breaks users' bundlers", () => {
   const folder = join(root, 'dist/bundle/entries');

@@ -6,7 +6,6 @@ const [folder, name, ...seeds] = process.argv.slice(2);
 const { joinCluster } = await import(pathToFileURL(`${folder}/dist/entries/hearsay.js`).href);
 const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
 const ring = cluster.ring('jobs', { where: { role: 'worker' } });
-const isCurrent = 'send' in ring;
 const print = (record) => console.log(JSON.stringify({ ...record, name, atMs: Date.now() }));
 const options = { timeoutMs: 12_000 };
 
@@ -23,7 +22,7 @@ function work() {
     offer.setLoad(--open);
     print({ type: 'handled', ...payload, fromMs });
   });
-  const offer = cluster.services.offer('work', { port: isCurrent ? 0 : 1 });
+  const offer = cluster.services.offer('work', { port: 0 });
   cluster.setTags({ role: 'worker' });
   process.once('SIGTERM', () => cluster.leave().then(() => process.exit()));
 }
@@ -34,12 +33,9 @@ async function callWorkers() {
   const requests = [];
   for (let i = 0; !process.stdin.readableEnded; i++) {
     const [key, ms, exclude] = [`key ${i % 31}`, (i * 1237) % 4000, []];
-    const byKey = () =>
-      isCurrent
-        ? ring.send(key, 'work', { key, ms }, options)
-        : cluster.send(ring.ownerOf(key), 'work', { key, ms }, options);
+    const byKey = () => ring.send(key, 'work', { key, ms }, options);
     const byPick = () => {
-      exclude.push(cluster.services.pick('work', isCurrent ? { exclude } : {}));
+      exclude.push(cluster.services.pick('work', { exclude }));
       return cluster.send(exclude.at(-1).member, 'work', { ms }, options);
     };
     requests.push(request('key', byKey), request('pick', byPick));

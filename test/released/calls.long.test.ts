@@ -1,14 +1,14 @@
-/** Cancels, kept results and drains between this build and 0.7, which has none of them. */
+/** Cancels, kept results and drains between this build and the last release. */
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'vitest';
-import { drawSecret } from '../../src/entries/net.ts';
+import { drawSecret } from '../../src/live/net/secret.ts';
 import { frozenCaller, NO_TIMEOUT_MS } from '../calls/stories.ts';
-import { Team, type Build } from '../calls/team.ts';
+import { CURRENT, Team } from '../calls/team.ts';
 import { certifier } from '../live/security/certifier.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
-import { RELEASE_0_7 } from './build.ts';
+import { LAST_RELEASE } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 const folder = temporaryFolder();
@@ -26,58 +26,53 @@ const LOAD_EFFECTS = /the event loop was blocked|\[member-unsound\]/;
 /** The frozen member is declared dead, and a relay drops the batches that it can't pass on. */
 const FREEZE_EFFECTS = /\[member-failed\] member caller |^rejects relayedBatches /;
 
-requireRelease(RELEASE_0_7);
+const BUILDS = { old: () => LAST_RELEASE.build(), new: () => CURRENT };
 
-describe.for([false, true])('identities: %s', { concurrent: true }, (hasIdentities) => {
+requireRelease();
+
+describe.for([
+  { from: 'old', to: 'new', hasIdentities: false },
+  { from: 'new', to: 'old', hasIdentities: false },
+  { from: 'old', to: 'new', hasIdentities: true },
+  { from: 'new', to: 'old', hasIdentities: true },
+] as const)('from $from to $to, identities: $hasIdentities', ({ from, to, hasIdentities }) => {
   const secret = drawSecret();
   const run = (story: (team: Team) => Promise<void>) =>
     Team.run(story, (name) => ({ secret, ...(hasIdentities && certified(name)) }));
 
-  async function startPair(team: Team, callerBuild: Build, workerBuild: Build) {
-    const worker = await team.start(workerBuild, 'worker');
-    const caller = await team.start(callerBuild, 'caller');
+  async function startPair(team: Team) {
+    const worker = await team.start(BUILDS[to](), 'worker');
+    const caller = await team.start(BUILDS[from](), 'caller');
     await team.roundTrip(caller, worker);
     return { caller, worker };
   }
 
-  test('a frozen 0.7 caller gets every result', ({ expect }) =>
+  test.concurrent('a frozen caller gets every result', ({ expect }) =>
     run(async (team) => {
-      const { calls, ...outcome } = await frozenCaller(team, RELEASE_0_7, 'current');
+      const { calls, ...outcome } = await frozenCaller(team, BUILDS[from](), BUILDS[to]());
       expect(outcome).toEqual({ results: calls, errorCodes: [], abortedHandlers: 0 });
       expect(await complaintsOf(team, FREEZE_EFFECTS)).toEqual([]);
     }));
 
-  test('a 0.7 handler runs on after a cancel or a timeout', ({ expect }) =>
+  test.concurrent("a handler's signal aborts when its caller cancels, times out or leaves", ({
+    expect,
+  }) =>
     run(async (team) => {
-      const { caller, worker } = await startPair(team, 'current', RELEASE_0_7);
-      const ids = ['cancelled', 'expired'];
+      const { caller } = await startPair(team);
       await caller.ask('call', 'worker', [
+        { id: 'abandoned', timeoutMs: NO_TIMEOUT_MS },
         { id: 'cancelled', timeoutMs: NO_TIMEOUT_MS, isCancellable: true },
         { id: 'expired', timeoutMs: SHORT_TIMEOUT_MS },
       ]);
-      await team.untilEach('starts', ids);
+      await team.untilEach('starts', ['abandoned', 'cancelled', 'expired']);
       await caller.ask('cancel', 'cancelled');
-      const failures = await team.untilEach('fails', ids);
+      const failures = await team.untilEach('fails', ['cancelled', 'expired']);
       expect(failures.map(({ detail }) => detail.split(' ')[0])).toEqual([
         'ABORTED',
         'SEND_TIMEOUT',
       ]);
-      await team.roundTrip(caller, worker); // Delivers the cancels.
-      await worker.ask('release', ids);
-      await team.untilEach('finishes', ids);
-      await team.roundTrip(caller, worker); // Delivers the unwanted result.
-      expect(await complaintsOf(team)).toEqual([]);
-    }));
-
-  test("a handler's signal aborts when a 0.7 caller times out or leaves", ({ expect }) =>
-    run(async (team) => {
-      const { caller } = await startPair(team, RELEASE_0_7, 'current');
-      await caller.ask('call', 'worker', [
-        { id: 'abandoned', timeoutMs: NO_TIMEOUT_MS },
-        { id: 'expired', timeoutMs: SHORT_TIMEOUT_MS },
-      ]);
-      await team.untilEach('aborts', ['expired']);
-      expect(team.lines('aborts')).toHaveLength(1);
+      await team.untilEach('aborts', ['cancelled', 'expired']);
+      expect(team.lines('aborts')).toHaveLength(2);
       await team.stop(caller);
       const aborts = await team.untilEach('aborts', ['expired', 'abandoned']);
       expect(aborts.map(({ detail }) => detail)).toEqual([
@@ -87,10 +82,12 @@ describe.for([false, true])('identities: %s', { concurrent: true }, (hasIdentiti
       expect(await complaintsOf(team)).toEqual([]);
     }));
 
-  test('a draining handler calls a 0.7 member, and answers its 0.7 caller', ({ expect }) =>
+  test.concurrent('a draining handler calls the other version, and answers its caller', ({
+    expect,
+  }) =>
     run(async (team) => {
-      const { caller, worker } = await startPair(team, RELEASE_0_7, 'current');
-      await team.start(RELEASE_0_7, 'tool');
+      const { caller, worker } = await startPair(team);
+      await team.start(BUILDS[from](), 'tool');
       const call = { timeoutMs: NO_TIMEOUT_MS, nextMember: 'tool' };
       await caller.ask('call', 'worker', [{ id: 'running', ...call }]);
       await team.untilEach('starts', ['running']);

@@ -1,12 +1,12 @@
-/** The commands of each release with the agent of this build, and the other way round. */
+/** The commands of the last release with the agent of this build, and the other way round. */
 import { once } from 'node:events';
-import { describe, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { drawSecret, drawSecretBeside, parseSecret } from '../../src/live/net/secret.ts';
 import { firstLine, Program } from '../support/program.ts';
-import { skipWithout } from '../support/required-tool.ts';
-import { RELEASES } from './build.ts';
+import { releasedProgram } from './required-release.ts';
 
 const now = new Program();
+const released = releasedProgram();
 
 /** Each command with a part of its output. */
 const COMMANDS = [
@@ -29,42 +29,40 @@ const COMMANDS = [
 /** Signs of a field that a command expects and the agent lacks. */
 const GARBAGE = /undefined|NaN|\[object /;
 
-describe.for(RELEASES)('$commit', (release) => {
-  const released = new Program(() => (release.isIn() ? release.program() : ''));
-
-  test.for([
-    { name: 'its commands work with this agent', program: released, agents: now },
-    { name: 'these commands work with its agent', program: now, agents: released },
-  ])('$name', async ({ program, agents }, context) => {
-    skipWithout(context, `the commit ${release.commit}`, () => release.isIn());
-    const first = drawSecret();
-    const second = drawSecretBeside([parseSecret(first)]);
-    const secret = ['--secret', first];
-    const [a, b] = await Promise.all([agents.agent('a', secret), agents.agent('b', secret)]);
-    const run = async (command: string): Promise<string> => {
-      const args = [...command.split(' '), '--socket', a.socket];
-      if (/watch|follow/.test(command)) return firstLine(program.spawn(args));
-      const { code, error, out } = program.run(args);
-      expect(code, `${command}: ${error}`).toBe(0);
-      expect(`${command}: ${out}${error}`).not.toMatch(GARBAGE);
-      return out;
-    };
-    await run(`join ${b.address}`);
-    for (const [command, part] of COMMANDS) expect(await run(command)).toMatch(part);
-    if (program === now) expect(await run('status')).toMatch(/^✓ .*2 members/);
-    if (program === now) await watchEviction(a.socket, async () => run('evict b'));
-    else await run('evict b');
-    const [old] = JSON.parse(await run('keys list --json')) as [{ fingerprint: string }];
-    const added = JSON.parse(await run(`keys add ${second} --json`)) as typeof old;
-    await run(`keys use ${added.fingerprint}`);
-    await run(`keys remove ${old.fingerprint}`);
-    await run('leave');
-    expect(await a.ended).toBe(0);
-  });
+test.for([
+  { name: 'its commands work with this agent', program: released, agents: now },
+  { name: 'these commands work with its agent', program: now, agents: released },
+])('$name', async ({ program, agents }) => {
+  const first = drawSecret();
+  const second = drawSecretBeside([parseSecret(first)]);
+  const secret = ['--secret', first];
+  const [a, b] = await Promise.all([agents.agent('a', secret), agents.agent('b', secret)]);
+  const run = async (command: string): Promise<string> => {
+    const args = [...command.split(' '), '--socket', a.socket];
+    if (/watch|follow/.test(command)) return firstLine(program.spawn(args));
+    const { code, error, out } = program.run(args);
+    expect(code, `${command}: ${error}`).toBe(0);
+    expect(`${command}: ${out}${error}`).not.toMatch(GARBAGE);
+    return out;
+  };
+  await run(`join ${b.address}`);
+  for (const [command, part] of COMMANDS) expect(await run(command)).toMatch(part);
+  expect(await run('status')).toMatch(/^✓ .*2 members/);
+  await watchEviction(program, a.socket, async () => run('evict b'));
+  const [old] = JSON.parse(await run('keys list --json')) as [{ fingerprint: string }];
+  const added = JSON.parse(await run(`keys add ${second} --json`)) as typeof old;
+  await run(`keys use ${added.fingerprint}`);
+  await run(`keys remove ${old.fingerprint}`);
+  await run('leave');
+  expect(await a.ended).toBe(0);
 });
 
-async function watchEviction(socket: string, evict: () => Promise<unknown>): Promise<void> {
-  const { stdout } = now.spawn(['members', '--watch', '--socket', socket]);
+async function watchEviction(
+  program: Program,
+  socket: string,
+  evict: () => Promise<unknown>,
+): Promise<void> {
+  const { stdout } = program.spawn(['members', '--watch', '--socket', socket]);
   let out = '';
   await once(
     stdout.on('data', (part) => (out += String(part))),

@@ -22,7 +22,7 @@ const SEED = `
   });
   console.log(cluster.self.address);`;
 
-requireRelease(LAST_RELEASE);
+requireRelease();
 
 /** Starts a process that has the map, and dies once it lists more than `killAt` members. */
 async function startSeed(folder: string, killAt: number) {

@@ -3,15 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../support/sim-command.ts';
-import { RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, type Release } from './build.ts';
+import { LAST_RELEASE } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
-requireRelease(RELEASE_0_5);
-requireRelease(RELEASE_0_6);
-requireRelease(RELEASE_0_7);
+requireRelease();
 
-const SETTINGS = /^(nodes|fanout|loss|seed|runs|crash|clusters|facts|design|mode|strategy|stop)$/;
-const SETTINGS_0_7 = /^(zones|failed|cutOff|failedMasters)$/;
+const SETTINGS = new Set([
+  ...'nodes fanout loss seed runs crash clusters facts design mode strategy stop'.split(' '),
+  ...'zones failed cutOff failedMasters'.split(' '),
+]);
 
 type Run = (...words: string[]) => Promise<{ readonly out: string }>;
 
@@ -24,25 +24,22 @@ async function outputOf(run: Run, line: string) {
   const file = scratch()('a.csv');
   const { out } = await run('sim', ...line.split(' '), '--json', '--csv', file);
   const json = JSON.parse(out, (key, value) =>
-    SETTINGS.test(key) || SETTINGS_0_7.test(key) || value instanceof Object ? value : null,
+    SETTINGS.has(key) || value instanceof Object ? value : null,
   );
   const [head = '', ...rows] = readFileSync(file, 'utf8').split('\n');
   return { json, head, rows: rows.length };
 }
 
-async function expectSameShape(release: Release, line: string): Promise<void> {
-  const released = await outputOf(spawning(release.program()), line);
+async function expectSameShape(line: string): Promise<void> {
+  const released = await outputOf(spawning(LAST_RELEASE.program()), line);
   // Only a design file needs a process of its own.
   const now = await outputOf(line.includes('.mjs') ? spawning('dist/cli/main.js') : hearsay, line);
   expect({ ...now, head: now.head.slice(0, released.head.length) }).toMatchObject(released);
 }
 
 test.for([
-  'converge --runs 1 --mode pull --loss 0 --engine model',
-  'converge --nodes 10 --mode push-pull',
-  'converge --nodes 10 --mode push-pull --runs 1',
-  'converge --nodes 5,10 --mode push',
-  'converge --nodes 6 --mode push-pull --loss 0,10%',
+  'converge --runs 1 --mode pull --loss 0',
+  'converge --nodes 5,10 --mode push --runs 2',
   'converge --nodes 6 --fanout 1,2 --mode push,pull --loss 0,0.2 --runs 2 --seed 4',
   'converge --nodes 5 --design cassandra --mode push --fanout 2,3 --runs 1',
   'converge --classic --nodes 5,10 --runs 2',
@@ -62,25 +59,14 @@ test.for([
   'sync --facts 20 --strategy rateless --free-trips',
   'sync --facts 20 --mode push',
   'compare --vary nodes=4 --vary design=serf --runs 1',
-])('0.5: sim %s', (line) => expectSameShape(RELEASE_0_5, line));
-
-// The experiments that 0.6 added, or extended with new columns.
-test.for([
   'burst --nodes 6 --change churn --count 2 --rate 2 --tombstones 10 --crash 1 --crash-after 2s',
-  'converge --nodes 5,10 --mode push --runs 1',
   'converge --nodes 5 --design examples/gossip/average.mjs --max-rounds 50 --runs 1',
-  'detect --nodes 4,5 --runs 1',
-  'compare --vary nodes=4 --vary design=serf --runs 1',
-])('0.6: sim %s', (line) => expectSameShape(RELEASE_0_6, line));
-
-// The experiments that 0.7 added, or extended with new settings or columns.
-test.for([
   'load --nodes 4 --design hearsay --runs 1',
   'zones --nodes 6 --runs 1',
-  'converge --nodes 6 --mode push-pull --failed 0,30% --runs 1',
+  'converge --nodes 6 --failed 0,30% --mode push-pull --runs 1',
   'rumor --nodes 100 --failed 30% --runs 2',
   'quorum --cut-off 1 --runs 1',
   'redis --timeout 1s --failed-masters 1,2 --runs 1',
   'compare --design akka --nodes 5 --runs 1',
   'tour push-pull --workers 1',
-])('0.7: sim %s', (line) => expectSameShape(RELEASE_0_7, line));
+])('sim %s', (line) => expectSameShape(line));

@@ -13,7 +13,7 @@ const LOAD = {
   large: { 1: 2000, 3000: 16_000, 3001: 16_000, 9000: 60_000, 16_000: 16_000 },
 };
 
-requireRelease(LAST_RELEASE);
+requireRelease();
 
 test.for(['old-1', 'new-1'] as const)(
   'members of both versions get all events of %s in order',

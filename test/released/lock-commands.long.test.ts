@@ -26,7 +26,7 @@ await cluster.lock('work', async ({ token }) => {
 const PATIENT = { timeout: 90_000, interval: 500 };
 const folder = temporaryFolder();
 
-requireRelease(LAST_RELEASE);
+requireRelease();
 
 function openShell(context: TestContext) {
   const shell = new Shell(context, folder, APP);

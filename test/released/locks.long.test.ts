@@ -12,7 +12,7 @@ const VOTERS: Version = { name: 'voters', env: DNS, by: 'voters' };
 /** A deploy waits for three starts, and a busy machine is slow at them. */
 const timeout = 500_000;
 
-requireRelease(LAST_RELEASE);
+requireRelease();
 
 function released({ name, env, by }: Version): Version {
   return { name: `${name}, released`, env: { ...env, RELEASE: LAST_RELEASE.build() }, by };

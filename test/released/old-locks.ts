@@ -1,6 +1,4 @@
 /** The locks of the last release, for the lab of locks. */
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
 import type { TestContext } from 'vitest';
 import type { LockMembers } from '../../src/features/locks/contract/env.ts';
 import type { LockFeature } from '../../src/features/locks/protocol.ts';
@@ -11,9 +9,10 @@ export function skipWithoutOldLocks(context: TestContext): void {
   skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
 }
 
-/** A message that this release does not know fails the run. */
-export function oldLocks(release = LAST_RELEASE): (members: LockMembers) => LockFeature {
-  const path = join(release.build(), 'dist', 'features', 'locks', 'protocol.js');
-  const Old = createRequire(import.meta.url)(path).LockFeature as typeof LockFeature;
+/** A message that the release doesn't know fails the run. */
+export function oldLocks(): (members: LockMembers) => LockFeature {
+  const { LockFeature: Old } = LAST_RELEASE.load('./dist/features/locks/protocol.js') as {
+    LockFeature: typeof LockFeature;
+  };
   return (members) => new Old(members);
 }

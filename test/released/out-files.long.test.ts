@@ -1,43 +1,30 @@
-/** This build merges and resumes the `--out` files of releases since 0.5. */
+/** This build merges and resumes the `--out` files of the last release. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../support/sim-command.ts';
-import { RELEASE_0_5, RELEASE_0_6, RELEASE_0_7 } from './build.ts';
+import { LAST_RELEASE } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
-requireRelease(RELEASE_0_5);
-requireRelease(RELEASE_0_6);
-requireRelease(RELEASE_0_7);
+requireRelease();
 
 const linesOf = (file: string): string[] => readFileSync(file, 'utf8').trim().split('\n');
 
-const LINES_0_5 = [
+test.for([
   'converge --nodes 5,8 --mode push --engine packets,model --runs 1',
   'detect --nodes 4 --design hearsay,serf --runs 1',
   'rumor --nodes 50 --mode push,pull --runs 2',
   'sweep --design examples/gossip/average.mjs --vary topology=ring,grid --vary nodes=4 --runs 1',
-];
-const LINES_0_6 = [
   'burst --nodes 6 --design hearsay,serf --change tags,outage --runs 1',
-  'detect --nodes 4 --design heartbeat,serf --runs 1',
   'converge --design examples/gossip/average.mjs --goal done --nodes 4,9 --runs 1',
-];
-const LINES_0_7 = [
   'load --nodes 4 --design hearsay,heartbeat --runs 1',
   'zones --nodes 6 --zones off,on --runs 1',
   'converge --design hearsay --nodes 6 --failed 0,30% --runs 1',
   'redis --timeout 1s --failed-masters 1,2 --runs 1',
   'quorum --nodes 5 --cut-off 1,2 --runs 1',
-];
-
-test.for([
-  ...LINES_0_5.map((line) => ({ release: RELEASE_0_5, label: '<=0.5', line })),
-  ...LINES_0_6.map((line) => ({ release: RELEASE_0_6, label: '0.6.0', line })),
-  ...LINES_0_7.map((line) => ({ release: RELEASE_0_7, label: '0.7.0', line })),
-])('$label: sim $line', async ({ release, label, line }) => {
+])('sim %s', async (line) => {
   const released = (...words: string[]): string =>
-    String(execFileSync(process.execPath, [release.program(), 'sim', ...words]));
+    String(execFileSync(process.execPath, [LAST_RELEASE.program(), 'sim', ...words]));
   const path = scratch();
   const words = [...line.split(' '), '--workers', '1'];
   released(...words, '--out', path('all.jsonl'));
@@ -55,5 +42,5 @@ test.for([
   const resume = ['dist/cli/main.js', 'sim', ...words, '--out', shards[0]!, '--resume'];
   execFileSync(process.execPath, resume, { stdio: 'pipe' });
   expect(linesOf(shards[0]!).slice(1)).toEqual([first, ...others.map(() => expect.any(String))]);
-  expect(JSON.parse(linesOf(shards[0]!)[0]!).releases).toContain(label);
+  expect(JSON.parse(linesOf(shards[0]!)[0]!).releases).toContain(LAST_RELEASE.version);
 });

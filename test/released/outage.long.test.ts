@@ -1,14 +1,16 @@
-/** What scripts read from `status` and `member-batch` after an outage is as in the releases. */
+/** What scripts read from `status` and `member-batch` after an outage is as in the last release. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { describe, expect, test, vi, type TestContext } from 'vitest';
+import { expect, test, vi, type TestContext } from 'vitest';
 import { FLEETS } from '../support/crowd/fleets.ts';
 import { startCrowd } from '../support/crowd/start-crowd.ts';
 import { Program } from '../support/program.ts';
-import { RELEASE_0_6, RELEASE_0_7 } from './build.ts';
 import { keysOf } from './keys-of.ts';
-import { requireRelease } from './required-release.ts';
+import { releasedProgram } from './required-release.ts';
+
+const now = new Program();
+const released = releasedProgram();
 
 /** Saves the events, and the variables of the batch that reports the outage. */
 const HOOK = 'cat >> events; test "$HEARSAY_FAILURES" = 0 || { env > draft; mv draft variables; }';
@@ -31,26 +33,17 @@ async function outputsOf(program: Program, context: TestContext) {
   };
 }
 
-describe.for([
-  { release: RELEASE_0_6, addedKey: 'status.failed.common.key' },
-  { release: RELEASE_0_7, addedKey: 'status.unreachableSeeds.count' },
-])('$release.commit', ({ release, addedKey }) => {
-  requireRelease(release);
-  const now = new Program();
-  const released = new Program(() => (release.isIn() ? release.program() : ''));
+test('the verdict, JSON keys and hook variables remain', async (context) => {
+  const [before, after] = await Promise.all([
+    outputsOf(released, context),
+    outputsOf(now, context),
+  ]);
+  expect([before.verdict, after.verdict]).toEqual(['failing', 'failing']);
+  expect(before.keys).toContain('status.failed.common.key');
+  expect(before.keys.filter((key) => !after.keys.includes(key))).toEqual([]);
+});
 
-  test('its verdict, JSON keys and hook variables remain', async (context) => {
-    const [before, after] = await Promise.all([
-      outputsOf(released, context),
-      outputsOf(now, context),
-    ]);
-    expect([before.verdict, after.verdict]).toEqual(['failing', 'failing']);
-    expect(before.keys).toContain(addedKey);
-    expect(before.keys.filter((key) => !after.keys.includes(key))).toEqual([]);
-  });
-
-  test('`status` without an agent has the same exit code', () => {
-    const args = ['status', '--socket', join(now.folder, 'missing.sock')];
-    expect([released.run(args).code, now.run(args).code]).toEqual([3, 3]);
-  });
+test('`status` without an agent has the same exit code', () => {
+  const args = ['status', '--socket', join(now.folder, 'missing.sock')];
+  expect([released.run(args).code, now.run(args).code]).toEqual([3, 3]);
 });

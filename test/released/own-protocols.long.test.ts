@@ -1,9 +1,9 @@
-/** A user's `--design` files, scenarios and saved runs mean the same as in the releases. */
+/** A user's `--design` files, scenarios and saved runs mean the same as in the last release. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { scratch } from '../support/sim-command.ts';
-import { RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_7, type Release } from './build.ts';
+import { LAST_RELEASE } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 const PROGRAM = 'dist/cli/main.js';
@@ -22,10 +22,7 @@ timeline: [{ atMs: 15000, type: crash, node: n3 }]
 checks: [{ type: no-false-failure }, { type: watched-crash, boundMs: 10000 }]`,
 };
 
-requireRelease(RELEASE_0_4);
-requireRelease(RELEASE_0_5);
-requireRelease(RELEASE_0_6);
-requireRelease(RELEASE_0_7);
+requireRelease();
 
 function sim(program: string, design: string, ...words: string[]) {
   const args = [program, 'sim', ...words, '--json', '--design', `examples/gossip/${design}.mjs`];
@@ -34,47 +31,32 @@ function sim(program: string, design: string, ...words: string[]) {
 }
 
 test.for([
-  { release: RELEASE_0_4, design: 'exercises/1-forget' },
-  { release: RELEASE_0_4, design: 'exercises/2-count' },
-  { release: RELEASE_0_4, design: 'exercises/5-version' },
-  { release: RELEASE_0_5, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
-  { release: RELEASE_0_6, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
-  { release: RELEASE_0_7, design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
-])(
-  'a run of $design saved by $release.commit has the same trace',
-  ({ release, design, flags = [] }) => {
-    const search = sim(release.program(), design, 'search', ...flags, '--out', scratch()(''));
-    const [{ file, violation }] = search.json.found;
-    expect(sim(PROGRAM, design, 'replay', file).json).toMatchObject({
-      isSame: true,
-      outcome: { violations: [violation] },
-    });
-  },
-);
+  { design: 'exercises/1-forget' },
+  { design: 'exercises/2-count' },
+  { design: 'exercises/5-version' },
+  { design: 'average', flags: ['--topology', 'line', '--faults', 'loss'] },
+])('a run of $design saved by the last release has the same trace', ({ design, flags = [] }) => {
+  const search = sim(LAST_RELEASE.program(), design, 'search', ...flags, '--out', scratch()(''));
+  const [{ file, violation }] = search.json.found;
+  expect(sim(PROGRAM, design, 'replay', file).json).toMatchObject({
+    isSame: true,
+    outcome: { violations: [violation] },
+  });
+});
 
 test.for([
   ['flood', 'run --topology cities.csv --rounds 20 --rate 2 --latency 50ms --runs 1'],
   ['average', 'run line.yaml --runs 1'],
   ['flood', 'search --seeds 2 --topology tree --nodes 5 --faults pause --settle 20s --strict'],
-] as const)('%s: sim %s has the exit code, results and columns of 0.5', ([design, line]) => {
-  expectSameOutput(RELEASE_0_5, design, line);
-});
-
-test.for([
   ['average', 'converge --topology line,full --nodes 4 --runs 1 --workers 1'],
   ['average', 'converge --goal done --topology line --nodes 30 --max-rounds 2 --runs 1'],
   ['flood', 'run --topology routes.csv --rounds 20 --runs 1'],
-] as const)('%s: sim %s has the exit code, results and columns of 0.6', ([design, line]) => {
-  expectSameOutput(RELEASE_0_6, design, line);
+  ['flood', 'run --topology weights.txt --largest-component --ignore-weights --rounds 3 --runs 1'],
+] as const)('%s: sim %s has the same exit code, results and columns', ([design, line]) => {
+  expectSameOutput(design, line);
 });
 
-test('weighted edges in two components give the exit code, results and columns of 0.7', () => {
-  const line =
-    'run --topology weights.txt --largest-component --ignore-weights --rounds 3 --runs 1';
-  expectSameOutput(RELEASE_0_7, 'flood', line);
-});
-
-test('a scenario with the checks that 0.6 added still runs them', () => {
+test('a scenario with checks still runs them', () => {
   const args = [
     'sim',
     'run',
@@ -83,7 +65,7 @@ test('a scenario with the checks that 0.6 added still runs them', () => {
     '1',
     '--json',
   ];
-  const [released, now] = [RELEASE_0_6.program(), PROGRAM].map((program) => {
+  const [released, now] = [LAST_RELEASE.program(), PROGRAM].map((program) => {
     const { status, stdout } = spawnSync(process.execPath, [program, ...args]);
     const [{ checked, violations }] = JSON.parse(String(stdout));
     return { status, checked, violations };
@@ -91,7 +73,7 @@ test('a scenario with the checks that 0.6 added still runs them', () => {
   expect(now).toEqual(released);
 });
 
-function expectSameOutput(release: Release, design: string, line: string): void {
+function expectSameOutput(design: string, line: string): void {
   const outputOf = (program: string) => {
     const path = scratch();
     const words = line.split(' ').map((word) => (word in FILES ? path(word, FILES[word]) : word));
@@ -99,6 +81,6 @@ function expectSameOutput(release: Release, design: string, line: string): void 
     if ('seconds' in json) json.seconds = 0; // Real time.
     return { status, json, head: readFileSync(path('a.csv'), 'utf8').split('\n')[0]! };
   };
-  const [released, now] = [outputOf(release.program()), outputOf(PROGRAM)];
+  const [released, now] = [outputOf(LAST_RELEASE.program()), outputOf(PROGRAM)];
   expect({ ...now, head: now.head.slice(0, released.head.length) }).toMatchObject(released);
 }

@@ -12,7 +12,7 @@ import { requireRelease } from './required-release.ts';
 
 const nodes = new Nodes();
 
-requireRelease(LAST_RELEASE);
+requireRelease();
 
 /** Starts a server with one client. */
 async function start(name: string) {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { hearsay } from '../support/sim-command.ts';
 
-/** As released in 0.7, listed here to save running its tour too. Never remove a name. */
+/** The released names, listed here to save running the release's tour too. Never remove a name. */
 const FIGURES = {
   discovery: 'small medium large',
   fanout: 'one two four eight',

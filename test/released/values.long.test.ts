@@ -1,21 +1,17 @@
 /** Values that travel with their writes, through an upgrade from the last release and back. */
 import { join } from 'node:path';
-import { beforeAll, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import * as library from '../../src/entries/hearsay.ts';
 import type { Cluster } from '../../src/entries/hearsay.ts';
 import { eventually, Nodes } from '../live/security/nodes.ts';
-import { BUILD_MS_MAX } from '../support/ensure-built.ts';
-import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE } from './build.ts';
+import { requireRelease } from './required-release.ts';
 
 const nodes = new Nodes();
 /** In the entry, in one chunk, and in two chunks. */
 const SIZES = [200, 2000, 62_000];
 
-beforeAll(() => void (LAST_RELEASE.isIn() && LAST_RELEASE.build()), BUILD_MS_MAX);
-beforeEach((context) => {
-  skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
-});
+requireRelease();
 
 test('values and checksums agree at each step of a rolling upgrade and back', async () => {
   const pair = [await start('old', 'a'), await start('old', 'b')];

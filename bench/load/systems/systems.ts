@@ -34,7 +34,7 @@ interface Server {
 export const SYSTEMS: Readonly<Record<SystemName, System>> = {
   hearsay: { title: 'hearsay' },
   'hearsay-lost': { title: 'hearsay, lostAfterMs 2 s', tuning: { lostAfterMs: 2000 } },
-  released: { title: 'v0.7.0' },
+  released: { title: `v${LAST_RELEASE.version}` },
   bare: { title: 'bare TCP', lacks: ['topics', 'writes', 'emits'] },
   serf: { title: 'Serf', command: 'serf' },
   // The version is pinned in bench/fleet/memberlist/go.mod. Its default compression costs CPU time.

@@ -13,7 +13,7 @@ subscribe('net.server.socket', ({ socket }) => {
   accepted.add(socket.on('close', () => accepted.delete(socket)));
 });
 
-const { folder, canWait, ...options } = JSON.parse(process.argv[2]);
+const { folder, ...options } = JSON.parse(process.argv[2]);
 const { joinCluster } = createRequire(join(folder, 'package.json'))('hearsay');
 const lines = [];
 const log = (text) => lines.push(text.split('\n')[0]);
@@ -27,7 +27,6 @@ const cluster = await joinCluster({
 const topic = cluster.topic('load');
 const runs = [];
 const failed = [];
-const publishOptions = canWait ? { wait: true } : {};
 let isPublishing = false;
 let removeBadListener;
 let badCalls = 0;
@@ -105,7 +104,7 @@ function record(type, from, to) {
 async function publishWhenReady(value) {
   for (;;) {
     try {
-      return await topic.publish(value, publishOptions);
+      return await topic.publish(value, { wait: true });
     } catch (error) {
       if (error.code !== 'QUEUE_FULL') throw error;
       await topic.drained();
