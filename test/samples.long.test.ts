@@ -1,16 +1,9 @@
 /** Compiles the manual's samples and the doc comments' examples in strict mode. */
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { compileSamples, sampleFilesOf, type SampleFile } from './support/compile-samples.ts';
 import { BUILD_MS_MAX, ensureBuilt, root } from './support/ensure-built.ts';
-import { installProject } from './support/installed-project.ts';
-
-const project = join(root, '.cache', 'samples');
-const folder = join(project, 'pages');
-
-/** Pages whose JavaScript blocks must compile too. */
-const TYPESCRIPT_FIRST = /^(README|docs.(getting-started|guide))\b/;
 
 /** Names that come from an earlier sample on the page, or stand for the reader's own code. */
 const NAMES = `
@@ -87,74 +80,31 @@ import { ClusterIoAdapter } from 'hearsay/nestjs/socket.io';
 declare const app: import('@nestjs/common').INestApplication;
 `;
 
-const TSCONFIG = {
-  compilerOptions: {
-    strict: true,
-    checkJs: true,
-    noEmit: true,
-    target: 'es2023',
-    lib: ['es2023', 'esnext.disposable'],
-    // Next.js imports modules without their extension.
-    module: 'preserve',
-    moduleDetection: 'force',
-    // Node.js runs a sample by removing its types.
-    verbatimModuleSyntax: true,
-    erasableSyntaxOnly: true,
-    types: ['node'],
-    allowImportingTsExtensions: true,
-    paths: {
-      hearsay: [join(root, 'dist/entries/hearsay.d.ts')],
-      'hearsay/*': [join(root, 'dist/entries/*.d.ts')],
-    },
-  },
-};
-
 test('all samples and examples compile', { timeout: BUILD_MS_MAX }, async () => {
   ensureBuilt();
-  await installProject('test/adapters/other-caches', project);
-  rmSync(folder, { recursive: true, force: true });
   // test/recipes/nest.full.test.ts compiles the samples of NestJS, because it has their packages.
   // The blocks in api/ are signatures.
   const docs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md') && !/^(api|guide.nestjs)\b/.test(name))
     .map((name) => join('docs', name));
-  const samples = ['README.md', 'README.zh-CN.md', ...docs].flatMap(filesOf);
+  const samples = ['README.md', 'README.zh-CN.md', ...docs].flatMap((page) =>
+    sampleFilesOf(page, readFileSync(join(root, page), 'utf8')),
+  );
   expect(samples.length).toBeGreaterThan(80);
   const examples = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
     .filter((name) => /(?<!\.test)\.ts$/.test(name))
     .flatMap((name) => examplesOf(join('src', name)));
   expect(examples.length).toBeGreaterThan(40);
-  for (const { path, code } of [...samples, ...examples]) write(path, code);
-  write('docs/guide/scripts/cluster.mts', "export let cluster: import('hearsay').Cluster;");
-  write('names.d.ts', NAMES);
-  write('tsconfig.json', JSON.stringify(TSCONFIG));
-  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const { stdout, status } = spawnSync(process.execPath, [tsc, '-p', folder], { encoding: 'utf8' });
-  expect({ stdout, status }).toEqual({ stdout: '', status: 0 });
+  const result = await compileSamples('samples', [...samples, ...examples], NAMES);
+  expect(result).toEqual({ stdout: '', status: 0 });
 });
 
-/** Returns a file for each sample, named by its first line or else by its position. */
-function filesOf(page: string): { readonly path: string; readonly code: string }[] {
-  const text = readFileSync(join(root, page), 'utf8');
-  return [...text.matchAll(/```([jt]s)\n(.*?)```/gs)]
-    .filter(([, language]) => language === 'ts' || TYPESCRIPT_FIRST.test(page))
-    .map(([, language, code = ''], index) => {
-      const name = /^\/\/ (\S+\.m?[jt]s)\n/.exec(code)?.[1] ?? `${index + 1}.${language}`;
-      return { path: join(page.replace(/\.md$/, ''), name), code };
-    });
-}
-
 /** Returns a file for each `@example` in a source file. An example ends at the next tag. */
-function examplesOf(source: string): { readonly path: string; readonly code: string }[] {
+function examplesOf(source: string): SampleFile[] {
   const text = readFileSync(join(root, source), 'utf8');
   const names = source.includes('nestjs') ? NEST_NAMES : EXAMPLE_NAMES;
   return [...text.matchAll(/\* @example\s(.*?)(?=\* @|\*\/)/gs)].map(([, lines = ''], index) => ({
     path: join(source.replace(/\.ts$/, ''), `${index + 1}.ts`),
     code: names + lines.replaceAll(/^ *\* ?/gm, ''),
   }));
-}
-
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(folder, path)), { recursive: true });
-  writeFileSync(join(folder, path), text);
 }

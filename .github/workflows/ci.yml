@@ -32,7 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # Tests build earlier releases from their commits.
+          fetch-depth: 0 # Tests build the last release from its commit.
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
@@ -62,14 +62,14 @@ jobs:
               done
           - name: Planted bugs
             run: npm run test:long -- test/mutations
-          - name: Mixed cluster with the last release
-            run: npm run test:long -- test/released/released test/released/features
+          - name: Compatibility with the last release
+            run: npm run test:long -- test/released/released test/released/features test/released/manual
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # Tests build earlier releases from their commits.
+          fetch-depth: 0 # Tests build the last release from its commit.
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:

@@ -25,7 +25,7 @@ const USES_BUILD = /ensureBuilt|packedPackage|['"`/]dist['"`/]|from 'hearsay['/]
 /** Tests that use the build without a mark, because `build-first.ts` builds it for them. */
 const BUILT_FIRST = /^test\/(kernel|recipes|web)\/.*\.long\.test\.ts$/;
 /** Tests that inspect or compile all of the product, whichever part they mention. */
-const WHOLE_PRODUCT = /^test\/(package\/|mutations\/|released\/names|samples\.|new-feature\.)/;
+const WHOLE_PRODUCT = /^test\/(package\/|mutations\/|released\/manual|samples\.|new-feature\.)/;
 
 /** Parts that the rest of the product never loads, and how test code mentions each of them. */
 const OPTIONAL_PARTS = [
