@@ -1,7 +1,5 @@
 // The Grafana dashboard in examples/monitoring.
-import { compiled } from './files.mjs';
 
-const { ALIASES } = await compiled('live/metrics/labels.js');
 const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
 const COLUMNS = 24;
 /** Only processes that share an address have the label `member`. */
@@ -148,10 +146,7 @@ const ROWS = {
       ),
     }),
     graph('Ignored: over a limit, invalid or too late', 'ops', {
-      '{{of}}': sum(
-        rate('hearsay_ignored_total', `,of!~"${Object.values(ALIASES).join('|')}"`),
-        'of',
-      ),
+      '{{of}}': sum(rate('hearsay_ignored_total'), 'of'),
     }),
   ],
 };

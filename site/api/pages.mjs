@@ -17,8 +17,8 @@ import { entryPoints } from '../../scripts/entry-points.mjs';
 import { CompactTheme, namesIn } from './theme.mjs';
 
 const names = entryPoints.map((path) => path.replace('entries/', ''));
-/** The main path is first, because a name is described where it occurs first. */
-export const API = [...new Set(['hearsay', ...names])];
+/** The main paths are first, because a name is described where it occurs first. */
+export const API = [...new Set(['hearsay', 'testing', ...names])];
 
 /** Pages of docs/api/ by path. They include the types that are used and not exported. */
 export async function apiPages() {

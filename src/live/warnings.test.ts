@@ -15,11 +15,12 @@ test('without a logger, the process warns of wrong use and errors of listeners',
   const { cluster, emitWarning } = await nodeWithoutLogger();
   cluster.on('map-changed', () => Promise.reject(new Error('bug in map')));
   cluster.topic('t').on(() => Promise.reject(new Error('bug in topic')));
-  await cluster.topic('t').publish(1, { kye: 'k' } as never);
+  cluster.map.get(1 as never);
+  await cluster.topic('t').publish(1);
   await cluster.map.set('k', 1);
   await vi.waitFor(() =>
     expect(emitWarning.mock.calls).toEqual(
-      ['kye', 'bug in topic', 'bug in map'].map((text) => [
+      ['keys cannot be numbers', 'bug in topic', 'bug in map'].map((text) => [
         expect.stringContaining(text),
         'HearsayWarning',
       ]),

@@ -38,7 +38,7 @@ async function expectSameShape(line: string): Promise<void> {
 }
 
 test.for([
-  'converge --runs 1 --mode pull --loss 0',
+  'converge --runs 1 --mode pull --loss 0 --engine model',
   'converge --nodes 5,10 --mode push --runs 2',
   'converge --nodes 6 --fanout 1,2 --mode push,pull --loss 0,0.2 --runs 2 --seed 4',
   'converge --nodes 5 --design cassandra --mode push --fanout 2,3 --runs 1',

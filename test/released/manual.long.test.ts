@@ -40,6 +40,15 @@ const BREAKS: readonly (readonly [kind: Kind, item: string, step: string])[] = [
   ['import', 'hearsay/core', 'hearsay/core'],
   ['import', 'hearsay/net', 'hearsay/net'],
   ['import', 'hearsay/designs/*', 'hearsay/designs'],
+  ['tuning', 'certificateMs', 'Rename `tuning.certificateMs`'],
+  ['tuning', 'certificatesMax', '`certificatesMax` to `tombstonesMax`'],
+  ['tuning', 'channels', 'Remove `tuning.channels`'],
+  ...['false-event-ranges', 'answers-to-ended-queries', 'queries-of-non-members'].map(
+    (value) => ['metric', `hearsay_ignored_total{of="${value}"}`, value] as const,
+  ),
+  ['behavior', 'an unknown option only warns', 'warns about an unknown option'],
+  ['behavior', 'the control socket forces key changes', 'change keys over the control socket'],
+  ['behavior', 'the modes of `sim converge --json`', '`sim converge` measures the same'],
 ];
 
 const now = new Program();

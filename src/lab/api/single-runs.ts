@@ -54,7 +54,9 @@ export function detect(given: Optional<detection.DetectOptions> = {}): detection
 /** Spreads a rumor many times, and returns the means. Default: 100 pushes to 1,000 nodes. */
 export function rumor(given: Partial<rumors.RumorOptions> = {}): rumors.RumorResult {
   const defaults = { mode: 'push', fanout: 1, stop: 'none', nodes: 1000, runs: 100 } as const;
-  return rumors.rumor(checked(given, { ...defaults, seed: 1 }, 'k loss latency'));
+  return rumors.rumor(
+    checked(given, { ...defaults, seed: 1 }, 'k loss failed latency othersOnly repair'),
+  );
 }
 
 /** Wider than the limits of the commands, because a program can choose to wait. */
