@@ -8,7 +8,7 @@
  * | the member                            | its reply                                    |
  * | ------------------------------------- | -------------------------------------------- |
  * | lacks one of this node's caches       | renews the lease, see `opening.ts`           |
- * | runs 0.4, or hasn't replied yet       | replaces the ages that it doesn't relay      |
+ * | hasn't replied yet                    | is needed before it can relay ages           |
  * | is silent                             | returns it to the rings                      |
  * | hasn't replied since the last hold    | ends that hold, and confirms an opened cache |
  * | has sent a message that was lost      | repairs this node's copy of its vector       |

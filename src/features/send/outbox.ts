@@ -191,7 +191,7 @@ function withoutResult(payload: DirectPayload): DirectPayload {
 
 export const DROPPED_TEXT =
   'its result was dropped, because too many were waiting or the caller seemed to have crashed';
-/** Value of the reply `failed` for a dropped result. To 0.7, it's an error of the handler. */
+/** Value of the reply `failed` for a dropped result. */
 export const RESULT_DROPPED: Uint8Array = encodeError({
   message: DROPPED_TEXT,
   code: 'RESULT_DROPPED',

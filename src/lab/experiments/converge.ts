@@ -71,7 +71,7 @@ const THEORY_NODES_MIN = 100;
  * Push-sum needs about 700 rounds on a grid of 256 nodes, and 1,200 on a ring of 64.
  */
 export const SPARSE_ROUNDS_MAX = 5000;
-/** They came after release 0.5, so their columns are last. */
+/** Their columns are last, because programs may read the others by position. */
 const LATER_SETTINGS = ['topology', 'goal', 'latency', 'until', 'maxRounds', 'failed'];
 
 const FANOUT = 3;

@@ -1,6 +1,6 @@
 /**
  * The messages about a silent member. Each is an ack with a reserved sequence number that carries
- * the member's entry, so 0.7 and members without the option treat it as ordinary gossip.
+ * the member's entry, so members without the option treat it as ordinary gossip.
  */
 import type { MembershipEnv } from '../contract/env.ts';
 import type { MembershipView } from '../swim/membership-view.ts';

@@ -20,8 +20,8 @@ export interface AnswerError {
    *
    * - `failed`: the handler threw.
    * - `busy`: the member has too many open queries.
-   * - `too-large`: the answer exceeds 64 kB. Without TCP, or with a member running 0.2 or older,
-   *   payloads and answers are limited to 1,023 bytes.
+   * - `too-large`: the answer exceeds 64 kB. Without TCP, payloads and answers are limited
+   *   to 1,023 bytes.
    */
   readonly why: Exclude<Refusal, 'no-handler'>;
   /** The handler's error message; empty if `busy`. */

@@ -308,7 +308,7 @@ async function prepareFile(command: Command): Promise<void> {
   const hasOwnGoal = goals.some(isOwnGoal);
   if (hasOwnGoal) command.setOptionValueWithSource('goal', goals, 'cli');
   else if (own.exportsDone && !goal) writeError(OWN_TEXTS[lang].unusedDone);
-  // The design already has a single topology. Release 0.5 left it out of the plan.
+  // The design already has a single topology, and the plans of saved runs leave it out.
   if (topology.length === 1 && !hasOwnGoal)
     command.setOptionValueWithSource('topology', topology, 'implied');
   else
