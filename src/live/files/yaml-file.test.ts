@@ -30,12 +30,15 @@ test.each([
   expect(() => read(text)).toThrow(withCode('BAD_OPTION', message));
 });
 
-test.each(['token: |s3cret', 'token: >s3cret', '{ a: 1 }\n]s3cret', 'token: "s3cret'])(
-  'the error for %j does not quote the file',
-  (text) => {
-    expect(() => read(text)).toThrow(withCode('BAD_OPTION', /^(?!.*s3cret).*invalid syntax/));
-  },
-);
+test.each([
+  'token: |s3cret',
+  'token: >s3cret',
+  '{ a: 1 }\n]s3cret',
+  'token: "s3cret',
+  'token: !s3cret!',
+])('the error for %j does not quote the file', (text) => {
+  expect(() => read(text)).toThrow(withCode('BAD_OPTION', /^(?!.*s3cret).*:\d+: /));
+});
 
 test('any JSON object is read as JSON.parse reads it', () => {
   const object = fc.dictionary(

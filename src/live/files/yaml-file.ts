@@ -1,5 +1,5 @@
 /** Reads YAML files, and JSON, which is YAML. Errors have the file, line and column. */
-import type { Document, Node, SchemaOptions, YAMLError } from 'yaml';
+import type { Document, ErrorCode, Node, SchemaOptions } from 'yaml';
 import { UsageError } from '../../core/index.ts';
 import { loadYaml } from './load-yaml.ts';
 import { readTextFile } from './text-file.ts';
@@ -12,32 +12,53 @@ export interface YamlFileOptions {
   readonly textOnly?: boolean;
 }
 
-/** Text from a web page can contain it, and it's invisible in an editor. */
+/** Text from a web page can contain it. */
 const NO_BREAK_SPACE = '\u00A0';
 
 export class YamlFile {
   readonly path: string;
   /** Content of the file. An empty file is an empty object. */
   readonly data: object;
+  readonly #text: string;
+  readonly #types: SchemaOptions;
   readonly #yaml = loadYaml();
   readonly #lines = new this.#yaml.LineCounter();
-  readonly #document: Document;
+  #parsed: Document | undefined;
 
   /** @throws UsageError BAD_OPTION; names file, line and column */
   constructor(path: string, { bytesMax, content, textOnly = false }: YamlFileOptions = {}) {
     this.path = path;
-    const types: SchemaOptions = textOnly ? { schema: 'failsafe', customTags: ['null'] } : {};
+    this.#types = textOnly ? { schema: 'failsafe', customTags: ['null'] } : {};
     const written = content ?? readTextFile(path, bytesMax);
     const text = /\.jsonc?$/i.test(path) ? withoutComments(written) : written;
-    // Pretty errors quote the file's lines, which can contain secrets.
-    const options = { ...types, lineCounter: this.#lines, prettyErrors: false };
-    this.#document = this.#yaml.parseDocument(text, options);
+    this.#text = text;
+    // The YAML parser needs seconds for a file of some megabytes.
+    const json = textOnly ? undefined : parseJsonObject(text);
+    if (json !== undefined) {
+      this.data = json;
+      return;
+    }
     const { contents, errors } = this.#document;
-    if (errors[0] !== undefined) throw this.#syntaxError(errors[0], text);
+    const [error] = errors;
+    if (error !== undefined) {
+      if (error.code === 'BAD_ALIAS' && text.slice(...error.pos) === '*') {
+        throw this.errorAt(error.pos[0], 'YAML reads * as an alias: write "*", with the quotes');
+      }
+      if (text.startsWith('```')) throw this.errorAt(0, 'remove the Markdown ``` lines');
+      const space = text.indexOf(NO_BREAK_SPACE);
+      if (space < 0) throw this.errorAt(error.pos[0], syntaxAdvice(error));
+      throw this.errorAt(space, 'replace this no-break space with a normal space');
+    }
     if (contents !== null && !this.#yaml.isMap(contents)) {
       throw this.errorAt(contents.range?.[0] ?? 0, 'expected options, each as `name: value`');
     }
     this.data = this.#parsedValue();
+  }
+
+  get #document(): Document {
+    // Pretty errors repeat the lines and have the position in another form.
+    const options = { ...this.#types, lineCounter: this.#lines, prettyErrors: false };
+    return (this.#parsed ??= this.#yaml.parseDocument(this.#text, options));
   }
 
   /** Returns the offset of a value; undefined if the file does not have it. */
@@ -71,18 +92,6 @@ export class YamlFile {
     return new UsageError(cause?.code ?? 'BAD_OPTION', `${place}: ${what}`, { cause });
   }
 
-  /** Uses the parser's message, except for three mistakes where it would mislead. */
-  #syntaxError({ code, message, pos }: YAMLError, text: string): UsageError {
-    // Patterns in trust files are often a single `*`.
-    if (code === 'BAD_ALIAS' && text.slice(...pos) === '*')
-      return this.errorAt(pos[0], 'YAML reads * as an alias: write "*", with the quotes');
-    if (text.startsWith('```')) return this.errorAt(0, 'remove the Markdown ``` lines');
-    const space = text.indexOf(NO_BREAK_SPACE);
-    if (space >= 0) return this.errorAt(space, 'replace this no-break space with a normal space');
-    // What follows a colon is quoted from the file, and a semicolon starts advice for programmers.
-    return this.errorAt(pos[0], `invalid syntax: ${message.split(/\b[:;] /)[0]}`);
-  }
-
   /** Throws if an alias has no anchor or expands to too much data. */
   #parsedValue(): object {
     try {
@@ -102,3 +111,51 @@ function withoutComments(text: string): string {
 
 const STRING_OR_COMMENT =
   /"(?:[^"\\\n]|\\.)*"?|'[^'\n]*'|(?<![^\s,{["])(?:\/\/.*|\/\*[^]*?(?:\*\/|$))/g;
+
+/** Says what to do, because the parser's own messages use the terms of the YAML specification. */
+function syntaxAdvice({ code, message }: { code: ErrorCode; message: string }): string {
+  const [, bracket] = /end with a ([\]}])/.exec(message) ?? [];
+  if (bracket !== undefined) return `a closing ${bracket} is missing before this point`;
+  if (/closing .?quote/.test(message)) return 'a closing quote is missing before this point';
+  return (
+    SYNTAX_ADVICE[code] ??
+    'this is not valid YAML or JSON: check indentation, commas, colons and brackets here'
+  );
+}
+
+const SYNTAX_ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
+  BAD_DQ_ESCAPE: 'write a backslash as \\\\ inside double quotes',
+  BAD_INDENT: 'indent this line like the others in its list or object',
+  BAD_SCALAR_START: 'put this value in quotes',
+  BLOCK_AS_IMPLICIT_KEY:
+    'check the indentation of the next line, or quote values that contain ": "',
+  BLOCK_IN_FLOW: 'a comma is missing near here',
+  DUPLICATE_KEY: 'this key appears twice: keys must be unique',
+  MULTILINE_IMPLICIT_KEY:
+    'write `name: value`, with a space after the colon; comments begin with #',
+  MULTIPLE_DOCS: 'a second document begins here: keep only one',
+  TAB_AS_INDENT: 'indent with spaces, not with tabs',
+};
+
+/** Returns undefined for YAML, and for JSON with an error that the YAML parser can place. */
+function parseJsonObject(text: string): object | undefined {
+  try {
+    const data: unknown = JSON.parse(text);
+    if (typeof data !== 'object' || data === null || Array.isArray(data)) return undefined;
+    const keys = text.match(STRINGS)?.filter((string) => string.endsWith(':')) ?? [];
+    // JSON.parse ignores repeated keys.
+    return keys.length === keyCount(data) ? data : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Strings of JSON, and keys with their colon. */
+const STRINGS = /"[^"\\]*(?:\\.[^"\\]*)*"(?:\s*:)?/g;
+
+function keyCount(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  let count = Array.isArray(value) ? 0 : Object.keys(value).length;
+  for (const one of Object.values(value)) count += keyCount(one);
+  return count;
+}

@@ -181,19 +181,20 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'unknown experiment {0}': '没有实验 {0}',
 
   // Syntax of scenarios:
-  'invalid syntax: <0>': '语法错误：<0>',
-  'invalid syntax: {0}': '语法错误，请检查此处的缩进、逗号、冒号和括号（{0}）',
-  'Missing closing {0}quote': '此处之前缺少右引号 {0}',
-  'Flow {0} end with a {1}': '此处之前缺少 {1}',
-  'Missing , {0} items': '此处附近缺少逗号',
-  'All {0} items must start at the same column': '此行的缩进应与同级各行一致',
-  'Tabs are not allowed as indentation': '请用空格缩进，不要用制表符',
-  'Plain value cannot start with {0}': '请给这个值加上引号',
-  'Nested mappings are not allowed in compact mappings':
+  'this is not valid YAML or JSON: check indentation, commas, colons and brackets here':
+    '这不是 YAML 或 JSON：请检查此处的缩进、逗号、冒号和括号',
+  'a closing quote is missing before this point': '此处之前缺少右引号',
+  'a closing {0} is missing before this point': '此处之前缺少 {0}',
+  'a comma is missing near here': '此处附近缺少逗号',
+  'indent this line like the others in its list or object': '此行的缩进应与同级各行一致',
+  'indent with spaces, not with tabs': '请用空格缩进，不要用制表符',
+  'put this value in quotes': '请给这个值加上引号',
+  'check the indentation of the next line, or quote values that contain ": "':
     '请检查下一行的缩进，或给含有 ": " 的值加上引号',
-  'Map keys must be unique': '此名称出现了两次：键不能重复',
-  'Implicit {0}': '请写成 `名称: 值`，使用半角冒号并在其后加空格；注释以 # 开头',
+  'this key appears twice: keys must be unique': '此名称出现了两次：键不能重复',
   'expected options, each as `name: value`': '每个选项应写成 `名称: 值`，使用半角冒号',
+  'write `name: value`, with a space after the colon; comments begin with #':
+    '请写成 `名称: 值`，使用半角冒号并在其后加空格；注释以 # 开头',
 
   // Fields of scenarios:
   'write `{0}` instead of `{1}`': '请把 `{1}` 改为 `{0}`',
