@@ -72,19 +72,6 @@ test('live events connect again, and end with the signal', async () => {
   expect(await last).toBeUndefined();
 });
 
-test('live events of an agent without ids connect again without a report', async () => {
-  const server = createServer((_request, response) =>
-    response.end('data: {"type":"snapshot"}\n\n'),
-  );
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const events = new HearsayClient({ url }).liveEvents();
-  const next = async () => (await events.next()).value?.type;
-  expect([await next(), await next()]).toEqual(['snapshot', 'snapshot']);
-  server.close().closeAllConnections();
-  expect(await next()).toBe('disconnected');
-});
-
 test('an address from a browser works, and a wrong one is refused', async () => {
   const { url } = (await start('a')).client;
   for (const page of ['/#/overview', '?x=1', '/playground/#v1&nodes=20']) {

@@ -5,7 +5,7 @@ import { hearsay, scratch } from '../../../../test/support/sim-command.ts';
 const sim = (words: string, ...more: string[]) => hearsay('sim', ...words.split(' '), ...more);
 
 test.each([
-  ['converge --nodes 5', 'loss', [0, 0.2]],
+  ['converge --nodes 5 --mode push', 'loss', [0, 0.2]],
   ['detect', 'nodes', [3, 4]],
   ['rumor --runs 3', 'fanout', [1, 3]],
   ['exchange --runs 1 --nodes 5', 'loss', [0, 0.2]],
