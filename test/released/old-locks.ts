@@ -14,5 +14,11 @@ export function oldLocks(): (members: LockMembers) => LockFeature {
   const { LockFeature: Old } = LAST_RELEASE.load('./dist/features/locks/protocol.js') as {
     LockFeature: typeof LockFeature;
   };
-  return (members) => new Old(members);
+  // It looks for older releases. The lab passes objects, which lack the flag that our codec sets.
+  class Adapted extends Old {
+    override handleMessage(...[env, from, message]: Parameters<LockFeature['handleMessage']>) {
+      super.handleMessage(env, from, { ...message, hasSessions: true } as typeof message);
+    }
+  }
+  return (members) => new Adapted({ ...members, isOutdated: () => false } as LockMembers);
 }
