@@ -5,6 +5,8 @@ import type { LockFeature } from '../../src/features/locks/protocol.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE } from './build.ts';
 
+const SYNC_FLAG = { hasSessions: true };
+
 export function skipWithoutOldLocks(context: TestContext): void {
   skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
 }
@@ -17,7 +19,7 @@ export function oldLocks(): (members: LockMembers) => LockFeature {
   // It looks for older releases. The lab passes objects, which lack the flag that our codec sets.
   class Adapted extends Old {
     override handleMessage(...[env, from, message]: Parameters<LockFeature['handleMessage']>) {
-      super.handleMessage(env, from, { ...message, hasSessions: true } as typeof message);
+      super.handleMessage(env, from, { ...message, ...SYNC_FLAG });
     }
   }
   return (members) => new Adapted({ ...members, isOutdated: () => false } as LockMembers);
