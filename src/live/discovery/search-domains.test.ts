@@ -14,5 +14,12 @@ test.each([
   ['x', 'search a', { LOCALDOMAIN: '' }, 'x'],
   ['x.y', 'search a\noptions ndots:1', { RES_OPTIONS: 'ndots:2' }, 'x.y.a x.y'],
 ])('%s with %j and %j is tried as %s', (name, config, env, expected) => {
-  expect(namesToTry(name, config, env).join(' ')).toBe(expected);
+  expect(namesToTry(name, config, env, 'box').join(' ')).toBe(expected);
+});
+
+test("without a search line, the host name's domain is searched", () => {
+  const tried = (config: string) => namesToTry('x', config, {}, 'box.example.test');
+  expect(tried('nameserver 127.0.0.1')).toEqual(['x.example.test', 'x']);
+  expect(tried('search a')).toEqual(['x.a', 'x']);
+  expect(tried('search .')).toEqual(['x']);
 });

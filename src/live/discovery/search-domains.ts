@@ -3,6 +3,7 @@
  * host names, but Node.js sends other queries with the name exactly as given.
  */
 import { readFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 
 export const RESOLV_CONF = '/etc/resolv.conf';
 
@@ -11,16 +12,22 @@ export async function readResolvConf(path: string): Promise<string> {
   return readFile(path, 'utf8').catch(() => '');
 }
 
-/** The last such line counts, as resolv.conf(5) says. */
-export function searchDomains(config: string): string[] {
+/** The last such line counts, or else the domain of the host name, as resolv.conf(5) says. */
+export function searchDomains(config: string, host = hostname()): string[] {
   const last = [...config.matchAll(/^(?:search|domain)[ \t]+([^#;\n]*)/gm)].at(-1);
-  return last?.[1]?.match(/\S+/g) ?? [];
+  const domains = last?.[1] ?? /\.(.+)/.exec(host)?.[1];
+  return domains?.match(/\S+/g) ?? [];
 }
 
 /** Returns the names to query, in order. A name with at least `ndots` dots is tried as is first. */
-export function namesToTry(name: string, config: string, env: NodeJS.ProcessEnv): string[] {
+export function namesToTry(
+  name: string,
+  config: string,
+  env: NodeJS.ProcessEnv,
+  host?: string,
+): string[] {
   if (name.endsWith('.')) return [name];
-  const domains = (env['LOCALDOMAIN']?.split(/\s+/) ?? searchDomains(config))
+  const domains = (env['LOCALDOMAIN']?.split(/\s+/) ?? searchDomains(config, host))
     .map((domain) => domain.replaceAll(/^\.|\.$/g, ''))
     .filter((domain) => domain !== '');
   const expanded = [...new Set(domains)].map((domain) => `${name}.${domain}`);

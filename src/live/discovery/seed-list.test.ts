@@ -22,7 +22,7 @@ class World {
       addresses: async (host, [family]) => {
         this.questions++;
         this.nowMs += this.lookupMs;
-        const found = this.records.get(`${host} ${family}`) ?? 'ENOTFOUND';
+        const found = this.records.get(`${host.replace(/\.$/, '')} ${family}`) ?? 'ENOTFOUND';
         if (typeof found === 'string') throw Object.assign(new Error(found), { code: found });
         return found;
       },

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FakeDns } from '../../../test/live/discovery/fake-dns.ts';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { watchNames } from './name-watch.ts';
-import { createNameResolver } from './name-resolver.ts';
+import { createNameResolver, type NameResolver } from './name-resolver.ts';
 import { parseSeed } from '../../cluster/options/seed.ts';
 import { Seeds } from './seeds.ts';
 
@@ -75,6 +75,13 @@ test('an SRV record resolves to all its hosts and ports', async () => {
     addresses: ['10.0.0.1:5', '10.0.0.2:6'],
     unresolved: [],
   });
+});
+
+test("an SRV record's target is looked up as an absolute name", async () => {
+  const addresses = vi.fn<NameResolver['addresses']>(async () => ['10.0.0.1']);
+  const names = { addresses, services: async () => [{ host: 'a.example', port: 5 }] };
+  await new Seeds({ names, families: [4] }).resolve(['srv:_gossip._tcp.example']);
+  expect(addresses.mock.calls.map(([host]) => host)).toEqual(['a.example.']);
 });
 
 const SRV = 'srv:_gossip._tcp.example';

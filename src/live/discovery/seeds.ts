@@ -136,7 +136,9 @@ async function resolveService(
 ): Promise<Address[]> {
   const all = await Promise.allSettled(
     (await usableTargets(name, options)).map(async ({ host, port }) => {
-      const places = await placesOf(host, port, options).catch((error: unknown) => {
+      // A target is an absolute name (RFC 2782), so no search domain applies.
+      const absolute = isIP(host) === 0 ? host.replace(/\.?$/, '.') : host;
+      const places = await placesOf(absolute, port, options).catch((error: unknown) => {
         const problem = isAbsent(error) ? noAddressText(options) : failureText(error);
         throw new SrvError(`points to ${host}, which ${problem}`, isAbsent(error));
       });
