@@ -1,15 +1,15 @@
 import { vi } from 'vitest';
 import { SILENT } from '../../src/core/logger.ts';
-import type { CacheOptions } from '../../src/entries/hearsay.ts';
+import type { CacheOptions, DiscoveryOptions } from '../../src/entries/hearsay.ts';
 import { worldCluster } from './world-cluster.ts';
 
 export const KEYS = Array.from({ length: 20 }, (_, i) => `key${i}`);
 
 /** Three members with a cache, and `d`, which has not opened it. */
-export async function caches(options?: CacheOptions) {
+export async function caches(options?: CacheOptions, joining: DiscoveryOptions = {}) {
   const warnings: string[] = [];
   const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
-  const all = await worldCluster(['a', 'b', 'c', 'd'], { logger });
+  const all = await worldCluster(['a', 'b', 'c', 'd'], { logger, ...joining });
   const open = (name: 'a' | 'b' | 'c') => all.nodes[name].cache('x', options);
   const [a, b, c] = [open('a'), open('b'), open('c')];
   await all.world.run(1000);

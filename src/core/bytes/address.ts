@@ -121,6 +121,15 @@ export function isLoopback(ip: string): boolean {
   return bytes.every((byte, i) => byte === (i === 15 ? 1 : 0));
 }
 
+/**
+ * True if an address is on the same machine as `own`. Only then does a refused connection prove
+ * that no process is there, because a firewall can refuse for one that is running.
+ */
+export function isOnMachineOf(own: Address, address: Address): boolean {
+  const ip = ipOf(address);
+  return ip === ipOf(own) || isLoopback(ip);
+}
+
 /** Returns the number of bytes that `writeAddress` writes. */
 export function addressBytes(address: Address): number {
   return familyOf(address) === IPV4 ? ADDRESS_BYTES - 12 : ADDRESS_BYTES;

@@ -71,8 +71,16 @@ export const FOUNDING_MUTATIONS: readonly Mutation[] = [
     what: 'a refusal counts although the row of that address is being renewed',
     kind: 'rejecting-firewall',
     file: 'features/locks/voters/election.ts',
-    text: 'running > 0 ? REJECTED : undefined',
-    instead: 'undefined',
+    text: 'if (running > 0) return REJECTED;',
+    instead: '',
+  },
+  {
+    id: 'remote-refusal-counts',
+    what: 'a refusal from another machine counts as consent to a founding',
+    kind: 'rejected-after-return',
+    file: 'features/locks/voters/election.ts',
+    text: '? undefined : REFUSING',
+    instead: '? undefined : undefined',
   },
   {
     id: 'one-answer-for-two',

@@ -35,14 +35,6 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: '0',
   },
   {
-    id: 'application-member-returns-during-write',
-    what: 'an invalidation does not list a member that was declared dead and has returned',
-    checker: 'stale-value',
-    file: 'features/cache/writes.ts',
-    text: 'of present.contacts',
-    instead: 'of []',
-  },
-  {
     id: 'application-join-during-write',
     what: 'an invalidation does not list a process that has joined since it began',
     checker: 'stale-value',

@@ -123,14 +123,6 @@ export const LAB_REGRESSIONS: readonly Mutation[] = [
     instead: 'true',
   },
   {
-    id: 'application-rejecting-firewall',
-    what: 'in a world, a process behind a firewall that rejects is not missing',
-    checker: 'stale-value',
-    file: 'sim/testing/simulated-platform.ts',
-    text: 'this.after(0, () => this.#followEntries(',
-    instead: 'void (() => this.#followEntries(',
-  },
-  {
     id: 'window-outlasts-limit',
     what: 'a simulated connection stays slow after the limit of its link has ended',
     checker: 'events',

@@ -114,12 +114,24 @@ test('a suspended member passes on no entry that has expired meanwhile', async (
   expect(new Set(await settle(...KEYS.map((key) => d.get(key))))).toEqual(new Set([undefined]));
 });
 
-test('the last member keeps its entries when the others crash', async () => {
-  const { a, fill, world } = await caches();
+test.for([
+  ['drops', { name: undefined, seeds: undefined }, 'old'],
+  ['still lists', {}, undefined],
+] as const)('the last member reads after crashes, if discovery %s the others', async (row) => {
+  const { a, fill, world } = await caches(undefined, row[1]);
   await fill('old');
   for (const name of ['b', 'c', 'd']) world.crash(name);
   await world.run(30_000);
-  expect(await a.get('key0')).toBe('old');
+  expect(await world.until(a.get('key0'))).toBe(row[2]);
+});
+
+test('a member behind a firewall that rejects stops serving old entries', async () => {
+  const { a, c, fill, settle, world } = await caches();
+  await fill('old');
+  world.partition([['c'], ['a', 'b', 'd']], { mode: 'reject' });
+  await world.run(60_000);
+  expect(await settle(a.delete('key0'))).toMatchObject([{ unconfirmed: ['c'] }]);
+  expect([await settle(c.get('key0')), c.stats.isCutOff]).toEqual([[undefined], true]);
 });
 
 test('callers load by themselves if the owner or the loading member hangs', async () => {

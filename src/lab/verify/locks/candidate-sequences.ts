@@ -8,11 +8,12 @@ import type { LockProcess } from './lock-process.ts';
 import type { LockWorld } from './lock-world.ts';
 import type { Sequence } from './sequences.ts';
 
+/** Where a crashed process stays listed, all share an IP address, so that its refusals count. */
 export const CANDIDATE_SEQUENCES = {
-  'candidates-crash': { source: 'dns', run: candidatesCrash },
-  'candidates-blind': { source: 'dns', run: candidatesBlind },
-  'candidates-cut': { source: 'dns', run: candidatesCut },
-  'candidates-unlisted': { source: 'seeds', run: candidatesUnlisted },
+  'candidates-crash': { source: 'dns', sharesIp: true, run: candidatesCrash },
+  'candidates-blind': { source: 'dns', sharesIp: true, run: candidatesBlind },
+  'candidates-cut': { source: 'dns', sharesIp: true, run: candidatesCut },
+  'candidates-unlisted': { source: 'seeds', sharesIp: true, run: candidatesUnlisted },
   'voters-outpolled': { source: 'dns', run: votersOutpolled },
   'voters-dwindle': { source: 'dns', run: votersDwindle },
 } as const satisfies Record<string, Sequence>;

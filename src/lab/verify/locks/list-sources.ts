@@ -45,6 +45,13 @@ export class DnsSource implements ListSource {
     this.#recordOf(machine)!.untilMs = endMs + (ending === 'loses-power' ? UNNOTICED_MS : 0);
   }
 
+  /** Removes a container that is still listed, although it has no process. */
+  removeEmpty(address: Address): void {
+    const record = this.#records.findLast(({ machine }) => machine.host.address === address);
+    if (record === undefined || record.machine.process !== undefined) return;
+    record.untilMs = Math.min(record.untilMs, this.#timers.elapsedMs);
+  }
+
   drawLag(process: LockProcess): void {
     const choices = this.#choices;
     const lagMs = this.hasExtremeLags ? choices.pick([0, LAG_MS_MAX]) : choices.below(DNS_STALE_MS);

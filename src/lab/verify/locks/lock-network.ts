@@ -14,7 +14,7 @@ export class LockNetwork {
   readonly #simulation: Timers & { apply(fault: Fault): void };
   readonly #machines: readonly Machine[];
   readonly #log: ((text: string) => void) | undefined;
-  readonly #cuts = new Map<string, Cut>();
+  readonly #cuts = new Map<string, readonly Cut[]>();
   #count = 0;
 
   constructor(
@@ -31,7 +31,7 @@ export class LockNetwork {
   cutOneWay(from: readonly Machine[], to: readonly Machine[], forMs = Infinity): void {
     const name = `cut ${++this.#count}`;
     const [senders, receivers] = [from, to].map((side) => side.map(({ host }) => host.name));
-    this.#cuts.set(name, { from, to, sinceMs: this.#simulation.elapsedMs });
+    this.#cuts.set(name, [{ from, to, sinceMs: this.#simulation.elapsedMs }]);
     this.#simulation.apply({ type: 'one-way-cut', name, from: senders!, to: receivers! });
     this.#log?.(`${name}: traffic from ${namesOf(from)} to ${namesOf(to)} is dropped`);
     if (forMs < Infinity) this.#simulation.after(forMs, () => this.#heal(name));
@@ -40,6 +40,21 @@ export class LockNetwork {
   cut(one: readonly Machine[], other: readonly Machine[], forMs = Infinity): void {
     this.cutOneWay(one, other, forMs);
     this.cutOneWay(other, one, forMs);
+  }
+
+  /** Rejects all connections between some machines and the others, as if no process were there. */
+  reject(machines: readonly Machine[], forMs = Infinity): void {
+    if (machines.length === 0) return;
+    const name = `firewall ${++this.#count}`;
+    const groups = [machines.map(({ host }) => host.name)];
+    const [others, sinceMs] = [this.without(machines), this.#simulation.elapsedMs];
+    this.#cuts.set(name, [
+      { from: machines, to: others, sinceMs },
+      { from: others, to: machines, sinceMs },
+    ]);
+    this.#simulation.apply({ type: 'partition', name, groups, mode: 'reject' });
+    this.#log?.(`${name} rejects connections to and from ${namesOf(machines)}`);
+    if (forMs < Infinity) this.#simulation.after(forMs, () => this.#heal(name));
   }
 
   /** Separates some machines from all others. */
@@ -58,9 +73,9 @@ export class LockNetwork {
   /** Routes of the processes that membership at `own` would list as live. */
   liveMembers(own: Machine, processes: readonly LockProcess[]): Peer[] {
     const detectedMs = this.#simulation.elapsedMs - DETECTION_MS;
-    const cuts = [...this.#cuts.values()].filter(
-      ({ to, sinceMs }) => sinceMs < detectedMs && to.includes(own),
-    );
+    const cuts = [...this.#cuts.values()]
+      .flat()
+      .filter(({ to, sinceMs }) => sinceMs < detectedMs && to.includes(own));
     return processes
       .filter(({ endMs, leavesAs }) => endMs > (leavesAs ? Number.MAX_VALUE : detectedMs))
       .filter(({ machine }) => !cuts.some(({ from }) => from.includes(machine)))

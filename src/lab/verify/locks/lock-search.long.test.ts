@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CRASH_LOOP } from '../../../features/locks/voters/election.ts';
+import { CRASH_LOOP, REFUSING } from '../../../features/locks/voters/election.ts';
 import type { DnsSource } from './list-sources.ts';
 import { measureLockGaps } from '../../../../test/lab/lock-gaps.ts';
 import { LOCK_RUN_KINDS, runLockSeed } from './lock-search.ts';
@@ -19,12 +19,15 @@ test('a seed gives the same run, also with its kind and a trace', () => {
   expect(runLockSeed({ seed: 2, kind: run.kind, trace: () => {} })).toEqual(run);
 });
 
-test('a firewall that rejects breaks a condition, and gives a lock two holders', () => {
+test('a firewall that rejects blocks the first election, and is named', () => {
   const world = new LockWorld({ seed: 1, source: 'dns' });
-  const [{ machine }] = [world.start(), world.start()];
-  world.simulation.apply({ type: 'partition', groups: [[machine.host.name]], mode: 'reject' });
+  const [first, second] = [world.start(), world.start()];
+  world.network.reject([first.machine]);
   world.runUntil(90_000);
-  expect(world.violation?.checker).toBe('two-holders');
+  expect([world.violation, world.holder]).toEqual([undefined, undefined]);
+  expect(second.locks.voters.election.blockers).toEqual([
+    { address: first.machine.host.address, reason: REFUSING },
+  ]);
 });
 
 test.each([

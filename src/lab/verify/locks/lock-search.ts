@@ -1,12 +1,13 @@
 /** One seed of the search in locks: faults, then a calm in which locks and jobs must work again. */
 import { BROKEN, Xoshiro128 } from '../../../core/index.ts';
+import { REFUSING } from '../../../features/locks/voters/election.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 import { WALL_START_MS } from '../../../sim/engine/sim-env.ts';
 import { RunError } from '../../../sim/run-error.ts';
 import { EXCEPTION } from '../search/search.ts';
 import { CANDIDATE_SEQUENCES } from './candidate-sequences.ts';
 import { flipLinks, LINKED_MACHINES } from './flipping-links.ts';
-import { SeedsSource } from './list-sources.ts';
+import { DnsSource, SeedsSource } from './list-sources.ts';
 import type { LockProcess } from './lock-process.ts';
 import { tickKey } from './lock-program.ts';
 import { LockWorld, type LockWorldOptions } from './lock-world.ts';
@@ -95,6 +96,7 @@ function recover(world: LockWorld): Violation | undefined {
   do {
     const seeds = source instanceof SeedsSource ? source.seeds : [];
     for (const seed of seeds) if (seed.process === undefined) world.start(seed);
+    if (source instanceof DnsSource) followAdvice(world, source);
     if (world.live.length === 0) world.start();
     for (const process of world.live.filter((each) => !asked.has(each))) {
       asked.add(process);
@@ -107,6 +109,12 @@ function recover(world: LockWorld): Violation | undefined {
   const text = `${RECOVERY_MS / 1000} s after the last fault, ${problem}`;
   world.log?.(`VIOLATION: ${text}`);
   return { checker: 'recovery', atMs: world.elapsedMs, node: '', text };
+}
+
+/** Acts as an operator would on the errors of the locks, and on nothing else. */
+function followAdvice({ live }: LockWorld, source: DnsSource): void {
+  for (const { address, reason } of live.flatMap(({ locks }) => locks.voters.election.blockers))
+    if (reason === REFUSING) source.removeEmpty(address);
 }
 
 function problemOf(world: LockWorld, served: ReadonlySet<LockProcess>): string | undefined {

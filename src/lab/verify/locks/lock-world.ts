@@ -1,5 +1,5 @@
 /** Processes that take locks and run jobs on the simulator's machines, and the faults of both. */
-import { Xoshiro128, type HostEvent } from '../../../core/index.ts';
+import { Xoshiro128, type Address, type HostEvent } from '../../../core/index.ts';
 import type { LockEvent, LockMembers, LockMessage } from '../../../features/locks/contract/env.ts';
 import { LockFeature } from '../../../features/locks/protocol.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
@@ -27,6 +27,8 @@ export interface LockWorldOptions {
   readonly release?: Release | undefined;
   /** Makes the locks of the last release. */
   readonly createOldLocks?: ((members: LockMembers) => LockFeature) | undefined;
+  /** True if all addresses have one IP, so that refusals count. Default: only on one machine. */
+  readonly sharesIp?: boolean | undefined;
   /** Number of addresses. Default 48. */
   readonly machines?: number;
   /** Gets each line of a readable trace. */
@@ -39,6 +41,8 @@ export type Moment = 'founded' | 'elected' | 'voters';
 export class LockWorld implements ProgramContext {
   readonly simulation;
   readonly choices: Choices;
+  /** A stream of their own, so that firewalls leave the other faults of a seed as they are. */
+  readonly firewallChoices: Choices;
   readonly network: LockNetwork;
   readonly source: ListSource;
   readonly referee: SimReferee;
@@ -86,13 +90,15 @@ export class LockWorld implements ProgramContext {
     const simulation = new Simulation({ design: locksOnly, seed, network, wire });
     this.simulation = simulation;
     this.choices = new Choices(new Xoshiro128(seed, 'locks'));
+    this.firewallChoices = new Choices(new Xoshiro128(seed, 'firewalls'));
     this.log = trace && ((text) => trace(simulation.elapsedMs, text));
     this.network = new LockNetwork(simulation, this.machines, this.log);
     this.#isOneMachine = source === 'one-machine';
     this.#createOldLocks = options.createOldLocks;
     this.release = release;
     this.referee = new SimReferee(simulation, this.choices, !this.#isOneMachine);
-    for (let i = 0; i < machines; i++) this.#addMachine();
+    const { sharesIp = this.#isOneMachine } = options;
+    for (let i = 0; i < machines; i++) this.#addMachine(sharesIp ? addressOnOneIp(i) : undefined);
     this.source = this.#createSource(source);
     simulation.observeMessages({
       handleSend: (message, _bytes, node) => this.#handleSend(message as LockMessage, node),
@@ -252,7 +258,7 @@ export class LockWorld implements ProgramContext {
     }
   }
 
-  #addMachine(): void {
+  #addMachine(address: Address | undefined): void {
     const { choices, simulation } = this;
     const node = `m${this.machines.length}`;
     const live = () =>
@@ -260,7 +266,11 @@ export class LockWorld implements ProgramContext {
     const createLocks = (members: LockMembers): LockFeature =>
       this.release === 'old' ? this.#createOldLocks!(members) : new LockFeature(members);
     const machine: Machine = {
-      host: simulation.add(node, { live, createLocks }, { idle: true }),
+      host: simulation.add(
+        node,
+        { live, createLocks },
+        { idle: true, ...(address && { address }) },
+      ),
       rate: this.#isOneMachine ? 1 : choices.pick(RATES),
       skewMs: this.#isOneMachine ? 0 : choices.between(-SKEW_MS_MAX, SKEW_MS_MAX),
       stepMs: 0,
@@ -385,3 +395,7 @@ const ANSWER_AGE_MS_MAX = 2000;
 const CRASH_NEWS_MS = 250;
 /** Time from SIGTERM to SIGKILL. */
 const GRACE_MS = 5000;
+
+function addressOnOneIp(index: number): Address {
+  return `10.0.0.1:${7001 + index}`;
+}

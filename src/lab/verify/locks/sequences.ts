@@ -2,7 +2,7 @@
 import { POLL_MS } from '../../../features/locks/lists/polled-list.ts';
 import { ABORT_MARGIN_MS } from '../../../features/locks/contract/limits.ts';
 import { hasSeat } from '../../../features/locks/contract/voter-record.ts';
-import type { DnsSource, TableSource } from './list-sources.ts';
+import type { DnsSource, SeedsSource, TableSource } from './list-sources.ts';
 import type { LockProcess, Machine, Release } from './lock-process.ts';
 import { SINGLETON } from './lock-program.ts';
 import type { LockWorld, SourceName } from './lock-world.ts';
@@ -11,6 +11,8 @@ import { runStorm } from './storm.ts';
 export interface Sequence {
   readonly source: SourceName;
   readonly release?: Release;
+  /** See `LockWorldOptions`. */
+  readonly sharesIp?: boolean;
   /** Runs a world until the last fault has done its harm. */
   readonly run: (world: LockWorld) => void;
 }
@@ -19,7 +21,7 @@ export const SEQUENCES = {
   'holder-cut-off': { source: 'dns', run: holderCutOff },
   'holder-of-referee': { source: 'none', release: 'referee', run: holderCutOff },
   'grow-then-cut': { source: 'dns', run: growThenCut },
-  'unseen-handover': { source: 'dns', run: unseenHandover },
+  'unseen-handover': { source: 'dns', sharesIp: true, run: unseenHandover },
   'last-job': { source: 'dns', run: lastJob },
   'late-grant': { source: 'one-machine', run: (world) => lateGrant(world, 'old') },
   'late-reply': { source: 'one-machine', run: (world) => lateGrant(world, 'referee') },
@@ -40,9 +42,11 @@ export const SEQUENCES = {
   'old-rows': { source: 'table', run: oldRows },
   'crash-loops': { source: 'dns', run: crashLoops },
   'moving-crash-loops': { source: 'dns', run: movingCrashLoops },
-  'voters-slip-away': { source: 'dns', run: votersSlipAway },
-  'founder-slips-away': { source: 'dns', run: founderSlipsAway },
-  'rejecting-firewall': { source: 'table', run: rejectingFirewall },
+  'voters-slip-away': { source: 'dns', sharesIp: true, run: votersSlipAway },
+  'founder-slips-away': { source: 'dns', sharesIp: true, run: founderSlipsAway },
+  'rejecting-firewall': { source: 'table', sharesIp: true, run: rejectingFirewall },
+  'rejected-founder': { source: 'seeds', run: rejectedFounder },
+  'rejected-after-return': { source: 'seeds', run: rejectedAfterReturn },
   'equal-address': { source: 'table', run: equalAddress },
 } as const satisfies Record<string, Sequence>;
 
@@ -449,14 +453,39 @@ function founderSlipsAway(world: LockWorld): void {
 
 /** A firewall rejects the connections between two sides, which both reach the table. */
 function rejectingFirewall(world: LockWorld): void {
-  const { choices, simulation } = world;
+  const { choices, network } = world;
   const processes = world.startSome(choices.between(2, 5));
   world.runUntil(choices.below(30_000));
   const side = choices.pickSome(processes, choices.between(1, processes.length - 1));
-  const groups = [side.map(({ machine }) => machine.host.name)];
-  simulation.apply({ type: 'partition', name: 'firewall', groups, mode: 'reject' });
+  network.reject(side.map(({ machine }) => machine));
   world.runFor(40_000);
-  simulation.apply({ type: 'heal', name: 'firewall' });
+}
+
+/** A firewall hides a leader that has no other voters yet. Most seeds still answer each other. */
+function rejectedFounder(world: LockWorld): void {
+  startSeeds(world);
+  world.onMoment = ({ machine }) => {
+    world.onMoment = undefined;
+    world.network.reject([machine]);
+  };
+  world.runFor(60_000);
+}
+
+/** All seeds but one leave, and return while a firewall hides the one that has kept the locks. */
+function rejectedAfterReturn(world: LockWorld): void {
+  const [last, ...others] = startSeeds(world);
+  world.runUntil(30_000);
+  for (const process of others) {
+    world.terminate(process, 'refuses');
+    world.runFor(6000);
+  }
+  world.network.reject([last!.machine]);
+  for (const { machine } of others) world.start(machine);
+  world.runFor(40_000);
+}
+
+function startSeeds(world: LockWorld): LockProcess[] {
+  return world.startSome((world.source as SeedsSource).seeds.length);
 }
 
 /** A process that nobody reaches leads. Others start, one of them with the same address. */

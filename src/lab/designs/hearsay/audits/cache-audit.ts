@@ -10,7 +10,7 @@
  * Besides, each call ends, no value outlives its time or reaches another version, and a result
  * names all live members.
  */
-import { coverageMark, Xoshiro128, type NodeId } from '../../../../core/index.ts';
+import { coverageMark, isOnMachineOf, Xoshiro128, type NodeId } from '../../../../core/index.ts';
 import type { CallEnded } from '../../../../features/cache/env.ts';
 import { isHit } from '../../../../features/cache/store.ts';
 import type { Checker, Observed, Report } from '../../../../sim/checkers/checker.ts';
@@ -192,7 +192,7 @@ class CacheAudit implements Checker, CacheRecord {
     open?.end(event as CallEnded);
   }
 
-  #updateSight({ instance }: CacheUser, event: AuditedEvent): void {
+  #updateSight({ host, instance }: CacheUser, event: AuditedEvent): void {
     const sight = this.#sights.get(instance)!;
     const { elapsedMs, hosts } = this.#simulation;
     const { type } = event;
@@ -211,9 +211,11 @@ class CacheAudit implements Checker, CacheRecord {
         sight.countsRightly = false;
     } else if (type === 'member-failed' || type === 'member-left' || type === 'member-evicted') {
       const { nodeId } = event.member;
-      // A firewall that rejects looks like a machine on which the process has ended.
+      // On its own machine, a node takes a refused connection for the end of a process.
       const seemsEnded =
-        type !== 'member-failed' || event.accusers.some(({ met }) => met === 'refused');
+        type !== 'member-failed' ||
+        (event.accusers.some(({ met }) => met === 'refused') &&
+          isOnMachineOf(host.address, event.member.address));
       sight.endedMs.set(nodeId, seemsEnded ? elapsedMs : (sight.endedMs.get(nodeId) ?? -1));
       if (seemsEnded && hosts.some((one) => one.isUp && one.nodeId === nodeId))
         sight.countsRightly = false;

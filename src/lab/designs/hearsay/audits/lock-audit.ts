@@ -184,14 +184,13 @@ export class LockAudit implements Checker {
     return isCalm && checksums.size === 1 && (this.#heldMs.get(name) ?? -Infinity) < atMs;
   }
 
-  /** Steady clocks must always be right. A founding also relies on refusals and on wall clocks. */
+  /** Steady clocks must always be right. After a founding, tokens and jobs rely on wall clocks. */
   #isExcused(broken: BrokenPromise): boolean {
     return this.#faults.some((fault) => {
       const isFast = fault.type === 'drift' && Math.abs(fault.rate - 1) > DRIFT_MAX;
       if (isFast) return fault.atMs <= this.#simulation.elapsedMs;
       const isClock = fault.type === 'wall-jump' || fault.type === 'drift';
-      const isBroken = refusesFalsely(fault) || (isClock && broken !== 'two-holders');
-      return isBroken && fault.atMs <= this.#foundedMs;
+      return isClock && broken !== 'two-holders' && fault.atMs <= this.#foundedMs;
     });
   }
 }
@@ -227,12 +226,6 @@ export function runningProcesses(simulation: HearsaySimulation): ProcessList {
     listedForMs: () => Infinity,
     problem: undefined,
   };
-}
-
-/** True if the fault refuses connections at an address where a process runs. */
-function refusesFalsely(fault: ScenarioFault): boolean {
-  if (fault.type === 'tcp-port') return fault.is === 'rejects';
-  return fault.type === 'listener-restart' || ('mode' in fault && fault.mode === 'reject');
 }
 
 /** Outlasts a lease and a founding. */
