@@ -76,11 +76,10 @@ export class SimulatedPlatform implements Platform {
       const isFirst = seed === DISCOVERED_SEED && this.#host?.address === undefined;
       const isInCrowd = isFirst && this.#names.countStarting() > CROWD;
       const found = isInCrowd ? await this.#firstContacts() : this.#addressesOf([seed]);
-      if (found.length === 0) unresolved.push({ seed, why: 'no machine has this name' });
-      else {
-        addresses.push(...found);
-        this.#resolved.set(seed, found);
-      }
+      addresses.push(...found);
+      if (found.length > 0) this.#resolved.set(seed, found);
+      // Discovery finds nobody for the first process, which is no fault.
+      else if (seed !== DISCOVERED_SEED) unresolved.push({ seed, why: 'no machine has this name' });
     }
     return { addresses, unresolved };
   }
