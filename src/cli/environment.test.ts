@@ -69,9 +69,11 @@ test('the table of variables has those of all flags', () => {
   for (const register of [registerAgent, registerInfo]) register(program);
   const names = program.commands.flatMap(({ options }) => options.flatMap((o) => o.envVar ?? []));
   const variables = Object.fromEntries(names.map((name) => [name, 'x']));
-  const reasons = settingVariables(variables).map((name) =>
-    whyUnused(name, variables, {}, 'named'),
+  const reasons = settingVariables(variables).map(
+    (name) => whyUnused(name, variables, {}, 'named')?.why,
   );
   expect(names.length).toBeGreaterThan(30);
-  expect(reasons.filter((why) => !/^only agents read|^a node with/.test(why ?? ''))).toEqual([]);
+  expect(
+    reasons.filter((why) => !/^only the daemon reads|^this node has a/.test(why ?? '')),
+  ).toEqual([]);
 });

@@ -6,10 +6,11 @@ import type {
 import { switchSetting } from '../cluster/options/setting-schema.ts';
 import { HearsayError, UsageError } from '../core/index.ts';
 import { discoveryInBuild, isBuild } from './discovery/build.ts';
+import { isUnattended } from './discovery/container.ts';
 import { discover, type Discovery } from './discovery/discover.ts';
 import { onAnyPort } from './discovery/guest.ts';
-import { isOn } from './discovery/plan.ts';
-import { warnOfUnusedVariables } from './discovery/variables.ts';
+import { isOn, usesDiscovery } from './discovery/plan.ts';
+import { checkVariables } from './discovery/variables.ts';
 import { LiveCluster } from './live-cluster.ts';
 import { warnOfReload } from './reload-warning.ts';
 
@@ -20,7 +21,7 @@ export async function joinNode(node: LiveCluster, given: DiscoveryOptions): Prom
   try {
     await node.cluster.join({ signal: given.signal });
   } catch (error) {
-    const isNameChosen = (given.name ?? given.cluster) === undefined;
+    const isNameChosen = given.cluster === undefined && usesDiscovery(given, process.env);
     throw isNameChosen ? withNameAdvice(error, node.options.cluster) : error;
   }
 }
@@ -39,29 +40,43 @@ export function createNode(given: DiscoveryOptions): LiveCluster {
   if (given?.secret !== undefined && given.secretFile !== undefined) {
     throw new UsageError('BAD_OPTION', 'secret: set `secret` or `secretFile`, not both');
   }
-  if (given?.name !== undefined && given.oneMachine !== undefined) {
-    const text = 'oneMachine: a node with `name` finds others only through `seeds`: remove `name`';
-    throw new UsageError('BAD_OPTION', text);
-  }
-  const isNamed = given?.name !== undefined;
+  const discovers = usesDiscovery(given ?? {}, process.env);
   const guest = switchSetting.safeParse(given?.guest).data; // A wrong value is refused below.
-  const isGuestSet = !isNamed && guest !== false && isOn('HEARSAY_GUEST');
+  const isGuestSet = discovers && guest !== false && isOn('HEARSAY_GUEST');
   if (isBuild() && !isGuestSet) return nodeOf(discoveryInBuild(given));
   const isGuest = isGuestSet || guest === true;
-  const discovery = isNamed ? undefined : isGuest ? discoverAsGuest(given) : discover(given);
-  const node = discovery ? nodeOf(discovery) : new LiveCluster(given as JoinClusterOptions);
-  warnOfUnusedVariables(given, discovery?.type ?? 'named', node.warnOnce);
+  const discovery = !discovers ? undefined : isGuest ? discoverAsGuest(given) : discoverOwn(given);
+  const warnings = checkVariables(given, discovery?.type ?? 'named');
+  const node = discovery ? nodeOf(discovery) : namedNode(given);
+  for (const text of warnings) node.warnOnce(text);
   if (discovery !== undefined) warnOfReload(node);
   return node;
+}
+
+function namedNode({ oneMachine: _, ...options }: DiscoveryOptions): LiveCluster {
+  return new LiveCluster(options as JoinClusterOptions);
+}
+
+function discoverOwn(given: DiscoveryOptions): Discovery {
+  return discover(given, { isUnattended: () => isUnattended(process.env) });
 }
 
 function nodeOf(discovery: Discovery): LiveCluster {
   return new LiveCluster(discovery.options, discovery);
 }
 
-/** The name in `dataDir` and a fixed port belong to the server whose options a script imports. */
+/**
+ * The name in `dataDir` and a fixed port belong to the server whose options a script imports. So
+ * does `name`, if only HEARSAY_GUEST makes this process a guest.
+ */
 function discoverAsGuest(given: DiscoveryOptions): Discovery {
-  const discovery = discover({ ...given, guest: given?.guest ?? true, dataDir: undefined });
+  const name = given?.guest === undefined ? undefined : given.name;
+  const discovery = discoverOwn({
+    ...given,
+    name,
+    guest: given?.guest ?? true,
+    dataDir: undefined,
+  });
   return discovery.source.sharesPort ? discovery : onAnyPort(discovery);
 }
 

@@ -192,6 +192,10 @@ test('events are written to the logger', async () => {
   ]);
 });
 
-test('`oneMachine` beside a name is refused with the cause', async () => {
-  await expect(joinCluster({ name: 'a', oneMachine: true })).rejects.toThrow(/remove `name`/);
+test('with `oneMachine`, `name` only names the process', async () => {
+  const options = { oneMachine: true, cluster: 'named-on-one-machine' };
+  const a = await joinCluster({ ...options, name: 'a' });
+  const b = await joinCluster({ ...options, name: 'b' });
+  expect([...b.members].map(({ name }) => name).sort()).toEqual(['a', 'b']);
+  await Promise.all([a.leave(), b.leave()]);
 });

@@ -54,16 +54,16 @@ export const OPTION_DEFAULTS = {
  * a name, see {@link DiscoveryOptions}.
  */
 export interface JoinClusterOptions {
-  /** Name of the node, unique in the cluster: 1 to 128 bytes. Setting it disables discovery. */
+  /** Name of the node, unique in the cluster: 1 to 128 bytes. */
   readonly name: string;
   /**
-   * Name of the cluster. Nodes of other clusters are rejected. Default: `default`; without `name`,
-   * discovery chooses it.
+   * Name of the cluster. Nodes of other clusters are rejected. Default: chosen by discovery, or
+   * else `default`.
    */
   readonly cluster?: string | undefined;
   /**
    * IP address and port to listen on, for UDP and TCP. Port 0 picks a free port. Pass two addresses
-   * to use both IPv4 and IPv6. Default: `127.0.0.1:7946`; without `name`, discovery chooses it.
+   * to use both IPv4 and IPv6. Default: chosen by discovery, or else `127.0.0.1:7946`.
    */
   readonly bind?: string | readonly string[] | undefined;
   /**
@@ -119,8 +119,8 @@ export interface JoinClusterOptions {
   readonly leaveTimeoutMs?: number | undefined;
   /**
    * Starts a new cluster if no seed responds within this time, in ms. The node keeps trying the
-   * seeds, and the two clusters merge once it reaches one. Default: never with `name`, and 2 s with
-   * discovery through seeds or DNS.
+   * seeds, and the two clusters merge once it reaches one. Default: 2 s with discovery through
+   * seeds or DNS, and otherwise never.
    */
   readonly startAloneAfterMs?: number | undefined;
   /** Keeps retrying until a seed accepts this node. Default: false. */
@@ -165,25 +165,25 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
   readonly seeds?: readonly string[] | SeedsFunction | undefined;
   /**
    * External arbiter that decides which process grants locks, such as `postgresReferee(…)`. All
-   * processes must use the same one. Without a referee, the processes vote. Default: if `name`
-   * isn't set, HEARSAY_REFEREE, or a file when running on one machine.
+   * processes must use the same one. Without a referee, the processes vote. Default: with
+   * discovery, HEARSAY_REFEREE, or a file when running on one machine.
    */
   readonly referee?: Referee | undefined;
   /**
-   * Name of the node, unique in the cluster: 1 to 128 bytes. **Setting it disables discovery**, so
-   * HEARSAY_JOIN and HEARSAY_SECRET are ignored. Default: the name in `dataDir`, or a new one.
+   * Name of the node, unique in the cluster: 1 to 128 bytes. A named node only uses discovery with
+   * `oneMachine`, HEARSAY_JOIN or HEARSAY_REFEREE, and without `seeds`. Default: the name in `dataDir`, or a new one.
    */
   readonly name?: string | undefined;
   /**
    * Declares that all processes run on one machine or in one container. Without it, a node in a
    * container or on a hosting platform may ask you to set up discovery, because it could have
-   * replicas elsewhere. Can't be combined with `name`. Default: HEARSAY_ONE_MACHINE.
+   * replicas elsewhere. Default: HEARSAY_ONE_MACHINE.
    */
   readonly oneMachine?: boolean | undefined;
   /**
    * Joins without being listed as a member, for scripts and tests. A guest owns no ring keys, runs
    * no singletons or jobs, and lets its process exit when no call is pending. Default: false, or
-   * HEARSAY_GUEST if `name` isn't set.
+   * HEARSAY_GUEST with discovery.
    */
   readonly guest?: boolean | undefined;
 }

@@ -207,7 +207,7 @@ export const optionsSchema = settingsObject({
 /** An agent is never a guest. */
 const namedSchema = settingsObject({ ...optionsSchema.shape, guest: switchSetting });
 
-/** The options of a node without `name`. */
+/** The options of a node that uses discovery. */
 export const discoverySchema = settingsObject({
   ...namedSchema.shape,
   name: optionsSchema.shape.name.optional(),

@@ -1,6 +1,9 @@
-/** What the files of this machine tell about the container in which the process runs. */
+/** What this machine tells about the container in which the process runs. */
 import { readFileSync } from 'node:fs';
+import { parseSwitch } from '../../core/setting-text.ts';
 import { exists } from '../disk/access.ts';
+import { environmentOf, isTestEnvironment } from './application.ts';
+import type { Variables } from './plan.ts';
 
 /**
  * Docker and Podman leave a file. Other engines mount the host name into the container. Undefined
@@ -11,6 +14,14 @@ export function isContainer(): boolean | undefined {
   const [marks, mounts] = [['/.dockerenv', '/run/.containerenv'], '/proc/self/mountinfo'];
   if (marks.some(exists) || readIfThere(mounts).includes(' /etc/hostname ')) return true;
   return [...marks, mounts].map(exists).includes(undefined) ? undefined : false;
+}
+
+/** False at a terminal, in a test runner and in CI, where a container has no replicas. */
+export function isUnattended(variables: Variables): boolean {
+  const isCi = parseSwitch(variables['CI']?.trim() || '0') !== false;
+  if (isCi || isTestEnvironment(environmentOf(variables))) return false;
+  // Loaded here, because only an unconfigured container needs it.
+  return ![0, 1, 2].some(process.getBuiltinModule('tty').isatty);
 }
 
 /** Reads the namespace of a pod from its first search domain, such as `shop.svc.cluster.local`. */

@@ -1,4 +1,4 @@
-/** Options for a node without `name` whose cluster spans several machines. */
+/** Options that discovery chooses for a cluster that spans several machines. */
 import { isIP } from 'node:net';
 import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
 import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';

@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
-import { planDiscovery, type Plan, type Surroundings, type Variables } from './plan.ts';
+import {
+  planDiscovery,
+  usesDiscovery,
+  type Plan,
+  type Surroundings,
+  type Variables,
+} from './plan.ts';
 
 function plan(variables: Variables, options: Surroundings['options'] = {}): Plan {
   return planDiscovery({ variables, options, isContainer: false });
@@ -77,6 +83,31 @@ test('a container refuses locks, unless one machine is intended', () => {
   const locksRefusal = expect.stringContaining('HEARSAY_JOIN');
   expect(inContainer({})).toMatchObject({ type: 'one-machine', locksRefusal });
   expect(inContainer({ HEARSAY_ONE_MACHINE: '1' })).not.toHaveProperty('locksRefusal');
+});
+
+test('an unattended container refuses to start, unless it is told how to find the others', () => {
+  const unattended = (variables: Variables, isContainer = true): Plan =>
+    planDiscovery({ variables, options: {}, isContainer, isUnattended: () => true });
+  expect(() => unattended({})).toThrow(withCode('NO_DISCOVERY', 'HEARSAY_ONE_MACHINE=1'));
+  expect(unattended({ HEARSAY_ONE_MACHINE: '1' }).type).toBe('one-machine');
+  expect(unattended({ HEARSAY_JOIN: 'peers' }).type).toBe('network');
+  expect(unattended({}, false).type).toBe('one-machine');
+});
+
+test.for([
+  [{}, {}, false],
+  [{}, { HEARSAY_CLUSTER: 'shop', KUBERNETES_SERVICE_HOST: 'x' }, false],
+  [{ oneMachine: true }, {}, true],
+  [{}, { HEARSAY_ONE_MACHINE: '1' }, true],
+  [{ oneMachine: false }, { HEARSAY_ONE_MACHINE: '1' }, false],
+  [{}, { HEARSAY_JOIN: 'peers' }, true],
+  [{ seeds: [] }, { HEARSAY_JOIN: 'peers' }, true],
+  [{}, { HEARSAY_REFEREE: 'kubernetes:shop' }, true],
+  [{ seeds: ['a'] }, { HEARSAY_JOIN: 'peers' }, false],
+  [{ seeds: () => [] }, { HEARSAY_ONE_MACHINE: '1' }, false],
+  [{}, { HEARSAY_JOIN: 'peers', HEARSAY_AGENT_PID: '7' }, false],
+] as const)('a named node with %o and %o uses discovery: %s', ([options, variables, expected]) => {
+  expect(usesDiscovery({ name: 'a', ...options }, variables)).toBe(expected);
 });
 
 test('seeds do not help where processes cannot reach each other, but an own network does', () => {

@@ -1,5 +1,5 @@
 /**
- * Decides from environment variables how a node without `name` finds the other processes.
+ * Decides from environment variables how a node finds the other processes.
  *
  * A process that runs alone by mistake would take every lock and run every job. So where replicas
  * are likely and cannot be found, the call or the locks are refused.
@@ -15,6 +15,8 @@ export interface Surroundings {
   readonly variables: Variables;
   /** Undefined if it is not known. */
   readonly isContainer: boolean | undefined;
+  /** Returns true if nobody is watching or testing the process, so it may be one of several. */
+  readonly isUnattended?: (() => boolean) | undefined;
   /** Options of the call. They win over the variables. */
   readonly options: Pick<DiscoveryOptions, 'oneMachine' | 'seeds' | 'advertise' | 'referee'>;
 }
@@ -40,8 +42,27 @@ export interface NetworkPlan {
   readonly ip?: string | undefined;
 }
 
+/**
+ * False for a named node that was given its seeds, or that nothing tells how to find the others.
+ * Such a node uses only its options.
+ */
+export function usesDiscovery(options: DiscoveryOptions, variables: Variables): boolean {
+  const { name, oneMachine, referee, seeds } = options;
+  if (name === undefined || oneMachine === true) return true;
+  const hasSeeds = typeof seeds === 'function' || (seeds?.length ?? 0) > 0;
+  if (hasSeeds || referee?.seeds !== undefined || isHook(variables)) return false;
+  const isSet = (variable: string): boolean => Boolean(variables[variable]?.trim());
+  if (isSet('HEARSAY_JOIN') || (referee === undefined && isSet('HEARSAY_REFEREE'))) return true;
+  return oneMachine === undefined && isOn('HEARSAY_ONE_MACHINE', variables);
+}
+
+/** True for a command that a daemon runs. Its variables are the daemon's. */
+export function isHook(variables: Variables): boolean {
+  return Boolean(variables['HEARSAY_AGENT_PID']);
+}
+
 /** @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or BAD_OPTION */
-export function planDiscovery({ variables, isContainer, options }: Surroundings): Plan {
+export function planDiscovery({ variables, options, ...surroundings }: Surroundings): Plan {
   const read: Read = (name) => variables[name]?.trim() || undefined;
   const joined = splitList(read('HEARSAY_JOIN') ?? '');
   const given = typeof options.seeds === 'function' ? [] : (options.seeds ?? []);
@@ -90,9 +111,15 @@ export function planDiscovery({ variables, isContainer, options }: Surroundings)
         `${platform.advice ?? JOIN_ADVICE}, or ${ONE_MACHINE_ADVICE}`,
     );
   }
+  return defaultPlan(surroundings);
+}
+
+function defaultPlan({ isContainer, isUnattended }: Omit<Surroundings, 'variables' | 'options'>) {
   const plan = { type: 'one-machine', why: 'HEARSAY_JOIN is not set' } as const;
   if (isContainer === undefined) return { ...plan, locksRefusal: CONFINED_REFUSAL };
-  return isContainer ? { ...plan, locksRefusal: CONTAINER_REFUSAL } : plan;
+  if (!isContainer) return plan;
+  if (isUnattended?.() === true) throw new UsageError('NO_DISCOVERY', CONTAINER_REFUSAL);
+  return { ...plan, locksRefusal: CONTAINER_REFUSAL };
 }
 
 type Read = (name: string) => string | undefined;

@@ -67,7 +67,7 @@ function faultOf(file: string): string {
 }
 
 /** True for `shop-1.2` and `shop-1.3`, or `builds/17/api` and `builds/18/api`, in production. */
-function areReleases(a: Application, b: Application): boolean {
+export function areReleases(a: Application, b: Application): boolean {
   if (a.name !== b.name || a.name === DEFAULT_NAME) return false;
   if (a.environment !== b.environment || a.environment === 'development') return false;
   if (a.root.split(sep).length !== b.root.split(sep).length) return false;

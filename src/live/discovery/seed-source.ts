@@ -31,7 +31,7 @@ export class SeedSource implements ListedNode {
   readonly #lookup: SeedLookup;
   #host: LiveHost | undefined;
 
-  /** @param isDiscovering true for a node without `name` */
+  /** @param isDiscovering true for a node that uses discovery */
   constructor(options: CheckedOptions, binds: readonly Bind[], isDiscovering: boolean) {
     const { dns, seeds, seedsStaleMs } = options;
     const families = binds.map(({ ip }) => familyOf(formatAddress(ip, 1) ?? ''));

@@ -1,4 +1,4 @@
-/** Contract between a node without `name` and the source from which it learns of the others. */
+/** Contract between a node that uses discovery and the source that finds the others. */
 import type {
   CheckedOptions,
   DiscoveryOptions,

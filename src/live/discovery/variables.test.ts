@@ -1,12 +1,13 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
 import { SILENT } from '../../core/logger.ts';
+import { withCode } from '../../../test/support/with-code.ts';
 import { joinCluster } from '../join-cluster.ts';
-import { settingVariables, whyUnused, type NodeKind } from './variables.ts';
+import { settingVariables, whyUnused, type NodeKind, type Unused } from './variables.ts';
 
 type Row = readonly [string, NodeKind, DiscoveryOptions, string?];
 
-function reasonOf([setting, kind, options]: Row): string | undefined {
+function reasonOf([setting, kind, options]: Row): Unused | undefined {
   const [name = '', value] = setting.split('=');
   return whyUnused(name, { [name]: value }, options, kind);
 }
@@ -17,13 +18,21 @@ test.for<Row>([
   ['HEARSAY_JION=a', 'named', {}, '`seeds`'],
   ['HEARSAY_ONEMACHINE=1', 'one-machine', {}, 'HEARSAY_ONE_MACHINE'],
   ['HEARSAY_DATADIR=/d', 'network', {}, '`dataDir`'],
-  ['HEARSAY_WHATEVER=x', 'network', {}, 'no such variable'],
   ['HEARSAY_TLS_CERT=/c', 'network', {}, '`tls`'],
   ['HEARSAY_SECRET=k', 'one-machine', {}, 'HEARSAY_JOIN'],
-  ['HEARSAY_SECRET=k', 'named', {}, '`secret`'],
-  ['HEARSAY_JOIN=a', 'named', { seeds: [] }, '`name`'],
+  ['HEARSAY_BIND=0.0.0.0:1', 'one-machine', { oneMachine: true }, 'HEARSAY_JOIN'],
+  ['HEARSAY_SECRET=k', 'named', { seeds: ['a'] }, '`secret`'],
+])('%s fails the start of a %s node with %o', (row) => {
+  expect(reasonOf(row)).toEqual({ why: expect.stringContaining(row[3]!), isError: true });
+});
+
+test.for<Row>([
+  ['HEARSAY_WHATEVER=x', 'network', {}, 'no such variable'],
+  ['HEARSAY_SOCKETS=x', 'network', {}, 'HEARSAY_SOCKET'],
+  ['HEARSAY_SECRET=k', 'one-machine', { oneMachine: true }, 'HEARSAY_JOIN'],
   ['HEARSAY_JOIN=a,b', 'network', { seeds: ['a', 'c'] }, '`seeds` option takes precedence'],
   ['HEARSAY_JOIN=a', 'network', { seeds: () => [] }, '`seeds` option takes precedence'],
+  ['HEARSAY_SEEDS=a', 'network', { seeds: () => [] }, '`seeds` option takes precedence'],
   ['HEARSAY_SECRET=k', 'network', { secretFile: '/f' }, '`secretFile` option takes precedence'],
   [
     'HEARSAY_CLUSTER=staging',
@@ -31,13 +40,14 @@ test.for<Row>([
     { cluster: 'shop' },
     '`cluster` option takes precedence',
   ],
-])('%s has no effect on a %s node with %o', (row) => {
-  expect(reasonOf(row)).toContain(row[3]);
+])('%s only causes a warning on a %s node with %o', (row) => {
+  expect(reasonOf(row)).toEqual({ why: expect.stringContaining(row[3]!), isError: false });
 });
 
 test.for<Row>([
   ['HEARSAY_CLUSTER=shop', 'one-machine', {}],
   ['HEARSAY_SECRET=k', 'network', {}],
+  ['HEARSAY_INSECURE=0', 'network', {}],
   ['HEARSAY_JOIN=a', 'network', { seeds: [] }],
   ['HEARSAY_JOIN=a, b', 'named', { seeds: ['a:7946', 'b:7946'] }],
   ['HEARSAY_SEEDS=a', 'network', { seeds: ['a'] }],
@@ -55,18 +65,37 @@ test('variables of commands, of our own tools and of Kubernetes are no mistake',
   expect(whyUnused('HEARSAY_DATA_DIR', inherited, {}, 'named')).toBeUndefined();
 });
 
+test('joinCluster fails until a misspelt variable is removed, and never shows its value', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('HEARSAY_SECERT', 'hidden');
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const error = await joinCluster({ oneMachine: true }).catch((thrown) => thrown);
+    expect(error).toEqual(withCode('BAD_OPTION', 'HEARSAY_SECERT'));
+    expect(error.message).not.toContain('hidden');
+  }
+});
+
 test('joinCluster warns once, and not of a variable that another node uses', async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
-  vi.stubEnv('HEARSAY_ONE_MACHINE', '1');
   vi.stubEnv('HEARSAY_CLUSTER', 'variables');
-  vi.stubEnv('HEARSAY_SECERT', 'hidden');
+  vi.stubEnv('HEARSAY_WHATEVER', 'hidden');
   const warnings: string[] = [];
   const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
-  for (const options of [{}, { name: 'a', bind: '127.0.0.1:0' }]) {
+  for (const options of [{ oneMachine: true }, { name: 'a', bind: '127.0.0.1:0' }]) {
     await (await joinCluster({ ...options, logger })).leave();
   }
   expect(warnings.filter((text) => text.includes('HEARSAY_'))).toEqual([
-    expect.stringMatching(/HEARSAY_SECERT.*HEARSAY_SECRET$/),
+    expect.stringContaining('HEARSAY_WHATEVER'),
   ]);
-  expect(warnings.join()).not.toContain('hidden');
+});
+
+test('a named node joins through HEARSAY_JOIN', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const seed = await joinCluster({ name: 'seed', bind: '127.0.0.1:0', cluster: 'named' });
+  onTestFinished(async () => void (await seed.leave()));
+  vi.stubEnv('HEARSAY_JOIN', seed.self.address);
+  vi.stubEnv('HEARSAY_CLUSTER', 'named');
+  const node = await joinCluster({ name: 'web-1', bind: '127.0.0.1:0' });
+  expect([...node.members].map(({ name }) => name).sort()).toEqual(['seed', 'web-1']);
+  await node.leave();
 });

@@ -1,4 +1,4 @@
-/** The source of a node without `name` that has the referee of Kubernetes. */
+/** The source of a node that uses discovery and the referee of Kubernetes. */
 import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
 import { badArgument } from '../../core/arguments.ts';
 import type { Source } from '../discovery/source.ts';

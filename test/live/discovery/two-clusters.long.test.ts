@@ -27,31 +27,37 @@ interface Start {
   readonly nodes?: readonly object[];
 }
 
-/** Returns the warnings of the second process, which runs to its end beside the first. */
-async function warningsOf(first: Start, second: Start, context: TestContext): Promise<string[]> {
+/** Starts the processes one after another. The last one runs to its end beside the others. */
+async function runBeside(running: readonly Start[], last: Start, context: TestContext) {
   const base = fs.mkdtempSync(join(top, 'p'));
-  for (const folder of ['shop', 'shop/dist', 'other']) {
+  for (const folder of ['shop', 'shop/dist', 'other', 'shop-1.2', 'shop-1.3']) {
     fs.mkdirSync(join(base, folder));
     fs.writeFileSync(join(base, folder, 'package.json'), '{"name":"shop"}');
     fs.writeFileSync(join(base, folder, 'main.mjs'), SCRIPT);
   }
-  const start = async ({ folder = 'shop', env, nodes = [{}] }: Start): Promise<AppProcess> => {
+  const start = ({ folder = 'shop', env, nodes = [{}] }: Start): AppProcess => {
     const app = new AppProcess([join(folder, 'main.mjs'), JSON.stringify(nodes)], {
       cwd: base,
       env: { ...oneMachineEnv(base), HEARSAY_HOME: 'h', ...env },
     });
     context.onTestFinished(async () => app.kill());
-    await app.line(/^joined/);
     return app;
   };
-  await start(first);
-  const app = await start(second);
+  for (const each of running) await start(each).line(/^joined/);
+  const app = start(last);
   app.child.stdin.end();
-  context.expect(await app.ended()).toBe(0);
-  return app.lines.filter((line) => line.includes('HearsayWarning'));
+  return { code: await app.ended(), lines: app.lines };
+}
+
+async function warningsOf(first: Start, second: Start, context: TestContext): Promise<string[]> {
+  const { code, lines } = await runBeside([first], second, context);
+  context.expect(code).toBe(0);
+  return lines.filter((line) => line.includes('HearsayWarning'));
 }
 
 const PRODUCTION = { NODE_ENV: 'production' };
+const STAGING = { NODE_ENV: 'staging' };
+const GUEST = { nodes: [{ guest: true }] };
 const SERVER = { env: { ...PRODUCTION, HEARSAY_CLUSTER: 'web' } };
 const WITH_SEEDS = { nodes: [{ seeds: true }] };
 const TWO_NODES = { nodes: [{}, { cluster: 'second' }] };
@@ -63,7 +69,13 @@ test.concurrent.for<[string, Start, Start, RegExp]>([
     {},
     /dist has its own package.*HEARSAY_CLUSTER/,
   ],
-  ['a script without the variables', SERVER, {}, /HEARSAY_CLUSTER: set it to web/],
+  [
+    'a worker without the cluster name',
+    SERVER,
+    { env: PRODUCTION },
+    /HEARSAY_CLUSTER: set it to web/,
+  ],
+  ['another explicit NODE_ENV', { env: PRODUCTION }, { env: STAGING }, /NODE_ENV=production/],
   ['a script without the seeds', WITH_SEEDS, {}, /through a function.*HEARSAY_JOIN/],
   ['a server with seeds', {}, WITH_SEEDS, /on this machine.*HEARSAY_JOIN/],
 ])('%s gives one warning', async ([, first, second, text], context) => {
@@ -71,7 +83,30 @@ test.concurrent.for<[string, Start, Start, RegExp]>([
   context.expect(warnings).toEqual([context.expect.stringMatching(text)]);
 });
 
+test.concurrent.for<[string, Start, Start, RegExp]>([
+  ['a script without NODE_ENV', { env: PRODUCTION }, {}, /NODE_ENV=production/],
+  ['a script without the variables', SERVER, {}, /HEARSAY_CLUSTER: set it to web/],
+  ['a guest with another NODE_ENV', { env: PRODUCTION }, { ...GUEST, env: STAGING }, /NODE_ENV=/],
+  [
+    'a release in a sibling folder',
+    { folder: 'shop-1.2', env: PRODUCTION },
+    { folder: 'shop-1.3', env: PRODUCTION },
+    /symlink named current/,
+  ],
+])('%s refuses to start', async ([, first, second, text], context) => {
+  const { code, lines } = await runBeside([first], second, context);
+  context.expect([code, lines.includes('joined')]).toEqual([1, false]);
+  context.expect(lines.join('\n')).toMatch(text);
+});
+
+test.concurrent('a guest joins its own server, although another NODE_ENV runs too', async (context) => {
+  const servers = [{ env: PRODUCTION }, { env: STAGING }];
+  const { code } = await runBeside(servers, { ...GUEST, env: STAGING }, context);
+  context.expect(code).toBe(0);
+});
+
 test.concurrent.for<[string, Start, Start]>([
+  ['HEARSAY_APART beside production', { env: PRODUCTION }, { env: { HEARSAY_APART: '1' } }],
   ['another checkout', { folder: 'other' }, {}],
   ['a test', { folder: 'shop/dist', env: { NODE_ENV: 'test' } }, {}],
   ['HEARSAY_APART in the other', { folder: 'shop/dist', env: { HEARSAY_APART: '1' } }, {}],

@@ -13,7 +13,7 @@ import type { KnownCluster } from './cluster-folder.ts';
 import { fileReferee } from './file-referee.ts';
 import { FolderList } from './folder-list.ts';
 import { KERNEL_FILES, ProcessFiles, runningIn, type ProcessEntry } from './process-files.ts';
-import { warnOfSplits } from './split-warnings.ts';
+import { refuseSplit, warnOfSplits } from './splits.ts';
 import { StrangerTurns } from './stranger-turns.ts';
 
 export class MachineSource implements Source {
@@ -26,6 +26,8 @@ export class MachineSource implements Source {
   readonly #files: ProcessFiles;
   readonly #list: FolderList;
   readonly #usesOwnSecret: boolean;
+  /** A node that rejoins is never refused, because its cluster was there first. */
+  #hasStarted = false;
   #isAmongAlike = false;
   /** Listed addresses without a member at the last check, and the checks since they changed. */
   #strangers = { key: '', checks: 0 };
@@ -65,6 +67,12 @@ export class MachineSource implements Source {
     const scope = given.cluster === undefined ? `for ${application.root}, ` : '';
     this.place = `on this machine (${scope}in ${this.#folder.path})`;
     this.processes = isRefereed ? this.#list : { refusal: locksRefusal ?? 'its referee decides' };
+  }
+
+  async prepare(): Promise<void> {
+    if (!this.#hasStarted && !this.#context.isObserver)
+      await refuseSplit(this.#folder, this.#context);
+    this.#hasStarted = true;
   }
 
   follow(host: LiveHost, node: SourceNode): () => void {

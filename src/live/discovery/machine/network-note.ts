@@ -3,7 +3,7 @@ import { makeFolder } from '../../disk/disk.ts';
 import type { Source, SourceContext } from '../source.ts';
 import { ClusterFolder, isApartSet, type KnownCluster } from './cluster-folder.ts';
 import { ProcessFiles, runningIn, type OwnFiles } from './process-files.ts';
-import { warnOfSplits } from './split-warnings.ts';
+import { warnOfSplits } from './splits.ts';
 
 export function withNetworkNote(source: Source, context: SourceContext): Source {
   const { application, given, isObserver, variables } = context;

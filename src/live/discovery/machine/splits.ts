@@ -1,18 +1,49 @@
 /**
- * Warns if a process of the same application runs on this machine in another cluster.
+ * Notices if a process of the same application runs on this machine in another cluster.
  *
  * The two are not united, because a running application would then split at its next deploy. A
- * process looks once, after it has written its files, so of two processes at least one warns.
+ * process that would almost certainly start a second cluster by mistake fails instead. Any other
+ * looks again after it has written its files, so of two processes at least one warns.
  */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, sep } from 'node:path';
+import { UsageError } from '../../../core/index.ts';
 import { isTestEnvironment } from '../application.ts';
 import type { Variables } from '../plan.ts';
-import { relationOf } from '../project.ts';
+import { areReleases, relationOf } from '../project.ts';
+import type { SourceContext } from '../source.ts';
 import { clusterNameOf, folderNameOf, usedClusters } from './cluster-folder.ts';
 import type { ClusterFolder, FoundCluster, KnownCluster } from './cluster-folder.ts';
 import { listeningSockets, runningIn } from './process-files.ts';
+
+/**
+ * Refuses to start a cluster beside the one that the process was meant to join: as a script that
+ * lacks its server's NODE_ENV, or as a release in a sibling folder.
+ *
+ * @throws UsageError BAD_OPTION
+ */
+export async function refuseSplit(
+  folder: ClusterFolder,
+  { given, variables }: SourceContext,
+): Promise<void> {
+  const own = { ...folder.known, folder: folder.path, startMs: Date.now() };
+  if (isIntendedApart(own)) return;
+  const a = own.application;
+  const mayBeScript = given.guest === true || !variables['NODE_ENV']?.trim();
+  const isMistake = ({ application: b }: KnownCluster): boolean =>
+    a.root === b.root
+      ? mayBeScript && ![a.environment, 'development'].includes(b.environment)
+      : areReleases(a, b);
+  const isServing = async (other: FoundCluster): Promise<boolean> =>
+    (await hasServer(other)) && (await runsApart(own, other)) && !(await hasServer(own));
+  for (const other of usedClusters(variables)) {
+    const text = other.folder !== own.folder && isMistake(other) && splitText(own, other);
+    // A folder that can't be read shows no mistake.
+    if (text && (await isServing(other).catch(() => false)))
+      throw new UsageError('BAD_OPTION', `${text}. ${APART}`);
+  }
+}
 
 /** Looks after the start, and never fails, because other folders do not concern this node. */
 export function warnOfSplits(
@@ -22,7 +53,7 @@ export function warnOfSplits(
 ): void {
   const own = { ...folder.known, folder: folder.path, startMs: Date.now() };
   if (isIntendedApart(own)) return;
-  const report = (text: string): void => warn(`${text}. If that is intended, set HEARSAY_APART=1`);
+  const report = (text: string): void => warn(`${text}. ${APART}`);
   const look = async (): Promise<void> => {
     for (const other of usedClusters(variables)) {
       const text = other.folder === own.folder ? undefined : splitText(own, other);
@@ -97,6 +128,10 @@ function packageCause(
   return `that one has NODE_ENV=${b.environment}: set the same NODE_ENV for both`;
 }
 
+async function hasServer({ folder }: FoundCluster): Promise<boolean> {
+  return (await runningIn(folder)).some(({ isGuest }) => isGuest === undefined);
+}
+
 async function runsApart(own: FoundCluster, other: FoundCluster): Promise<boolean> {
   const running = await runningIn(other.folder);
   if (running.length === 0) return false;
@@ -130,6 +165,7 @@ function isTemporary(folder: string): boolean {
   return folder.startsWith(tmpdir() + sep);
 }
 
+const APART = 'If that is intended, set HEARSAY_APART=1';
 const UNITE = 'set HEARSAY_CLUSTER to the same name for both, and restart them together';
 /** Time between the note of a process and its file, on a busy machine. */
 const START_MS_MAX = 5000;
