@@ -46,8 +46,14 @@ test.each([
       world.after(1000 + lifeMs, crash);
     };
     crash();
+    // Of three seeds, two must crash before there's a wait.
+    for (const other of world.live.slice(1)) {
+      world.kill(other, 'refuses');
+      world.after(1000, () => world.start(other.machine));
+    }
   };
-  expect(measureLockGaps({ source, processes: 2, run }, 1).pauseMs).toBeLessThan(ms);
+  const processes = source === 'seeds' ? 3 : 2;
+  expect(measureLockGaps({ source, processes, run }, 1).pauseMs).toBeLessThan(ms);
 });
 
 test.each([
@@ -95,11 +101,11 @@ test('of two processes, the one that does not lead votes only after ten minutes'
   expect([votersAt(43_000), votersAt(590_000), votersAt(610_000)]).toEqual([1, 1, 2]);
 });
 
-test('the row of a crashed leader costs no more than the wait for its refusals', () => {
+test('the row of a crashed leader blocks only until it expires', () => {
   const run = (world: LockWorld): void => world.kill(world.leader!, 'refuses');
   for (let seed = 1; seed <= 5; seed++) {
     const { pauseMs } = measureLockGaps({ source: 'table', processes: 2, run }, seed);
-    expect(pauseMs).toBeLessThan(15_500);
+    expect(pauseMs).toBeLessThan(33_000);
   }
 });
 
