@@ -10,8 +10,9 @@ import { liveClusterOf } from './live-cluster.ts';
  * is needed. Across machines, set `HEARSAY_SECRET`, plus either `HEARSAY_JOIN` or a `referee` (an
  * external arbiter such as Postgres). Options override environment variables.
  *
- * A node with `name` finds the others if `oneMachine`, `HEARSAY_JOIN` or `HEARSAY_REFEREE` says how.
- * Otherwise, or with `seeds`, it uses only its options, and starts a new cluster if it has no seeds.
+ * A node with `name` finds the others if `oneMachine`, `HEARSAY_JOIN` or `HEARSAY_REFEREE` says
+ * how. Otherwise, or with `seeds`, it uses only its options. Without seeds, it then starts a new
+ * cluster.
  *
  * Resolves once a seed has accepted the node and sent its member list. If it rejects, all sockets
  * are closed. Call it once per process, because each call adds a member. If your framework loads

@@ -171,7 +171,8 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
   readonly referee?: Referee | undefined;
   /**
    * Name of the node, unique in the cluster: 1 to 128 bytes. A named node only uses discovery with
-   * `oneMachine`, HEARSAY_JOIN or HEARSAY_REFEREE, and without `seeds`. Default: the name in `dataDir`, or a new one.
+   * `oneMachine`, HEARSAY_JOIN or HEARSAY_REFEREE, and without `seeds`. Default: the name in
+   * `dataDir`, or a new one.
    */
   readonly name?: string | undefined;
   /**

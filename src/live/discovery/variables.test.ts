@@ -65,7 +65,7 @@ test('variables of commands, of our own tools and of Kubernetes are no mistake',
   expect(whyUnused('HEARSAY_DATA_DIR', inherited, {}, 'named')).toBeUndefined();
 });
 
-test('joinCluster fails until a misspelt variable is removed, and never shows its value', async () => {
+test('a misspelled variable fails each join, and its value is never shown', async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv('HEARSAY_SECERT', 'hidden');
   for (let attempt = 0; attempt < 2; attempt++) {

@@ -5,7 +5,7 @@ import type { ListedProcess } from '../../features/missing/known-process.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import type { SimulatedNodeInstance } from './simulated-node-instance.ts';
 
-/** The seed of a node that uses discovery without `seeds`. It resolves to all such nodes of its cluster. */
+/** The seed of a node that discovers the others. It resolves to all such nodes of its cluster. */
 export const DISCOVERED_SEED = 'discovered.invalid';
 
 /** The nodes of a world that discover each other. */

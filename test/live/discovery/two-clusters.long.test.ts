@@ -99,7 +99,7 @@ test.concurrent.for<[string, Start, Start, RegExp]>([
   context.expect(lines.join('\n')).toMatch(text);
 });
 
-test.concurrent('a guest joins its own server, although another NODE_ENV runs too', async (context) => {
+test.concurrent('a guest joins its own server beside another NODE_ENV', async (context) => {
   const servers = [{ env: PRODUCTION }, { env: STAGING }];
   const { code } = await runBeside(servers, { ...GUEST, env: STAGING }, context);
   context.expect(code).toBe(0);
