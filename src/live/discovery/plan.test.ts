@@ -101,10 +101,11 @@ test.for([
   [{}, { HEARSAY_ONE_MACHINE: '1' }, true],
   [{ oneMachine: false }, { HEARSAY_ONE_MACHINE: '1' }, false],
   [{}, { HEARSAY_JOIN: 'peers' }, true],
-  [{ seeds: [] }, { HEARSAY_JOIN: 'peers' }, true],
+  [{ seeds: [] }, { HEARSAY_JOIN: 'peers' }, false],
   [{}, { HEARSAY_REFEREE: 'kubernetes:shop' }, true],
   [{ seeds: ['a'] }, { HEARSAY_JOIN: 'peers' }, false],
   [{ seeds: () => [] }, { HEARSAY_ONE_MACHINE: '1' }, false],
+  [{ seeds: [] }, { HEARSAY_ONE_MACHINE: '1' }, false],
   [{}, { HEARSAY_JOIN: 'peers', HEARSAY_AGENT_PID: '7' }, false],
 ] as const)('a named node with %o and %o uses discovery: %s', ([options, variables, expected]) => {
   expect(usesDiscovery({ name: 'a', ...options }, variables)).toBe(expected);

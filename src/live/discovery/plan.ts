@@ -49,8 +49,8 @@ export interface NetworkPlan {
 export function usesDiscovery(options: DiscoveryOptions, variables: Variables): boolean {
   const { name, oneMachine, referee, seeds } = options;
   if (name === undefined || oneMachine === true) return true;
-  const hasSeeds = typeof seeds === 'function' || (seeds?.length ?? 0) > 0;
-  if (hasSeeds || referee?.seeds !== undefined || isHook(variables)) return false;
+  // Even an empty list counts, because the first node of such a cluster often has one.
+  if ((seeds ?? referee?.seeds) !== undefined || isHook(variables)) return false;
   const isSet = (variable: string): boolean => Boolean(variables[variable]?.trim());
   if (isSet('HEARSAY_JOIN') || (referee === undefined && isSet('HEARSAY_REFEREE'))) return true;
   return oneMachine === undefined && isOn('HEARSAY_ONE_MACHINE', variables);
