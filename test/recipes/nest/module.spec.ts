@@ -167,7 +167,7 @@ void test('wrong use stops the start, and leaves no node behind', async (context
   await refuses({ providers: [Scoped] }, 'BAD_OPTION', /scope/);
   const twice = [HearsayModule.forRoot(), HearsayModule.forRoot()];
   await refuses({ imports: twice }, 'BAD_OPTION', /more than once/);
-  const unlisted = HearsayModule.forRoot({ name: 'a', bind: '127.0.0.1:0' });
+  const unlisted = HearsayModule.forRoot({ name: 'a', bind: '127.0.0.1:0', seeds: [] });
   await refuses({ imports: [unlisted], providers: [Tasks] }, 'LOCKS_UNAVAILABLE', /report/);
 });
 
