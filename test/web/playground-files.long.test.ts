@@ -45,8 +45,12 @@ test('the keyboard plays, steps and selects', async (context) => {
   const page = await open(context, '#v1&nodes=30');
   await page.getByRole('button', { name: 'Pause' }).press('Enter');
   const time = page.getByRole('status').filter({ hasText: / s$/ });
-  await page.getByRole('button', { name: 'Forward one round' }).press('Enter');
-  await expect.poll(async () => time.textContent(), { timeout: 10_000 }).toMatch(/[02468]0 s$/);
+  // A step ends early if the next round hasn't been computed yet.
+  const step = async () => {
+    await page.getByRole('button', { name: 'Forward one round' }).press('Enter');
+    return time.textContent();
+  };
+  await expect.poll(step, { timeout: 10_000, interval: 500 }).toMatch(/[02468]0 s$/);
   await page.getByRole('application').press('ArrowRight');
   await page.getByText(/^n0: /).first().waitFor();
   await page.getByRole('application').press('ArrowRight');

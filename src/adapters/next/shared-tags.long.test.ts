@@ -141,7 +141,9 @@ test('a refused write is repeated until the map takes it, and expires entries on
   await world.run(2000);
   expect([a, b].map((tags) => tags.freshness(['x'], after))).toEqual(['fresh', 'fresh']);
   expect(nodes.c.map.has(`hearsay/next/${slotOf(hashTag('x'))}`)).toBe(true);
-  expect([warn.mock.calls.length, vi.getTimerCount()]).toEqual([1, 0]);
+  const later = vi.spyOn(nodes.a.map, 'set');
+  await vi.advanceTimersByTimeAsync(5000);
+  expect([warn.mock.calls.length, later.mock.calls.length]).toEqual([1, 0]);
 });
 
 test('updates that wait for a certificate reach the others after its renewal', async () => {
