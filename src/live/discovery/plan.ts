@@ -51,8 +51,8 @@ export function usesDiscovery(options: DiscoveryOptions, variables: Variables): 
   if (name === undefined || oneMachine === true) return true;
   // Even an empty list counts, because the first node of such a cluster often has one.
   if ((seeds ?? referee?.seeds) !== undefined || isHook(variables)) return false;
-  const isSet = (variable: string): boolean => Boolean(variables[variable]?.trim());
-  if (isSet('HEARSAY_JOIN') || (referee === undefined && isSet('HEARSAY_REFEREE'))) return true;
+  const read = readerOf(variables);
+  if (read('HEARSAY_JOIN') || (referee === undefined && read('HEARSAY_REFEREE'))) return true;
   return oneMachine === undefined && isOn('HEARSAY_ONE_MACHINE', variables);
 }
 
@@ -63,7 +63,7 @@ export function isHook(variables: Variables): boolean {
 
 /** @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or BAD_OPTION */
 export function planDiscovery({ variables, options, ...surroundings }: Surroundings): Plan {
-  const read: Read = (name) => variables[name]?.trim() || undefined;
+  const read = readerOf(variables);
   const joined = splitList(read('HEARSAY_JOIN') ?? '');
   const given = typeof options.seeds === 'function' ? [] : (options.seeds ?? []);
   const hasSeeds = given.length > 0 || typeof options.seeds === 'function';
@@ -114,7 +114,10 @@ export function planDiscovery({ variables, options, ...surroundings }: Surroundi
   return defaultPlan(surroundings);
 }
 
-function defaultPlan({ isContainer, isUnattended }: Omit<Surroundings, 'variables' | 'options'>) {
+function defaultPlan({
+  isContainer,
+  isUnattended,
+}: Omit<Surroundings, 'variables' | 'options'>): Plan {
   const plan = { type: 'one-machine', why: 'HEARSAY_JOIN is not set' } as const;
   if (isContainer === undefined) return { ...plan, locksRefusal: CONFINED_REFUSAL };
   if (!isContainer) return plan;
@@ -123,6 +126,11 @@ function defaultPlan({ isContainer, isUnattended }: Omit<Surroundings, 'variable
 }
 
 type Read = (name: string) => string | undefined;
+
+/** A blank variable counts as unset. */
+function readerOf(variables: Variables): Read {
+  return (name) => variables[name]?.trim() || undefined;
+}
 
 interface HostingPlatform {
   readonly name: string;
