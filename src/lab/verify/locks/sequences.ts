@@ -2,7 +2,8 @@
 import { POLL_MS } from '../../../features/locks/lists/polled-list.ts';
 import { ABORT_MARGIN_MS } from '../../../features/locks/contract/limits.ts';
 import { hasSeat } from '../../../features/locks/contract/voter-record.ts';
-import type { DnsSource, SeedsSource, TableSource } from './list-sources.ts';
+import { rejectedAfterReturn, rejectedFounder, rejectingFirewall } from './firewall-sequences.ts';
+import type { DnsSource, TableSource } from './list-sources.ts';
 import type { LockProcess, Machine, Release } from './lock-process.ts';
 import { SINGLETON } from './lock-program.ts';
 import type { LockWorld, SourceName } from './lock-world.ts';
@@ -449,43 +450,6 @@ function founderSlipsAway(world: LockWorld): void {
   world.runFor(20);
   world.terminate(founder, 'refuses');
   world.runUntil(50_000);
-}
-
-/** A firewall rejects the connections between two sides, which both reach the table. */
-function rejectingFirewall(world: LockWorld): void {
-  const { choices, network } = world;
-  const processes = world.startSome(choices.between(2, 5));
-  world.runUntil(choices.below(30_000));
-  const side = choices.pickSome(processes, choices.between(1, processes.length - 1));
-  network.reject(side.map(({ machine }) => machine));
-  world.runFor(40_000);
-}
-
-/** A firewall hides a leader that has no other voters yet. Most seeds still answer each other. */
-function rejectedFounder(world: LockWorld): void {
-  startSeeds(world);
-  world.onMoment = ({ machine }) => {
-    world.onMoment = undefined;
-    world.network.reject([machine]);
-  };
-  world.runFor(60_000);
-}
-
-/** All seeds but one leave, and return while a firewall hides the one that has kept the locks. */
-function rejectedAfterReturn(world: LockWorld): void {
-  const [last, ...others] = startSeeds(world);
-  world.runUntil(30_000);
-  for (const process of others) {
-    world.terminate(process, 'refuses');
-    world.runFor(6000);
-  }
-  world.network.reject([last!.machine]);
-  for (const { machine } of others) world.start(machine);
-  world.runFor(40_000);
-}
-
-function startSeeds(world: LockWorld): LockProcess[] {
-  return world.startSome((world.source as SeedsSource).seeds.length);
 }
 
 /** A process that nobody reaches leads. Others start, one of them with the same address. */
