@@ -5,13 +5,12 @@ name: api-1
 cluster: prod
 
 # Address for UDP and TCP, and members to join. All nodes can have the same seeds, and start in any
-# order: with `retry` the agent waits for a seed, and after `startAloneAfterMs` it starts alone.
+# order: with `retry` the agent waits for a seed, unless it's one itself.
 bind: 127.0.0.1:7946
 seeds:
+  - 127.0.0.1:7946
   - 127.0.0.1:7947
-  - 127.0.0.1:7948
 joinTimeoutMs: 10000
-startAloneAfterMs: 30000
 retry: true
 
 # For a network: the address that other members use, and a key (`hearsay keygen > cluster.key`).

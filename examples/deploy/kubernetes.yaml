@@ -11,7 +11,6 @@ data:
   agent.yaml: |
     seeds: [hearsay] # The service below.
     retry: true
-    startAloneAfterMs: 30000
     secretFile: cluster.key
 ---
 apiVersion: v1

@@ -90,6 +90,7 @@ export class Agent {
     this.#liveCluster = new LiveCluster(
       { ...joinOptionsOf(options), referee: discovery?.options.referee },
       discovery,
+      'if-seed',
     );
     this.cluster = this.#liveCluster.cluster;
     if (!this.#isGuest) this.cluster.answer('info', () => this.#shortInfo());

@@ -89,7 +89,7 @@ test('a node without seeds rejoins the members it knew', async () => {
   const { a, b } = await pair(world);
   await world.until(a.leave());
   await world.until(a.join());
-  await world.run(1000);
+  await world.run(100); // Later, b would dial its seed.
   expect(names(b.members)).toEqual(['a', 'b']);
 });
 

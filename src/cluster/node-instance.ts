@@ -23,6 +23,8 @@ export class NodeInstance {
   readonly closed: Promise<Closed>;
   /** Resolves when state and map of the cluster have arrived, or the instance has ended. */
   readonly synced: Promise<void>;
+  /** Like `synced`, but doesn't wait for a map that is out of reach. */
+  readonly loaded: Promise<void>;
   readonly host: HearsayHost;
   readonly protocol: HearsayProtocol;
   /** Runs after the sockets are closed, and `closed` waits for it. Never rejects. */
@@ -39,6 +41,7 @@ export class NodeInstance {
   #isLeaving = false;
   #resolveClosed: (closed: Closed) => void = () => {};
   #resolveSynced: () => void = () => {};
+  #resolveLoaded: () => void = () => {};
 
   constructor(host: HearsayHost, platform: Platform) {
     this.host = host;
@@ -48,8 +51,11 @@ export class NodeInstance {
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
+    this.loaded = new Promise((resolve) => {
+      this.#resolveLoaded = resolve;
+    });
     this.synced = new Promise((resolve) => {
-      this.#resolveSynced = resolve;
+      this.#resolveSynced = () => (resolve(), this.#resolveLoaded());
     });
   }
 
@@ -58,7 +64,10 @@ export class NodeInstance {
     this.#router = router;
     let undelivered: Undelivered | undefined;
     const stops = [
-      router.on('synced', () => this.#resolveSynced()),
+      router.on(['synced', 'map-settled'], () => {
+        if (this.protocol.progress.isMapSettled) this.#resolveSynced();
+      }),
+      router.on('map-doubted', () => this.#resolveLoaded()),
       router.on('departed', (event) => (undelivered = event.undelivered)),
       router.on('stopped', ({ reason }) => {
         this.#handleEnd({ reason: closedReason(reason), ...(undelivered && { undelivered }) });
@@ -68,7 +77,6 @@ export class NodeInstance {
         if (this.phase !== 'running' || !STRANGERS.has(reason)) return;
         this.host.call((protocol, env) => protocol.handleStranger(env, source));
       }),
-      router.on('introduced', ({ address, nodeId }) => this.protocol.handleAlias(address, nodeId)),
       this.host.on((event) => {
         const shown = this.#guests.filter(event);
         if (shown !== undefined) router.dispatch(shown);

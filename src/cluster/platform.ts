@@ -6,7 +6,9 @@ import type { Tags } from '../membership/members/member-info.ts';
 import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
 import type { BuiltInHandlers } from '../features/send/api/receive.ts';
 import type { LockPlatform } from '../features/locks/api/lock-node.ts';
-import type { WatchPort } from '../features/missing/api.ts';
+import type { PortResult } from '../membership/discovery/report.ts';
+import type { DiscoveryPlan } from '../membership/joining/discovery.ts';
+import type { Source } from './discovery/source.ts';
 import type { Detach, WrapPromise } from '../membership/api/node-handle.ts';
 
 /** Runs one instance of the hearsay protocol. */
@@ -18,7 +20,7 @@ export interface HearsayHost extends Host<HearsayProtocol, HearsayMessage, Hears
 /** Start values of a new instance of the node. */
 export interface NodeInstanceOptions {
   readonly tags: Tags;
-  /** True if there are seeds. Their addresses follow when the instance is open. */
+  /** True if there is a source. Its addresses follow when the instance is open. */
   readonly awaitsSeeds: boolean;
   /** Members that the previous instance knew. */
   readonly knownAddresses: readonly Address[];
@@ -27,7 +29,14 @@ export interface NodeInstanceOptions {
 /** Addresses of seeds, and the seeds that could not be resolved. */
 export interface ResolvedSeeds {
   readonly addresses: readonly Address[];
-  readonly unresolved: readonly { readonly seed: string; readonly why: string }[];
+  readonly unresolved: readonly UnresolvedSeed[];
+}
+
+export interface UnresolvedSeed {
+  readonly seed: string;
+  readonly why: string;
+  /** True if the lookup got no answer. That a name doesn't exist is an answer. */
+  readonly hasFailed?: boolean | undefined;
 }
 
 /** Sockets, DNS and timers for the API. A simulated world has its own implementation. */
@@ -42,19 +51,15 @@ export interface Platform extends LockPlatform {
     seeds: readonly string[],
     onFound?: (addresses: readonly Address[]) => void,
   ): Promise<ResolvedSeeds>;
+  /** Sources for the instance that has just opened, beside the option `seeds`. */
+  sources?(): readonly Source[];
+  /** For a node that doesn't use discovery. Default: `never`. */
+  readonly startsAlone?: DiscoveryPlan['startsAlone'] | undefined;
   /**
-   * Resolves the seeds again from time to time, more often while `isAlone`, and reports changed
-   * addresses. Returns a function that stops this. Optional.
+   * Opens a connection and keeps it. The kernel accepts for a blocked process, too. Reports `open`
+   * then, and the cause if none is accepted soon or when it ends. Returns a function to stop this.
    */
-  watch?(
-    seeds: () => readonly string[],
-    onChange: (addresses: readonly Address[]) => void,
-    isAlone: () => boolean,
-  ): () => void;
-  /** Without it, the node knows of no missing processes. */
-  readonly watchPort?: WatchPort | undefined;
-  /** Time for which a join waits for the data of a missing process. Default: no limit. */
-  readonly missingWaitMs?: number | undefined;
+  watchPort(address: Address, report: (result: PortResult) => void): () => void;
   /** Reports at intervals why a certificate is not valid, or that it is. Returns its stop. */
   watchCredentials?(report: (of: 'tls' | 'identity', why: string | undefined) => void): () => void;
   /** True if the data directory has all state and map entries of the last instance. */

@@ -4,7 +4,7 @@ import { HearsayError, ReportLimit, UsageError } from '../core/index.ts';
 import type { FeatureHandle } from '../features/kit/feature-handle.ts';
 import type { LockFeature } from '../features/locks/protocol.ts';
 import { createAbortController, type AbortSignalLike } from '../membership/api/node-handle.ts';
-import { causeText } from './joining/returned-seeds.ts';
+import { causeText } from './discovery/returned-seeds.ts';
 import type { OwnAnswer, Referee, RefereeAnswer, RefereeChange } from './options/referee.ts';
 
 export interface FirstAnswerOptions {

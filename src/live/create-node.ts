@@ -14,6 +14,8 @@ import { checkVariables } from './discovery/variables.ts';
 import { LiveCluster } from './live-cluster.ts';
 import { warnOfReload } from './reload-warning.ts';
 
+type StartsAlone = LiveCluster['startsAlone'];
+
 /** Joins a node that `createNode` has made from these options. */
 export async function joinNode(node: LiveCluster, given: DiscoveryOptions): Promise<void> {
   // The fake timers of vitest, jest and sinon have this field.
@@ -36,7 +38,7 @@ function withNameAdvice(error: unknown, name: string): unknown {
 }
 
 /** Returns a node that has not joined yet. */
-export function createNode(given: DiscoveryOptions): LiveCluster {
+export function createNode(given: DiscoveryOptions, startsAlone?: StartsAlone): LiveCluster {
   if (given?.secret !== undefined && given.secretFile !== undefined) {
     throw new UsageError('BAD_OPTION', 'secret: set `secret` or `secretFile`, not both');
   }
@@ -47,14 +49,17 @@ export function createNode(given: DiscoveryOptions): LiveCluster {
   const isGuest = isGuestSet || guest === true;
   const discovery = !discovers ? undefined : isGuest ? discoverAsGuest(given) : discoverOwn(given);
   const warnings = checkVariables(given, discovery?.type ?? 'named');
-  const node = discovery ? nodeOf(discovery) : namedNode(given);
+  const node = discovery ? nodeOf(discovery) : namedNode(given, startsAlone);
   for (const text of warnings) node.warnOnce(text);
   if (discovery !== undefined) warnOfReload(node);
   return node;
 }
 
-function namedNode({ oneMachine: _, ...options }: DiscoveryOptions): LiveCluster {
-  return new LiveCluster(options as JoinClusterOptions);
+function namedNode(
+  { oneMachine: _, ...options }: DiscoveryOptions,
+  startsAlone: StartsAlone,
+): LiveCluster {
+  return new LiveCluster(options as JoinClusterOptions, undefined, startsAlone);
 }
 
 function discoverOwn(given: DiscoveryOptions): Discovery {

@@ -45,9 +45,9 @@ import { Credentials } from './identity/credentials.ts';
 import { DataDir, type DataDirOptions } from './disk/data-dir.ts';
 import { logExpiry, logTrustChange } from './identity/grant-text.ts';
 import { Keys } from './keys/keys.ts';
-import type { ShownProcess, WatchPort } from '../features/missing/api.ts';
+import type { ShownProcess } from '../cluster/discovery/port-watches.ts';
 import { watchPort } from './discovery/watch-port.ts';
-import { watchNames } from './discovery/name-watch.ts';
+import type { Source } from '../cluster/discovery/source.ts';
 import { SeedSource } from './discovery/seed-source.ts';
 import { isLive } from '../membership/api/member.ts';
 import { checkOptions } from '../cluster/options/options-schema.ts';
@@ -86,7 +86,7 @@ export class LiveCluster implements Platform {
   readonly builtInAnswers: BuiltInAnswers;
   readonly builtInHandlers: BuiltInHandlers;
   readonly credentials: Credentials;
-  readonly missingWaitMs: number | undefined;
+  readonly startsAlone: Platform['startsAlone'];
   readonly wrapPromise?: WrapPromise;
   readonly #turn = new TurnBudget();
   #lockContext: AsyncLocalStorage<unknown> | undefined;
@@ -103,11 +103,11 @@ export class LiveCluster implements Platform {
    * @param discovery of a node without a given name
    * @throws UsageError for a wrong option
    */
-  constructor(given: NamedOptions, discovery?: Discovery) {
+  constructor(given: NamedOptions, discovery?: Discovery, startsAlone?: Platform['startsAlone']) {
     this.#discovery = discovery;
+    this.startsAlone = startsAlone;
     const options = withSecretOfFile(checkOptions(given));
     this.options = options;
-    this.missingWaitMs = isObserver(options) ? 0 : (discovery?.given ?? options).startAloneAfterMs;
     this.#binds = [options.bind].flat().map((text) => parseBind(text));
     this.#lastBinds = this.#binds;
     this.#sharesPort = discovery?.source.sharesPort === true;
@@ -201,7 +201,7 @@ export class LiveCluster implements Platform {
     return this.#processes;
   }
 
-  get startsLocks(): boolean {
+  get isDiscovering(): boolean {
     return this.#discovery !== undefined;
   }
 
@@ -224,7 +224,7 @@ export class LiveCluster implements Platform {
     });
     try {
       host = await this.#openHost(
-        source?.suppliesSeeds ? { ...options, awaitsSeeds: true } : options,
+        source?.sourceFor ? { ...options, awaitsSeeds: true } : options,
         dir,
       );
     } catch (error) {
@@ -281,10 +281,16 @@ export class LiveCluster implements Platform {
   }
 
   async resolve(seeds: readonly string[], onFound?: OnFound): Promise<ResolvedSeeds> {
-    return this.#seedSource.advertised.resolveSeeds(seeds, onFound);
+    return this.#seedSource.resolve(seeds, onFound);
   }
 
-  readonly watchPort: WatchPort = (address, report) => {
+  sources(): Source[] {
+    const node = { options: this.options, keys: this.keys, warn: this.warnOnce };
+    const own = this.#discovery?.source.sourceFor?.(this.#host!, node);
+    return [own ?? [], this.#seedSource.siblingSource ?? []].flat();
+  }
+
+  readonly watchPort: Platform['watchPort'] = (address, report) => {
     const { preset, tuning } = this.options;
     const probeTimeoutMs = tuning.probeTimeoutMs ?? PRESETS[preset].probeTimeoutMs;
     // Unlike a probe, it needs no time of the other process.
@@ -297,6 +303,22 @@ export class LiveCluster implements Platform {
     return all.flatMap(({ address, name = null, sign }) => (sign ? { address, name, sign } : []));
   }
 
+  /** What must answer before the map can be read. Empty if it can, or is on its way. */
+  get mapAwaits(): readonly string[] {
+    const doubt = this.#host?.isStopped === false ? this.#host.protocol.data.mapDoubt : undefined;
+    return doubt?.unanswered ?? [];
+  }
+
+  get isViewPartial(): boolean {
+    return this.#host?.isStopped === false && this.#host.protocol.isViewPartial(this.#host.now);
+  }
+
+  /** True if this node is a seed, and nothing runs at the other ones. */
+  get isOnlySeed(): boolean {
+    const candidates = this.#host?.protocol.candidates;
+    return candidates?.isSeed === true && candidates.unanswered.length === 0;
+  }
+
   /** Why this node gets no lock, although it has asked for one. */
   get locksBlocked(): string | undefined {
     const { state, why } = this.cluster.lockStatus;
@@ -306,29 +328,11 @@ export class LiveCluster implements Platform {
   /** The `seeds` option, as addresses if possible, if this node has met none of them. */
   get unreachableSeeds(): readonly string[] {
     const { seeds } = this.options;
-    const addresses = this.#host?.protocol.unreachableSeeds;
+    const protocol = this.#host?.protocol;
+    const addresses =
+      (protocol?.liveWithoutGuests ?? 0) > 1 ? undefined : protocol?.candidates?.unmetSeeds;
     if (addresses === undefined || seeds.length === 0) return [];
     return addresses.length > 0 ? addresses : seeds;
-  }
-
-  watch(
-    names: () => readonly string[],
-    onChange: (addresses: readonly Address[]) => void,
-    isUrgent: () => boolean,
-  ): () => void {
-    const { resolveIntervalMs: intervalMs } = this.options;
-    let isOver = false;
-    watchNames({
-      seeds: this.#seedSource.seeds,
-      names,
-      onChange,
-      intervalMs,
-      isUrgent,
-      isOver: () => isOver,
-    });
-    return () => {
-      isOver = true;
-    };
   }
 
   beforeInput(delayMs: number, callback: () => void): void {

@@ -1,6 +1,7 @@
 /** The node of `shareCluster` and of the cache handler of Next.js, with its setups. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Platform } from '../cluster/platform.ts';
 import { badArgument } from '../core/arguments.ts';
 import { definedOnly } from '../core/defined-only.ts';
 import { describeError } from '../core/logger.ts';
@@ -17,7 +18,7 @@ import { StrayListeners } from './stray-listeners.ts';
  *
  * @param defaults options of a new node that other calls need not repeat
  */
-export function sharedNode(options: ShareOptions, defaults: ShareOptions = {}): SharedNode {
+export function sharedNode(options: ShareOptions, defaults: NodeDefaults = {}): SharedNode {
   const globals = globalThis as Record<symbol, SharedNode | undefined>;
   const shared = globals[SHARED];
   if (shared === undefined || shared.isOver)
@@ -25,6 +26,8 @@ export function sharedNode(options: ShareOptions, defaults: ShareOptions = {}): 
   shared.compare(options);
   return shared;
 }
+
+type NodeDefaults = Pick<ShareOptions, 'logger'> & Pick<Platform, 'startsAlone'>;
 
 interface SetupRun {
   readonly setup: ClusterSetup;
@@ -41,12 +44,12 @@ export class SharedNode {
   readonly #strays = new StrayListeners((text) => this.node.warnOnce(text));
   #joining: Promise<void> | undefined;
 
-  constructor(options: ShareOptions, defaults: ShareOptions) {
+  constructor(options: ShareOptions, { startsAlone, ...defaults }: NodeDefaults) {
     this.#options = options;
-    this.node = createNode({ ...defaults, ...definedOnly(options) });
+    this.node = createNode({ ...defaults, ...definedOnly(options) }, startsAlone);
     const { cluster } = this.node;
     cluster.on('joined', async () => {
-      if (this.#runs.size > 0) await cluster.synced.then(() => this.#restore());
+      if (this.#runs.size > 0) await cluster['loaded'].then(() => this.#restore());
     });
     // Later, so that the listeners of a setup get this event, too.
     cluster.on('closed', () =>

@@ -1,13 +1,14 @@
 import type { FeatureHooks } from './contract/env.ts';
 import { AbsenceDetector } from './local-condition/absence-detector.ts';
+import type { Discovery } from './joining/discovery.ts';
 import { JoinClient } from './joining/join-client.ts';
 import { JoinServer } from './joining/join-server.ts';
 import { Lifecycle } from './joining/lifecycle.ts';
 import { PeerSnapshot } from './joining/peer-snapshot.ts';
 import { PushPull } from './dissemination/push-pull.ts';
 import { PushPullScheduler } from './dissemination/push-pull-scheduler.ts';
-import { Reconnector } from './joining/reconnector.ts';
-import { SeedAddresses } from './joining/seed-addresses.ts';
+import { Reconnector } from './discovery/reconnector.ts';
+import { SeedAddresses } from './discovery/seed-addresses.ts';
 import type { MembershipView } from './swim/membership-view.ts';
 import type { SavedMembership } from './contract/saved-records.ts';
 import { PingRequestHandler } from './swim/ping-request-handler.ts';
@@ -49,6 +50,8 @@ export class Parts {
   readonly joinServer: JoinServer;
   readonly reconnector: Reconnector;
   readonly peerSnapshot: PeerSnapshot;
+  /** Undefined until the node is given its sources. */
+  discovery: Discovery | undefined;
   /** Returns the features, and creates them on first use. */
   readonly useFeatures: () => FeatureHooks;
 
@@ -79,7 +82,7 @@ export class Parts {
     this.addresses = new SeedAddresses(view);
     this.joinClient = new JoinClient(view, this.addresses);
     this.joinServer = new JoinServer(view, this.pingSender, this.pushPull, this.addresses);
-    this.reconnector = new Reconnector(view, this.joinClient, this.addresses, this.pushPull);
+    this.reconnector = new Reconnector(view, this.addresses, this.pushPull);
     this.peerSnapshot = new PeerSnapshot(view, this.addresses, saved);
     this.lifecycle = new Lifecycle(this);
   }

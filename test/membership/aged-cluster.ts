@@ -25,7 +25,7 @@ export function agedCluster(members: number, history: History) {
       else protocol.startInitialSync(env);
       protocol.topics.start(env);
     });
-    return until(() => !host.protocol.isSyncing);
+    return until(() => !host.protocol.progress.isSyncing);
   };
   /** Crashes the oldest member. Returns the time until all know. */
   const crash = (): number => {

@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import { expect, test } from 'vitest';
 import { World } from '../../src/entries/testing.ts';
+import { LISTEN_MS } from '../../src/membership/list/missing-process.ts';
 import { missInBlip } from './blip.ts';
 import { JoinStory, KEYS, warnsOfData } from './join-story.ts';
 import { failSeedInCrowd, SEED_FAILURES } from './seed-failures.ts';
@@ -32,7 +33,13 @@ async function loseSeed(members: number, keys: number, restartAfterMs?: number, 
   return (await story.outcomesOf(['new']))[0]!;
 }
 
-test.for([undefined, 100, 3000])(
+test('while the only seed is down, the map stays closed', async () => {
+  const { code, warnings } = await loseSeed(1, KEYS, undefined);
+  expect(code).toBeUndefined();
+  expect(warnings.at(-1)).toMatch(/map cannot be read yet.* 10\.0\.0\.1:7946/);
+});
+
+test.for([100, 3000])(
   'if the only copy is lost, the warning names the seed; restart after %s ms',
   async (restartAfterMs) => {
     const { code, keys, warnings } = await loseSeed(1, KEYS, restartAfterMs);
@@ -94,11 +101,11 @@ test('200 processes that are all seeds join within a second', async () => {
   expect(slowest(await story.outcomesOf(story.startCrowd(200, { seeds })))).toBeLessThan(1000);
 });
 
-test('a new cluster whose seeds are all starting is ready with the first wave', async () => {
+test('a new cluster whose seeds are all starting is ready once they have listened', async () => {
   const story = new JoinStory(new World({ seed: 1 }), { seeds: ['new0', 'new1', 'new2'] });
   const outcomes = await story.outcomesOf(story.startCrowd(200));
   expect(outcomes.filter(({ code, warnings }) => code ?? warnings.length)).toEqual([]);
-  expect(slowest(outcomes)).toBeLessThan(400);
+  expect(slowest(outcomes)).toBeLessThan(LISTEN_MS + 400);
 });
 
 test('a seed gives 300 processes a small map at once', async () => {

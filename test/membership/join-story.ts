@@ -2,6 +2,7 @@
 import { SILENT } from '../../src/core/logger.ts';
 import type { JoinClusterOptions } from '../../src/entries/hearsay.ts';
 import type { Cluster, World } from '../../src/entries/testing.ts';
+import { canReadMap } from '../../src/features/state/api/can-read-map.ts';
 
 /** What a program saw when its `joinCluster` call settled. */
 export interface JoinOutcome {
@@ -63,7 +64,7 @@ export class JoinStory {
       this.outcomes.set(name, {
         tookMs: this.world.elapsedMs - fromMs,
         code,
-        keys: cluster?.map.size ?? 0,
+        keys: cluster !== undefined && canReadMap(cluster) ? cluster.map.size : 0,
         members: [...(cluster?.members ?? [])].map((member) => member.name),
         warnings: [...warnings],
       });
@@ -82,5 +83,5 @@ export class JoinStory {
 }
 
 export function warnsOfData({ warnings }: JoinOutcome): boolean {
-  return warnings.some((text) => text.includes('state and map'));
+  return warnings.some((text) => /state and map|map cannot be read/.test(text));
 }

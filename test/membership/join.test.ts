@@ -56,12 +56,12 @@ test('data that arrives too slowly can be awaited', async () => {
   const sizes: (number | undefined)[] = [];
   world.start('b', async ({ joinCluster, name }) => {
     const { map, synced } = await joinCluster({ name, seeds: ['a'], joinTimeoutMs: 1000 });
-    sizes.push(map.get<Uint8Array>('large')?.length);
+    expect(() => map.get('large')).toThrow(/still being copied/);
     await synced;
     sizes.push(map.get<Uint8Array>('large')?.length);
   });
   await world.run(60_000);
-  expect(sizes).toEqual([undefined, 3_000_000]);
+  expect(sizes).toEqual([3_000_000]);
   expect(world.log.map(({ text }) => text)).toContainEqual(expect.stringContaining('still sync'));
 });
 

@@ -295,9 +295,9 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'restarted-voter-votes',
     what: 'a restarted voter votes on jobs that were due a minute before it joined',
-    file: 'membership/joining/lifecycle.ts',
-    text: '{ now: env.now, wallMs: env.wallMs }',
-    instead: '{ now: env.now - 60_000, wallMs: env.wallMs - 60_000 }',
+    file: 'membership/list/join-progress.ts',
+    text: 'this.joined = { now, wallMs }',
+    instead: 'this.joined = { now: now - 60_000, wallMs: wallMs - 60_000 }',
   },
   {
     id: 'vote-not-saved',

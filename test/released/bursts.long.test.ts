@@ -28,7 +28,7 @@ function openCluster(design: typeof hearsay, seeds: readonly string[]) {
   /** Runs until all have synced, and list each other with these tags. */
   const converge = ({ meta }: typeof FIRST_TAGS): void => {
     const isBehind = ({ protocol }: (typeof hosts)[number]): boolean =>
-      protocol.isSyncing ||
+      (protocol.progress ?? protocol).isSyncing ||
       protocol.live < NAMES.length ||
       NAMES.some((name) => protocol.member(name)?.tags['meta'] !== meta);
     for (let ms = 0; ms < LIMIT_MS && hosts.some(isBehind); ms += STEP_MS) sim.run(STEP_MS);

@@ -5,6 +5,7 @@
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import { SILENT } from '../../src/core/logger.ts';
 import { World } from '../../src/entries/testing.ts';
+import { canReadMap } from '../../src/features/state/api/can-read-map.ts';
 import { Transcript, type Commands } from '../support/transcript.ts';
 
 export async function play(script: string): Promise<string> {
@@ -12,7 +13,10 @@ export async function play(script: string): Promise<string> {
   const clusters = new Map<string, Cluster>();
   const transcript = new Transcript();
   const note = (name: string, text: string) => transcript.note(`${name}: ${text}`);
-  const keys = (name: string) => `${[...clusters.get(name)!.map].length} keys`;
+  const keys = (name: string) => {
+    const cluster = clusters.get(name)!;
+    return canReadMap(cluster) ? `${[...cluster.map].length} keys` : 'map unavailable';
+  };
   const start = (name: string) =>
     world.start(name, async ({ joinCluster }) => {
       const warn = (text: string) =>

@@ -59,6 +59,7 @@ const MEMBERSHIP_LAYERS: readonly (readonly string[])[] = [
     'dissemination',
     'fallback',
   ],
+  ['discovery'],
   ['joining'],
   ['.', 'api'],
 ];

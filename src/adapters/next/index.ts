@@ -54,8 +54,8 @@ function start({ cacheBytesMax = CACHE_BYTES_MAX, ...options }: CacheHandlerOpti
   checkCount('createCacheHandler: cacheBytesMax', cacheBytesMax, 0);
   const log = withoutErrors(logger);
   checkVersion(installedVersion(), log);
-  const startAloneAfterMs = options.name === undefined ? undefined : START_ALONE_AFTER_MS;
-  const shared = isBuild() ? undefined : sharedNode(options, { startAloneAfterMs, logger });
+  // The first process of a site must start before its requests stop waiting.
+  const shared = isBuild() ? undefined : sharedNode(options, { startsAlone: 'always', logger });
   const node = shared?.node;
   const role = node && roleOf(node);
   if (role !== undefined) checkRole(role);
@@ -84,5 +84,3 @@ function roleOf({ credentials }: LiveCluster): Role | undefined {
 
 /** The default of Next.js for its own caches. */
 const CACHE_BYTES_MAX = 50 * 2 ** 20;
-/** Lets the first process of a site start before its requests stop waiting. */
-const START_ALONE_AFTER_MS = 2000;

@@ -2,6 +2,7 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { ALL_TAGS, hashTag, nowMs, slotOf, TagTable, type EntryFreshness } from './tag-table.ts';
+import { canReadMap } from '../../features/state/api/can-read-map.ts';
 import {
   newUpdate,
   PREFIX,
@@ -39,14 +40,7 @@ export class SharedTags {
       else if (key.startsWith(PREFIX)) this.#receive(value);
     };
     cluster.on('map-changed', handleChange);
-    const knownMs = cluster.map.get(HISTORY_KEY);
-    this.#extendHistory(knownMs);
-    // Without this key, later processes only render more.
-    if (knownMs === undefined) cluster.map.set(HISTORY_KEY, this.#historyMs).catch(() => {});
-    for (const value of cluster.map.values(PREFIX)) {
-      const update = this.#receive(value);
-      if (update !== undefined) this.#updated.update(slotOf(update.hash), 0);
-    }
+    this.#load(cluster);
     const stopListening = cluster.topic(TOPIC).on(
       ({ type, value, replayed }) => {
         if (Array.isArray(value)) for (const update of value) this.#receive(update);
@@ -91,6 +85,21 @@ export class SharedTags {
     const expireMs = wantedMs > 0 ? Math.min(wantedMs, NEVER_MS) : 0;
     if (!this.#calls.has(tags)) this.#calls.set(tags, this.#send(tags.map(hashTag), expireMs));
     return this.#calls.get(tags);
+  }
+
+  #load(cluster: Cluster): void {
+    if (!canReadMap(cluster)) {
+      void cluster.synced.then(() => canReadMap(cluster) && this.#load(cluster));
+      return;
+    }
+    const knownMs = cluster.map.get(HISTORY_KEY);
+    this.#extendHistory(knownMs);
+    // Without this key, later processes only render more.
+    if (knownMs === undefined) cluster.map.set(HISTORY_KEY, this.#historyMs).catch(() => {});
+    for (const value of cluster.map.values(PREFIX)) {
+      const update = this.#receive(value);
+      if (update !== undefined) this.#updated.update(slotOf(update.hash), 0);
+    }
   }
 
   async #send(hashes: readonly number[], expireMs: number): Promise<void> {

@@ -43,6 +43,7 @@ export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
   ownOutages: count,
   unreachableSeeds: addresses,
   missing: addresses,
+  mapAwaits: addresses,
   locksBlocked: z.string().nullable(),
   suspect: group,
   unsound: group,

@@ -13,7 +13,7 @@ import type { Tags } from '../../membership/members/member-info.ts';
 import type { AgentInfo } from './agent-info.ts';
 import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 
-export type { ShownProcess as MissingProcess } from '../../features/missing/api.ts';
+export type { ShownProcess as MissingProcess } from '../../cluster/discovery/port-watches.ts';
 
 /** A member as listed by an agent. */
 export interface ListedMember extends Omit<Member, 'rttMs'> {

@@ -16,7 +16,8 @@ const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex
 const HEADER = '0001 0100 0001 0000 0000 0000';
 
 async function start() {
-  const { agent } = await agents.start({ name: 'a', serveDns: '0' });
+  const { address, agent } = await agents.start({ name: 'a', serveDns: '0' });
+  await agents.start({ name: 'b', seeds: [address] }); // Alone, it would only answer SERVFAIL.
   for (let i = 0; i < 50; i++)
     agent.cluster.services.offer('web', { port: 80, host: `fd00::${i}` });
   return { agent, server: agent.info().dns!.address };

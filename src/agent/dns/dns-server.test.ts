@@ -7,6 +7,7 @@ import { Agents } from '../../../test/agent/agents.ts';
 import { askUdp, queryFor } from '../../../test/agent/dns-client.ts';
 import { silentAddress } from '../../../test/support/silent-address.ts';
 import { SILENT } from '../../core/logger.ts';
+import { liveClusterOf } from '../../live/live-cluster.ts';
 import { ControlClient } from '../control/control-client.ts';
 import type { AgentOptions } from '../options/agent-options.ts';
 
@@ -14,7 +15,10 @@ const agents = new Agents();
 const WEB = 'web.service.hearsay';
 
 async function start(options: Partial<AgentOptions> = {}) {
-  const started = await agents.start({ name: 'a', serveDns: '0', http: '0', ...options });
+  const tuning = { reconnectIntervalMs: 100, ...options.tuning };
+  const started = await agents.start({ name: 'a', serveDns: '0', http: '0', ...options, tuning });
+  const node = liveClusterOf('test', started.agent.cluster);
+  if (tuning.reconnectIntervalMs === 100) await vi.waitUntil(() => !node.isViewPartial, 10_000);
   const server = started.agent.info().dns!.address;
   const resolver = new Resolver();
   resolver.setServers([server]);
@@ -159,6 +163,15 @@ test("a seed that finds none of the members it remembers says that it doesn't kn
   await expect.poll(async () => (await ask(WEB)).rcode, { timeout: 90_000 }).toBe('NXDOMAIN');
 });
 
+test('an agent that starts alone gives no answer until it has met a member', async () => {
+  const { address, ask, services } = await start({ tuning: { reconnectIntervalMs: 600_000 } });
+  const rcodes = async () => [(await ask(WEB)).rcode, (await ask('none.service.hearsay')).rcode];
+  services.offer('web', { port: 80 });
+  expect(await rcodes()).toEqual(['SERVFAIL', 'SERVFAIL']);
+  await agents.start({ name: 'b', seeds: [address] });
+  await expect.poll(rcodes).toEqual(['NOERROR', 'NXDOMAIN']);
+});
+
 test('a cut-off agent serves only what it knows, until the others are back', async () => {
   const tuning = { probeIntervalMs: 100, probeTimeoutMs: 50 };
   const { address, agent, ask, client, services } = await start({ tuning });
@@ -175,6 +188,8 @@ test('a cut-off agent serves only what it knows, until the others are back', asy
   await client.impair({ cut: [other.address] });
   await expect.poll(async () => outcome('web'), { timeout: 60_000 }).toBe('SERVFAIL 503');
   expect(await outcome('own')).toBe('NOERROR 200');
+  services.offer('web', { port: 81 });
+  expect(await outcome('web')).toBe('SERVFAIL 503');
 
   await client.impair({});
   await expect.poll(async () => outcome('web'), { timeout: 60_000 }).toBe('NOERROR 200');

@@ -9,6 +9,7 @@ import { isIP } from 'node:net';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
 import { mayBeCutOff } from '../membership/cut-off.ts';
+import { viewDoubt } from '../services/view-limits.ts';
 import { after } from '../membership/wave-timer.ts';
 
 export class ServiceLists {
@@ -18,7 +19,7 @@ export class ServiceLists {
   /** What the last run got. Undefined before the first one. */
   #listed: readonly ServiceInstance[] | undefined;
   #input: string | undefined;
-  #state: 'syncing' | 'idle' | 'busy' | 'stopped' = 'syncing';
+  #state: 'idle' | 'busy' | 'stopped' = 'idle';
   #isDue = false;
   #keepUntilMs = -Infinity;
 
@@ -27,8 +28,8 @@ export class ServiceLists {
     this.#cluster = cluster;
     this.#run = run;
     this.#unfollow = cluster.services.onChange(() => this.#schedule());
-    if (cluster.phase === 'running') this.#start();
-    else cluster.on('joined', this.#start);
+    if (cluster.phase === 'running') this.#schedule();
+    else cluster.on('joined', this.#schedule);
   }
 
   /** Runs the command again, even if the list is unchanged. */
@@ -40,32 +41,33 @@ export class ServiceLists {
   stop(): void {
     this.#state = 'stopped';
     this.#unfollow();
-    this.#cluster.off('joined', this.#start);
+    this.#cluster.off('joined', this.#schedule);
   }
 
-  /** Members are listed before their offers arrive. */
-  readonly #start = (): void => {
-    void this.#cluster.synced.then(() => this.#resume('syncing'));
-  };
-
-  #resume(from: 'syncing' | 'busy'): void {
-    if (this.#state !== from) return;
+  #resume(): void {
+    if (this.#state !== 'busy') return;
     this.#state = 'idle';
-    if (this.#isDue || from === 'syncing') this.#schedule();
+    if (this.#isDue) this.#schedule();
   }
 
-  #schedule(): void {
+  readonly #schedule = (): void => {
     this.#isDue = true;
     if (this.#state !== 'idle') return;
     this.#state = 'busy';
-    after(MERGE_MS, () => void this.#deliver().then(() => this.#resume('busy')));
-  }
+    after(MERGE_MS, () => void this.#deliver().then(() => this.#resume()));
+  };
 
   async #deliver(): Promise<void> {
+    this.#isDue = this.#cluster.phase === 'joining';
     if (this.#state === 'stopped' || this.#cluster.phase !== 'running') return;
-    this.#isDue = false;
     const healthy = this.#cluster.services.all().filter(({ isHealthy }) => isHealthy);
-    if (this.#listed === undefined && this.#knowsTooLittle(healthy)) return;
+    if (this.#listed === undefined && viewDoubt(this.#cluster) !== undefined) {
+      this.#isDue = true; // No event says that the doubt is over.
+      return;
+    }
+    // An agent that has never met a member may be a restarted seed that is cut off.
+    const isAlone = healthy.length === 0 && this.#cluster.members.all().length === 1;
+    if (this.#listed === undefined && isAlone) return;
     const kept = this.#outOfReach();
     // No event says that the agent is no longer cut off.
     this.#isDue = kept.length > 0;
@@ -76,12 +78,6 @@ export class ServiceLists {
     if (input === this.#input) return;
     this.#input = input;
     await this.#run(lines);
-  }
-
-  /** A restarted seed has no seeds to miss, but it's alone until the others find it. */
-  #knowsTooLittle(healthy: readonly ServiceInstance[]): boolean {
-    const cluster = this.#cluster;
-    return (healthy.length === 0 && cluster.members.all().length === 1) || mayBeCutOff(cluster);
   }
 
   /** Returns the listed instances that may only be gone because the agent is cut off. */

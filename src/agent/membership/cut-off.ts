@@ -6,8 +6,12 @@ import { getsNoReplies } from '../client/status/facts.ts';
 /** True if the agent hasn't met its seeds, or most other members don't respond. */
 export function mayBeCutOff(cluster: Cluster): boolean {
   const { history, unreachableSeeds } = liveClusterOf('services', cluster);
-  const { areMajority, hasFoundNobody } = history.timeouts;
-  return unreachableSeeds.length > 0 || hasFoundNobody || areMajority || isIsolated(cluster);
+  return unreachableSeeds.length > 0 || history.timeouts.hasFoundNobody || hasLostMembers(cluster);
+}
+
+/** True if most other members don't respond. */
+export function hasLostMembers(cluster: Cluster): boolean {
+  return liveClusterOf('services', cluster).history.timeouts.areMajority || isIsolated(cluster);
 }
 
 /** True if nobody answers the agent, and it has begun to declare the others dead. */

@@ -39,8 +39,10 @@ export const serviceRoutes = [
       z.object({ targets: z.array(z.string()), labels: z.record(z.string(), z.string()) }),
     ),
     handle: ({ agent: { cluster }, query }) => {
-      const targets = knownInstances(cluster, cluster.services.all())
-        .filter(({ service }) => query.service === '' || service === query.service)
+      const listed = cluster.services
+        .all()
+        .filter(({ service }) => query.service === '' || service === query.service);
+      const targets = knownInstances(cluster, listed)
         .filter(({ isHealthy }) => isHealthy || query.all)
         .map((instance) => ({ targets: [instance.address], labels: labelsOf(instance) }));
       const doubt = targets.length === 0 ? viewDoubt(cluster) : undefined;

@@ -77,7 +77,7 @@ const OPTIONS: readonly Option[] = [
     .default(OPTION_DEFAULTS.leaveTimeoutMs / 1000),
   variableOption(
     '--start-alone-after <seconds>',
-    'start a new cluster if no seed responds within this time, but keep retrying',
+    'start a new cluster with an empty map if no seed responds within this time',
   ).argParser(parseSeconds),
   new Option('--retry', 'keep retrying until a seed responds'),
   variableOption('--socket <path>', 'control socket (default: derived from the name)').argParser(
@@ -149,7 +149,7 @@ These accept comma-separated lists:
   HEARSAY_BIND HEARSAY_DNS HEARSAY_HTTP_HOST HEARSAY_HTTP_TOKENS HEARSAY_JOIN
   HEARSAY_SECRET HEARSAY_TAGS
 
-In the YAML file, --start-alone-after 30 becomes startAloneAfterMs: 30000, and
+In the YAML file, --join-timeout 30 becomes joinTimeoutMs: 30000, and
 so on. --join, --join-stale and --tag become seeds, seedsStaleMs and tags.
 --tls-key is key under tls, and --identity-key is key under identity.
 

@@ -1,6 +1,6 @@
 /** Says on stderr what a list leaves out, so that it doesn't look healthy during an outage. */
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
-import { missingText } from '../../features/missing/api.ts';
+import { missingText } from '../../cluster/discovery/port-watches.ts';
 import { writeError } from '../output.ts';
 import { counted } from '../text/quantities.ts';
 

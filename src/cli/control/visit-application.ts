@@ -5,9 +5,9 @@ import { backdateMembers } from '../../agent/membership/witnesses.ts';
 import { undeliveredText } from '../../cluster/events/log-event.ts';
 import type { JoinClusterOptions } from '../../cluster/options/join-cluster-options.ts';
 import { HearsayError } from '../../core/index.ts';
-import { missingText } from '../../features/missing/api.ts';
+import { missingText } from '../../cluster/discovery/port-watches.ts';
 import { DISCOVERY_QUERY } from '../../live/discovery/guest.ts';
-import type { Source } from '../../live/discovery/source.ts';
+import type { Discovery } from '../../live/discovery/discover.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
 import { isObserver } from '../../membership/members/guest.ts';
 import { withFlagNames } from '../flag-names.ts';
@@ -44,7 +44,7 @@ export async function visitApplication<T>(
     });
     const live = liveClusterOf('visit', agent.cluster);
     const advice = process.env['HEARSAY_JOIN'] ? ADVICE + SEEDS_ADVICE : ADVICE;
-    if (onlyLooks && !(await hasApplication(agent, source)))
+    if (onlyLooks && !(await hasApplication(agent, discovery)))
       throw missing(live.missing.length > 0 ? missingText(live.missing) : advice);
     if (onlyLooks) await backdateMembers(agent.cluster, live.history);
     const result = await run(agent);
@@ -65,11 +65,11 @@ async function handOver({ cluster }: Agent): Promise<void> {
 }
 
 /** Agents do not count, because a check of a stopped agent must fail although its peers run. */
-async function hasApplication({ cluster }: Agent, source: Source): Promise<boolean> {
+async function hasApplication({ cluster }: Agent, { type }: Discovery): Promise<boolean> {
   const { done } = await cluster.query(DISCOVERY_QUERY, undefined, { limit: 1 }).next();
   if (done !== true) return true;
   // `hearsay lock` may run alone. As a guest it gets no query, but it leads.
-  return source.suppliesSeeds === true && cluster.locks().then(Array.isArray, () => false);
+  return type === 'one-machine' && cluster.locks().then(Array.isArray, () => false);
 }
 
 const ADVICE =

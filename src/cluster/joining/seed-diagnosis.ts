@@ -24,6 +24,8 @@ interface Attempt {
   ownAddress(): Address | undefined;
   /** True once the seed's first lookup has finished, even if it failed. */
   isResolved(seed: string): boolean;
+  /** The seed runs, but doesn't accept this node. */
+  handleRejection(seed: Address): void;
   /** Called as soon as waiting can't help. */
   fail(error: HearsayError): void;
 }
@@ -119,6 +121,8 @@ export class SeedDiagnosis {
     const existing = this.#problems.get(seed);
     if (existing !== undefined && codes.indexOf(existing.code) >= codes.indexOf(code)) return;
     this.#problems.set(seed, { code, why });
+    if (isRefusal(code) && this.#attempt.addresses().includes(seed))
+      this.#attempt.handleRejection(seed);
     // Seeds start and end all the time. A join that fails for that reason lists them.
     const level = code === 'UNREACHABLE' || code === 'STREAM_CLOSED' ? 'info' : 'warn';
     if (why !== existing?.why) this.#options.logger[level](`seed ${seed} ${why}`);

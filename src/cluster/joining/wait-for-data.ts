@@ -1,5 +1,4 @@
 /** The last step of a join: the state and the map of the cluster arrive. */
-import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
 import type { NodeInstance } from '../node-instance.ts';
 import type { Platform } from '../platform.ts';
 import type { JoinAttemptOptions } from './join-attempt.ts';
@@ -15,45 +14,17 @@ export async function waitForData(
   joined: Promise<NodeInstance>,
   { timeoutMs, retry, signal, onIncomplete }: WaitOptions,
 ): Promise<void> {
-  let deadline = retry ? undefined : new JoinDeadline(platform, timeoutMs);
+  let giveUp = (): void => {};
+  const givenUp = new Promise<'incomplete'>((resolve) => (giveUp = () => resolve('incomplete')));
+  let stopTimer = retry ? undefined : platform.after(timeoutMs, giveUp);
+  signal?.addEventListener('abort', giveUp);
   try {
     const instance = await joined;
     if (instance.phase !== 'running') return;
-    deadline ??= new JoinDeadline(platform, timeoutMs);
-    await deadline.waitForData(instance, signal, onIncomplete);
+    stopTimer ??= platform.after(timeoutMs, giveUp);
+    if ((await Promise.race([instance.loaded, givenUp])) !== undefined) onIncomplete();
   } finally {
-    deadline?.cancel();
-  }
-}
-
-/** Time limit for a join. The data of the cluster must arrive within the rest of it. */
-class JoinDeadline {
-  readonly #passed: Promise<'passed'>;
-  readonly cancel: () => void;
-
-  constructor(platform: Platform, timeoutMs: number) {
-    let cancel = (): void => {};
-    this.#passed = new Promise((resolve) => {
-      cancel = platform.after(timeoutMs, () => resolve('passed'));
-    });
-    this.cancel = cancel;
-  }
-
-  /** Resolves when state and map of the cluster have arrived, at this deadline, or on abort. */
-  async waitForData(
-    instance: NodeInstance,
-    signal: AbortSignalLike | undefined,
-    onIncomplete: () => void,
-  ): Promise<void> {
-    let stopListening = (): void => {};
-    const aborted = new Promise<'aborted'>((resolve) => {
-      const abort = (): void => resolve('aborted');
-      if (signal?.aborted === true) abort();
-      signal?.addEventListener('abort', abort);
-      stopListening = () => signal?.removeEventListener('abort', abort);
-    });
-    const result = await Promise.race([instance.synced, this.#passed, aborted]);
-    stopListening();
-    if (result !== undefined) onIncomplete();
+    stopTimer?.();
+    signal?.removeEventListener('abort', giveUp);
   }
 }

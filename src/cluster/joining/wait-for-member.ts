@@ -9,8 +9,6 @@ import type { Platform } from '../platform.ts';
 
 export interface WaitOptions {
   readonly seeds: readonly string[];
-  /** Sends the join requests. */
-  readonly ask: (addresses: readonly Address[]) => void;
   /** True if the node keeps trying the seeds after the timeout. */
   readonly keepSeeds: boolean;
   readonly timeoutMs: number;
@@ -28,7 +26,7 @@ export interface WaitOptions {
 export async function waitForMember(
   platform: Platform,
   instance: NodeInstance,
-  { seeds, ask, keepSeeds, timeoutMs, signal, logger }: WaitOptions,
+  { seeds, keepSeeds, timeoutMs, signal, logger }: WaitOptions,
 ): Promise<void> {
   const wanted = new Set<Address>();
   const answered = new Set<NodeId>();
@@ -74,7 +72,7 @@ export async function waitForMember(
         const others = addresses.filter((address) => !wanted.has(address));
         if (instance.phase !== 'running' || others.length === 0) return;
         for (const address of others) wanted.add(address);
-        ask(others);
+        instance.command('join', (protocol, env) => protocol.join(env, others));
         if (isMemberKnown()) resolve();
       };
       const contactAll = async (): Promise<void> => {

@@ -118,9 +118,10 @@ export interface JoinClusterOptions {
    */
   readonly leaveTimeoutMs?: number | undefined;
   /**
-   * Starts a new cluster if no seed responds within this time, in ms. The node keeps trying the
-   * seeds, and the two clusters merge once it reaches one. Default: 2 s with discovery through
-   * seeds or DNS, and otherwise never.
+   * Starts a new cluster with an empty map if no seed responds within this time, in ms. The node
+   * keeps trying the seeds, and the two clusters merge once it reaches one. By default, a node with
+   * discovery starts after 2 s, but can't read the map while a seed is unresponsive. Other nodes
+   * never start alone.
    */
   readonly startAloneAfterMs?: number | undefined;
   /** Keeps retrying until a seed accepts this node. Default: false. */

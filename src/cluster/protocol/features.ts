@@ -5,7 +5,6 @@ import { ChannelCodec } from '../../features/channel/codec.ts';
 import type { Channels } from '../../features/channel/protocol.ts';
 import type { EventOf, MessageOf } from '../../features/kit/feature.ts';
 import { locksFeature } from '../../features/locks/index.ts';
-import { missingFeature } from '../../features/missing/index.ts';
 import { queriesFeature } from '../../features/queries/index.ts';
 import { runOnceFeature } from '../../features/run-once/index.ts';
 import { sendFeature } from '../../features/send/index.ts';
@@ -22,7 +21,6 @@ export const FEATURES = [
   cacheFeature,
   runOnceFeature,
   locksFeature,
-  missingFeature,
 ];
 
 /** Channels carry the messages of all features. */

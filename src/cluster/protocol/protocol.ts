@@ -1,8 +1,6 @@
 /** The protocol object of one node: membership, with all features. */
 import type { HeldEntry, LogRecord, Membership, Protocol } from '../../core/index.ts';
 import type { Feature, FeatureDescriptor } from '../../features/kit/feature.ts';
-import type { ListedProcess } from '../../features/missing/known-process.ts';
-import type { ProcessSource } from '../../features/missing/protocol.ts';
 import { queriesFeature } from '../../features/queries/index.ts';
 import type { QueryFeature } from '../../features/queries/protocol.ts';
 import { runOnceFeature } from '../../features/run-once/index.ts';
@@ -65,45 +63,38 @@ export class HearsayProtocol
 
   /** Fetches the cluster's state and map, then emits `synced`. Call it before joining. */
   startInitialSync(env: HearsayEnv): void {
-    if (!this.isSyncing) this.data.startInitialSync(env, this.startSyncing(env));
-  }
-
-  /** True from `startInitialSync` until `synced`. */
-  get isSyncing(): boolean {
-    return this.view.phases.isSyncing;
+    if (!this.progress.isSyncing)
+      this.data.startInitialSync(env, this.startSyncing(env, this.data.hasSavedMap));
   }
 
   /** True while the initial sync waits for a process that discovery listed before this one. */
   get awaitsEarlierProcess(): boolean {
-    const missing = this.#features?.missing;
-    if (!this.isSyncing || missing === undefined) return false;
-    return missing.all.some(({ isEarlier }) => isEarlier) || missing.earlierMembers.length > 0;
+    const { candidates, missing, progress } = this;
+    if (!progress.isSyncing || candidates === undefined) return false;
+    return missing.some(({ isEarlier }) => isEarlier) || candidates.earlierMembers.length > 0;
+  }
+
+  /**
+   * True while the member list or the members' state may be partial, although nothing has failed.
+   * A restarted seed starts a cluster, and can't know of the old one until its members reconnect.
+   */
+  isViewPartial(now: number): boolean {
+    const { config, phases, progress, self } = this.view;
+    if (!progress.hasJoined || progress.isSyncing) return true;
+    if (this.data.hasCopy || now >= self.startedMs + 2 * config.reconnectIntervalMs) return false;
+    // Those that joined through this node have announced themselves. Others are older than it.
+    const others = [...this.view.liveMembers()].filter(({ name }) => name !== self.name);
+    return others.length === 0 || others.some(({ peer }) => phases.of(peer) === undefined);
   }
 
   /** Processes that are running but aren't live members in this node's view. */
   get missing(): readonly MissingProcess[] {
-    return this.#features?.missing?.all ?? [];
-  }
-
-  /** Sets a discovery source's full process list. No effect if the platform can't verify it. */
-  listProcesses(env: HearsayEnv, source: ProcessSource, listed: readonly ListedProcess[]): void {
-    this.#features?.missing?.list(env, source, listed);
-  }
-
-  /** Records that discovery still lists the same processes. */
-  confirmProcesses(now: number): void {
-    const missing = this.#features?.missing;
-    if (missing !== undefined) missing.listedMs = now;
+    return this.candidates?.missing ?? [];
   }
 
   /** Delay that aligns other periodic work with the probes, so they share a wake-up. */
   untilBeat(now: number): number {
     return untilBeat(this.view.beatMs, now, BEAT_MS);
-  }
-
-  /** @param mayWait if true, first waits for any missing processes that started earlier */
-  override startAlone(env: HearsayEnv, mayWait = false): void {
-    if (!mayWait || this.#features?.missing?.isAwaited(env.now) !== true) super.startAlone(env);
   }
 
   /** Also removes the entries that are no longer trusted. */

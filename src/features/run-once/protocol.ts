@@ -34,7 +34,7 @@ export class RunOnceFeature implements Feature {
   constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
-    this.voter = new Voter(view.self);
+    this.voter = new Voter(view.progress);
   }
 
   /**

@@ -7,7 +7,7 @@
  */
 import { coverageMark, type LogRecord, ByteReader, ByteWriter } from '../../core/index.ts';
 import type { RunOnceEnv } from './env.ts';
-import type { ReadonlySelf } from '../../membership/list/feature-view.ts';
+import type { JoinProgress } from '../../membership/list/join-progress.ts';
 import { readVote, writeVote } from './codec.ts';
 import { JOB_KEY_BYTES_MAX, VOTE_MS } from './messages.ts';
 import type { Vote, VoteReply, VoteRequest } from './messages.ts';
@@ -15,14 +15,14 @@ import type { Vote, VoteReply, VoteRequest } from './messages.ts';
 export class Voter {
   /** Number of votes that were forgotten early, for lack of room. */
   evicted = 0;
-  readonly #self: ReadonlySelf;
+  readonly #progress: Readonly<JoinProgress>;
   /** By key, oldest first. */
   readonly #votes = new Map<string, Vote & { readonly expiresMs: number }>();
   /** Latest due time of a forgotten vote. */
   #forgottenMs = -1;
 
-  constructor(self: ReadonlySelf) {
-    this.#self = self;
+  constructor(progress: Readonly<JoinProgress>) {
+    this.#progress = progress;
   }
 
   get size(): number {
@@ -33,7 +33,7 @@ export class Voter {
   handleRequest(env: RunOnceEnv, request: VoteRequest): VoteReply {
     const { ticket, voteFor, key, dueMs, sentMs } = request;
     const wallMs = Math.max(0, Math.floor(env.wallMs));
-    const uptimeMs = env.now - (this.#self.joined?.now ?? env.now);
+    const uptimeMs = env.now - (this.#progress.joined?.now ?? env.now);
     const abstains = dueMs < this.#joinedWallMs(env) || dueMs <= this.#forgottenMs;
     const before = this.#votes.get(key)?.ticket;
     // Only the holder of a vote can pass it on, and it never runs the job afterwards.
@@ -82,7 +82,7 @@ export class Voter {
 
   /** Time at which this instance joined, by the wall clock as it is set now. */
   #joinedWallMs({ now, wallMs }: RunOnceEnv): number {
-    const { joined } = this.#self;
+    const { joined } = this.#progress;
     if (joined === undefined) return Infinity;
     const stepMs = wallMs - joined.wallMs - (now - joined.now);
     return Math.floor(joined.wallMs + (Math.abs(stepMs) > CLOCK_SLACK_MS ? stepMs : 0));

@@ -1,9 +1,9 @@
 /** Bugs of state and map that the search has found, each reduced to one node. */
 import { expect, test } from 'vitest';
+import { report } from '../../../test/membership/discovery.ts';
 import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joining-node.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { withGuestTag } from '../../membership/members/guest.ts';
-import { missingFeature } from '../missing/index.ts';
 import type { MapEntry } from './entries/entry.ts';
 import type { EntryRow } from './table/entry-table.ts';
 import { MapCompleteness } from './map/map-completeness.ts';
@@ -69,12 +69,11 @@ test.for([
   { seed: 'a guest', tags: withGuestTag({}), synced: 0 },
 ])('only a member stands in for a missing process, and the seed is $seed', ({ tags, synced }) => {
   const world = newcomer();
-  world.command((node, env) => {
-    node
-      .feature(missingFeature)
-      .list(env, 'entries', [{ address: SEEDS[1]!, isEarlier: true, accepts: true }]);
-    node.startInitialSync(env);
+  report(world, {
+    addresses: SEEDS,
+    entries: [{ address: SEEDS[1]!, isEarlier: true, accepts: true }],
   });
+  world.command((node, env) => node.startInitialSync(env));
   admit(world);
   const updates = [world.update('s1', 'alive', { tags })];
   world.receive('s1', { type: 'page', updates, last: true, wantsReply: false });

@@ -9,8 +9,6 @@ import type { Address } from '../../core/index.ts';
 import type { Seeds } from './seeds.ts';
 
 const DOUBLINGS_MAX = 4;
-/** Interval of a joining node. */
-const URGENT_MS = 10_000;
 
 export interface NameWatchOptions {
   readonly seeds: Seeds;
@@ -19,19 +17,16 @@ export interface NameWatchOptions {
   /** Called with all addresses when they have changed. Never called with an empty list. */
   readonly onChange: (addresses: readonly Address[]) => void;
   readonly intervalMs: number;
-  /** True while an address is needed soon. */
-  readonly isUrgent?: () => boolean;
   /** Stops when this returns true. */
   readonly isOver: () => boolean;
 }
 
 export function watchNames(options: NameWatchOptions): void {
-  const { onChange, intervalMs, isOver, isUrgent, seeds, names } = options;
+  const { onChange, intervalMs, isOver, seeds, names } = options;
   let reportedKey = keyOf(seeds.lastKnown(names()));
   let failures = 0;
   const schedule = (): void => {
-    const calmMs = intervalMs * 2 ** Math.min(failures, DOUBLINGS_MAX);
-    const waitMs = isUrgent?.() === true ? Math.min(intervalMs, URGENT_MS) : calmMs;
+    const waitMs = intervalMs * 2 ** Math.min(failures, DOUBLINGS_MAX);
     setTimeout(() => void resolveNames(), waitMs * (0.75 + Math.random() / 2)).unref();
   };
   const resolveNames = async (): Promise<void> => {

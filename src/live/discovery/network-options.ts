@@ -50,7 +50,6 @@ export function networkOptions(
     ...definedOnly({ cluster: clusterName(seeds, variables) }),
     bind: bindIps.map((ip) => `${bracketed(ip)}:${port}`),
     advertise: choosesBind && ownIp !== undefined ? bracketed(ownIp) : undefined,
-    startAloneAfterMs: START_ALONE_AFTER_MS,
     ...given,
     seeds,
   };
@@ -60,19 +59,32 @@ export function networkOptions(
   return { options, sharesPort: choosesBind && !advertisesPort };
 }
 
+/** The option that each of these variables sets, and its range. */
+const DURATIONS = {
+  HEARSAY_JOIN_STALE: ['seedsStaleMs', 'up to 10min'],
+  HEARSAY_START_ALONE_AFTER: ['startAloneAfterMs', '1ms to 24h'],
+} as const;
+
+/** @throws UsageError BAD_OPTION */
+export function durationVariable(
+  variables: Variables,
+  name: keyof typeof DURATIONS,
+): number | undefined {
+  const text = variables[name]?.trim();
+  if (!text) return undefined;
+  const [option, range] = DURATIONS[name];
+  const ms = parseDuration(text, 's');
+  if (optionsSchema.shape[option].safeParse(ms ?? NaN).success) return ms;
+  const advice = `expected a duration of ${range}, such as 30s, not ${text}`;
+  throw new UsageError('BAD_OPTION', `${name}: ${advice}`);
+}
+
 function optionsOfVariables(call: Options, variables: Variables): Options {
   const read = (name: string): string | undefined => variables[name]?.trim() || undefined;
   const list = (name: string): string[] | undefined => {
     const text = read(name);
     return text === undefined ? undefined : splitList(text);
   };
-  const staleText = read('HEARSAY_JOIN_STALE');
-  const seedsStaleMs = staleText === undefined ? undefined : parseDuration(staleText, 's');
-  const isValid = optionsSchema.shape.seedsStaleMs.safeParse(seedsStaleMs ?? 0).success;
-  if (staleText !== undefined && !isValid) {
-    const advice = `expected a duration of up to 10min, such as 30s, not ${staleText}`;
-    throw new UsageError('BAD_OPTION', `HEARSAY_JOIN_STALE: ${advice}`);
-  }
   const keys = { secret: list('HEARSAY_SECRET'), secretFile: read('HEARSAY_SECRET_FILE') };
   const hasKeys = (call.secret ?? call.secretFile) !== undefined;
   if (!hasKeys && keys.secret !== undefined && keys.secretFile !== undefined) {
@@ -85,7 +97,7 @@ function optionsOfVariables(call: Options, variables: Variables): Options {
     bind: list('HEARSAY_BIND'),
     advertise: read('HEARSAY_ADVERTISE'),
     dns: list('HEARSAY_DNS'),
-    seedsStaleMs,
+    seedsStaleMs: durationVariable(variables, 'HEARSAY_JOIN_STALE'),
   });
 }
 
@@ -129,6 +141,3 @@ function isLocalHost(host = ''): boolean {
 function bracketed(ip: string): string {
   return isIP(ip) === 6 ? `[${ip}]` : ip;
 }
-
-/** A running process answers much sooner. If it does not, the two clusters merge later. */
-const START_ALONE_AFTER_MS = 2000;

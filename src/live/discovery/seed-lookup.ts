@@ -1,5 +1,6 @@
 /** The latest answer for all seeds. One lookup runs at a time, because it blocks a thread. */
 import { withoutStream, type Address } from '../../core/index.ts';
+import type { ResolvedSeeds, UnresolvedSeed } from '../../cluster/platform.ts';
 import type { Seeds } from './seeds.ts';
 
 export class SeedLookup {
@@ -15,11 +16,12 @@ export class SeedLookup {
   /** Duration of that lookup. */
   tookMs = 0;
   /** Called after each lookup. */
-  onAnswer: (hasChanged: boolean) => void = () => {};
+  onAnswer: () => void = () => {};
   readonly #texts: readonly string[];
   readonly #seeds: Seeds;
   /** Each address without `tcp://`. */
   #places: ReadonlySet<Address> = new Set();
+  #unresolved: readonly UnresolvedSeed[] = [];
   #running: Promise<void> | undefined;
 
   constructor(texts: readonly string[], seeds: Seeds, now = (): number => performance.now()) {
@@ -42,20 +44,27 @@ export class SeedLookup {
     return this.#running;
   }
 
+  /** Refreshes all seeds, and returns the answer for one of them. */
+  async resolve(seed: string): Promise<ResolvedSeeds> {
+    await this.refresh();
+    const unresolved = this.#unresolved.filter((one) => one.seed === seed);
+    return { addresses: this.#seeds.lastKnown([seed]), unresolved };
+  }
+
   async #lookUp(): Promise<void> {
     const askedMs = this.now();
-    let failure: string | undefined;
-    for (const text of this.#texts) {
-      const { why } = await this.#seeds.resolveOne(text);
-      if (why !== undefined) failure ??= `${text} ${why}`;
+    const unresolved: UnresolvedSeed[] = [];
+    for (const seed of this.#texts) {
+      const { why, hasFailed } = await this.#seeds.resolveOne(seed);
+      if (why !== undefined) unresolved.push({ seed, why, hasFailed });
     }
     const addresses = this.#seeds.lastKnown(this.#texts).sort();
-    const hasChanged = addresses.join() !== this.addresses.join();
     this.addresses = addresses;
     this.#places = new Set(addresses.map(withoutStream));
-    this.failure = failure;
+    this.#unresolved = unresolved;
+    this.failure = unresolved[0] && `${unresolved[0].seed} ${unresolved[0].why}`;
     this.askedMs = askedMs;
     this.tookMs = this.now() - askedMs;
-    this.onAnswer(hasChanged);
+    this.onAnswer();
   }
 }

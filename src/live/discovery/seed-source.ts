@@ -6,6 +6,8 @@
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CheckedOptions } from '../../cluster/options/join-cluster-options.ts';
+import type { Source } from '../../cluster/discovery/source.ts';
+import type { ResolvedSeeds } from '../../cluster/platform.ts';
 import { familyOf, formatAddress, ipOf, isStreamed, portOf, streamed } from '../../core/index.ts';
 import { withoutStream, type Address } from '../../core/index.ts';
 import type { NoProcessList, ProcessList } from '../../features/locks/contract/process-list.ts';
@@ -16,11 +18,9 @@ import { createNameResolver, resolveByServers, withOneFamily } from './name-reso
 import { processListOf, type ListedNode } from './seed-list.ts';
 import { SeedLookup } from './seed-lookup.ts';
 import { SeedWatch } from './seed-watch.ts';
-import { Seeds } from './seeds.ts';
+import { Seeds, type OnFound } from './seeds.ts';
 
 export class SeedSource implements ListedNode {
-  /** For joining. */
-  readonly seeds: Seeds;
   readonly advertised: AdvertisedAddress;
   readonly processes: ProcessList | NoProcessList;
   portSinceMs = -Infinity;
@@ -40,8 +40,8 @@ export class SeedSource implements ListedNode {
     this.#options = options;
     this.#binds = binds;
     this.#isList = seeds.length > 0 && (isDiscovering || seedsStaleMs !== undefined);
-    this.seeds = new Seeds({ names: this.#isList ? names : resolver, families });
-    this.advertised = new AdvertisedAddress(options, binds[0]?.ip ?? '', this.seeds, this.#isList);
+    const lenient = new Seeds({ names: this.#isList ? names : resolver, families });
+    this.advertised = new AdvertisedAddress(options, binds[0]?.ip ?? '', lenient, this.#isList);
     const whole = dns.length > 0 ? names : withAllAddresses(names, resolveByServers);
     this.#lookup = new SeedLookup(seeds, new Seeds({ names: whole, families, isStrict: true }));
     this.processes = processListOf(seeds, seedsStaleMs, this.#lookup, this);
@@ -70,13 +70,25 @@ export class SeedSource implements ListedNode {
       ownerAddress: () => (this.#isSibling ? this.#listedAddress(host) : undefined),
       onListed: (addresses) => this.advertised.takeListedIp(addresses),
     });
-    if (!this.#isSibling) return;
-    // The name may not show this container yet. The join has started in the next turn.
-    setImmediate(() => {
-      if (host.isStopped) return;
-      host.call((protocol, env) => protocol.join(env, [this.#listedAddress(host)]));
-    });
-    void this.#takePortWhenFree(host);
+    if (this.#isSibling) void this.#takePortWhenFree(host);
+  }
+
+  /** After the join, the node shares the lookups of the locks, which accept no partial answer. */
+  async resolve(seeds: readonly string[], onFound?: OnFound): Promise<ResolvedSeeds> {
+    const [seed = ''] = seeds;
+    const isListed = this.#isList && seeds.length === 1 && this.#options.seeds.includes(seed);
+    if (isListed && this.#host?.protocol.progress.hasJoined) return this.#lookup.resolve(seed);
+    return this.advertised.resolveSeeds(seeds, onFound);
+  }
+
+  /** Shows the sibling that has the listed port, because the name may not show it yet. */
+  get siblingSource(): Source | undefined {
+    if (!this.#isList || !this.#isSibling) return undefined;
+    return {
+      name: 'the process with the listed port',
+      read: (report) => report({ addresses: [this.#listedAddress(this.#host!)], entries: [] }),
+      waitMs: () => this.#options.resolveIntervalMs,
+    };
   }
 
   get #port(): number {

@@ -1,10 +1,4 @@
-/**
- * Keeps a node and the processes that its seeds show in one cluster, and warns if that fails.
- *
- * Processes that start together see different answers, or none. So the seeds are resolved often
- * after the start and after each change, and then less and less often. After each lookup the node
- * contacts the strangers: listed addresses without a member.
- */
+/** Warns if a node and the processes that its seeds show don't end up in one cluster. */
 import type { CheckedOptions } from '../../cluster/options/join-cluster-options.ts';
 import { BoundedMap, familyOf, ipOf, withoutStream } from '../../core/index.ts';
 import type { Address, ErrorCode, NodeId } from '../../core/index.ts';
@@ -14,7 +8,7 @@ import type { SeedLookup } from './seed-lookup.ts';
 
 export interface SeedWatchOptions extends Pick<
   CheckedOptions,
-  'cluster' | 'logger' | 'resolveIntervalMs' | 'seedsStaleMs'
+  'cluster' | 'logger' | 'seedsStaleMs'
 > {
   readonly host: LiveHost;
   readonly lookup: SeedLookup;
@@ -28,10 +22,6 @@ export interface SeedWatchOptions extends Pick<
 /** Runs until its host stops. */
 export class SeedWatch {
   readonly #options: SeedWatchOptions;
-  #changedMs: number;
-  #contactedMs = -Infinity;
-  #hasJoined = false;
-  #timer: NodeJS.Timeout | undefined;
   /** The listed address at which each instance has answered. */
   readonly #answeredAt = new BoundedMap<NodeId, Address>(ANSWERS_MAX);
   /** Listed addresses without a member at which a node of another cluster has answered. */
@@ -41,47 +31,28 @@ export class SeedWatch {
   constructor(options: SeedWatchOptions) {
     const { host, lookup } = options;
     this.#options = options;
-    this.#changedMs = lookup.now();
     host.on((event) => {
-      if (event.type === 'joined' || event.type === 'slept') {
-        this.#hasJoined = event.type === 'joined';
-      } else if (event.type === 'introduced' && lookup.shows(withoutStream(event.address))) {
+      if (event.type === 'introduced' && lookup.shows(withoutStream(event.address))) {
         this.#answeredAt.setNewest(event.nodeId, event.address);
       } else if (event.type === 'rejected' && event.reason === 'wrong-cluster') {
         if (lookup.shows(event.source)) this.#foreign.add(event.source);
       }
     });
-    lookup.onAnswer = (hasChanged) => this.#handleAnswer(hasChanged);
-    this.#schedule();
+    lookup.onAnswer = () => this.#handleAnswer();
   }
 
-  #schedule(): void {
-    const { host, lookup, resolveIntervalMs } = this.#options;
-    const calmMs = (lookup.now() - this.#changedMs) * INTERVAL_SHARE;
-    const waitMs = Math.min(Math.max(calmMs, INTERVAL_MS_MIN), resolveIntervalMs);
-    clearTimeout(this.#timer);
-    const refresh = (): void => void (host.isStopped || lookup.refresh());
-    // Varies, so that nodes that start together do not query DNS together.
-    this.#timer = setTimeout(refresh, waitMs * (0.75 + Math.random() / 2)).unref();
-  }
-
-  #handleAnswer(hasChanged: boolean): void {
+  #handleAnswer(): void {
     const { host, lookup, onListed } = this.#options;
     if (host.isStopped) return;
-    if (hasChanged) this.#changedMs = lookup.now();
-    this.#schedule();
     onListed(lookup.addresses);
-    // A join contacts the seeds itself, and reports their problems.
-    if (!this.#hasJoined) return;
-    const listed = lookup.addresses.map((address) => ({ address, isEarlier: false }));
-    host.call((protocol, env) => protocol.listProcesses(env, 'seeds', listed));
+    // A join reports the problems of its seeds itself.
+    if (!host.protocol.progress.hasJoined) return;
     const members = new Map<NodeId, Address>();
     for (const { nodeId, address } of host.protocol.allMembers(true)) {
       members.set(nodeId, withoutStream(address));
     }
     const strangers = this.#strangers(new Set(members.values()));
     this.#foreign = new Set(strangers.filter((address) => this.#foreign.has(address)));
-    if (hasChanged || lookup.now() - this.#contactedMs >= CONTACT_MS_MIN) this.#contact(strangers);
     this.#report(this.#findTrouble(members, strangers));
   }
 
@@ -89,16 +60,6 @@ export class SeedWatch {
     const { lookup, ownerAddress } = this.#options;
     const wanted = new Set([...lookup.addresses, ownerAddress() ?? []].flat());
     return [...wanted].filter((address) => !known.has(withoutStream(address)));
-  }
-
-  #contact(strangers: readonly Address[]): void {
-    if (strangers.length === 0) return;
-    const { host, lookup } = this.#options;
-    this.#contactedMs = lookup.now();
-    const first = Math.floor(Math.random() * strangers.length);
-    const some = [...strangers.slice(first), ...strangers.slice(0, first)].slice(0, CONTACTS_MAX);
-    // They do not stay seeds, because the address may belong to another application soon.
-    host.call((protocol, env) => protocol.forgetSeeds(protocol.join(env, some)));
   }
 
   #findTrouble(
@@ -175,13 +136,6 @@ interface Trouble {
   readonly afterMs: number;
 }
 
-/** The time between lookups, as a share of the time since the last change. */
-const INTERVAL_SHARE = 1 / 8;
-const INTERVAL_MS_MIN = 250;
-/** A process that starts later contacts this node itself. */
-const CONTACT_MS_MIN = 1000;
-/** One of them brings the other members. */
-const CONTACTS_MAX = 16;
 const ANSWERS_MAX = 64;
 /** The time for which the DNS of Kubernetes caches an answer. */
 const STALE_MS_DEFAULT = 30_000;

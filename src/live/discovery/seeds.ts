@@ -1,6 +1,6 @@
 /** Resolves seeds to addresses: host names, DNS SRV records and files. */
 import { isIP } from 'node:net';
-import type { ResolvedSeeds } from '../../cluster/platform.ts';
+import type { ResolvedSeeds, UnresolvedSeed } from '../../cluster/platform.ts';
 import { BoundedMap, UsageError } from '../../core/index.ts';
 import { type Address, familyOf, formatAddress, streamed } from '../../core/index.ts';
 import { isAbsent, type NameResolver } from './name-resolver.ts';
@@ -22,13 +22,13 @@ export class Seeds {
 
   /** Resolves all seeds in parallel. If one fails, its last known addresses are used. */
   async resolve(seeds: readonly string[], onFound?: OnFound): Promise<ResolvedSeeds> {
-    const unresolved: { seed: string; why: string }[] = [];
+    const unresolved: UnresolvedSeed[] = [];
     const addresses = new Set<Address>();
     await Promise.all(
       seeds.map(async (seed) => {
-        const { why } = await this.resolveOne(seed, onFound);
+        const { why, hasFailed } = await this.resolveOne(seed, onFound);
         for (const address of this.lastKnown([seed])) addresses.add(address);
-        if (why !== undefined) unresolved.push({ seed, why });
+        if (why !== undefined) unresolved.push({ seed, why, ...(hasFailed && { hasFailed }) });
       }),
     );
     return { addresses: [...addresses], unresolved };
@@ -62,6 +62,8 @@ export interface SeedsOptions {
 export interface ResolvedSeed {
   readonly addresses: readonly Address[];
   readonly why?: string | undefined;
+  /** True if a lookup got no answer. */
+  readonly hasFailed?: boolean;
 }
 
 async function resolveSeed(
@@ -80,19 +82,24 @@ async function resolveSeed(
     const lacksAddress = error instanceof SrvError ? error.lacksAddress : isAbsent(error);
     const why =
       seed.type !== 'file' && lacksAddress ? await otherFamilyText(seed, options) : undefined;
-    return { addresses: [], why: why ?? failureText(error) };
+    return { addresses: [], why: why ?? failureText(error), ...(isSilence(error) && FAILED) };
   }
 }
 
 /** Explains why an SRV seed has no address. The message follows the seed in a sentence. */
 class SrvError extends Error {
   /** True if a target has no address in the IP families that were looked up. */
-  readonly lacksAddress: boolean;
-
-  constructor(why: string, lacksAddress = false) {
-    super(why);
-    this.lacksAddress = lacksAddress;
+  get lacksAddress(): boolean {
+    return this.cause !== undefined && isAbsent(this.cause);
   }
+}
+
+const FAILED = { hasFailed: true };
+
+/** True for a timeout or a server's failure, after which the name may still have addresses. */
+function isSilence(error: unknown): boolean {
+  if (error instanceof SrvError) return error.cause !== undefined && isSilence(error.cause);
+  return !(error instanceof UsageError) && !isAbsent(error);
 }
 
 function failureText(error: unknown): string {
@@ -140,7 +147,7 @@ async function resolveService(
       const absolute = isIP(host) === 0 ? host.replace(/\.?$/, '.') : host;
       const places = await placesOf(absolute, port, options).catch((error: unknown) => {
         const problem = isAbsent(error) ? noAddressText(options) : failureText(error);
-        throw new SrvError(`points to ${host}, which ${problem}`, isAbsent(error));
+        throw new SrvError(`points to ${host}, which ${problem}`, { cause: error });
       });
       onFound(places);
       return places;
@@ -196,5 +203,9 @@ async function resolveFile(
   const { addresses, unresolved } = await new Seeds(options).resolve(lines, onFound);
   const parts = unresolved.map(({ seed, why }) => `${seed} ${why}`);
   if (lines.length === 0) parts.push('contains no seeds');
-  return { addresses, why: parts.length === 0 ? undefined : parts.join(', ') };
+  return {
+    addresses,
+    why: parts.length === 0 ? undefined : parts.join(', '),
+    ...(unresolved.some(({ hasFailed }) => hasFailed) && FAILED),
+  };
 }

@@ -4,48 +4,52 @@
  * The deploy that adds the referee keeps HEARSAY_JOIN. The processes of the next deploy have only
  * the referee, and must find those of the first one there, also if the name is gone by then.
  */
-import { entryId, listedProcesses } from '../../cluster/joining/listed-processes.ts';
+import { entryId, listedProcesses } from '../../cluster/discovery/listed-processes.ts';
 import type {
   NodeSeedsRequest,
   SeedsFunction,
   SeedsResult,
 } from '../../cluster/options/seeds-function.ts';
-import type { Source } from './source.ts';
+import type { Provider } from './provider.ts';
 
-export function stayListed(seeds: SeedsFunction): NonNullable<Source['follow']> {
+export function stayListed(seeds: SeedsFunction): NonNullable<Provider['sourceFor']> {
   return (host, { options, warn }) => {
     const { cluster, referee, resolveIntervalMs } = options;
     const stop = new AbortController();
     const id = entryId(host.protocol.self, 0);
-    let isFirst = true;
+    const intervalMs = Math.min(resolveIntervalMs, (seeds.expiryMs ?? Infinity) / RENEWALS);
+    let [isFirst, hasFailed] = [true, false];
     const request = (signal: AbortSignal): NodeSeedsRequest => {
       return { cluster, address: host.address, id: `${id} ${host.address}`, signal, referee };
     };
-    const renew = async (): Promise<void> => {
-      let waitMs = Math.min(resolveIntervalMs, (seeds.expiryMs ?? Infinity) / RENEWALS);
-      try {
-        const { listEntries = [], warnings = [] }: SeedsResult = await seeds(request(stop.signal));
-        for (const text of warnings) warn(text);
-        if (host.isStopped) return;
-        const listed = listedProcesses(listEntries, host.address, { isFirst });
-        isFirst = false;
-        host.call((protocol, env) => protocol.listProcesses(env, 'entries', listed));
-      } catch (error) {
-        if (stop.signal.aborted) return;
-        warn(`processes without seeds cannot find this node, because ${(error as Error).message}`);
-        waitMs = Math.min(waitMs, RETRY_MS);
-      }
-      if (!stop.signal.aborted) timer = setTimeout(() => void renew(), waitMs).unref();
-    };
-    let timer = setTimeout(() => void renew());
-    return async () => {
-      stop.abort();
-      clearTimeout(timer);
-      try {
-        await seeds.remove?.(request(AbortSignal.timeout(REMOVE_MS_MAX)));
-      } catch {
-        // The entry expires.
-      }
+    return {
+      name: 'the referee',
+      async read(report) {
+        // The join doesn't wait for the referee's list, because the seeds lead to the others.
+        if (isFirst) report({ addresses: [], entries: [] });
+        try {
+          const result: SeedsResult = await seeds(request(stop.signal));
+          for (const text of result.warnings ?? []) warn(text);
+          const entries = listedProcesses(result.listEntries ?? [], host.address, { isFirst });
+          [isFirst, hasFailed] = [false, false];
+          report({ addresses: [], entries });
+        } catch (error) {
+          if (stop.signal.aborted) return;
+          warn(
+            `processes without seeds cannot find this node, because ${(error as Error).message}`,
+          );
+          hasFailed = true;
+        }
+      },
+      waitMs: () => (hasFailed ? Math.min(intervalMs, RETRY_MS) : intervalMs),
+      async close() {
+        stop.abort();
+        try {
+          await seeds.remove?.(request(AbortSignal.timeout(REMOVE_MS_MAX)));
+        } catch {
+          // The entry expires.
+        }
+      },
     };
   };
 }

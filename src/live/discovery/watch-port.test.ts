@@ -9,15 +9,15 @@ test('reports a silent process, its end, and a closed port', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const reports: boolean[] = [];
-  watchPort(address, 60_000, (isOpen) => reports.push(isOpen));
+  const reports: string[] = [];
+  watchPort(address, 60_000, (result) => reports.push(result));
   const [socket] = await once(server, 'connection');
-  await expect.poll(() => reports).toEqual([true]);
+  await expect.poll(() => reports).toEqual(['open']);
   socket.destroy();
   await once(server.close(), 'close');
-  await expect.poll(() => reports).toEqual([true, false]);
-  watchPort(address, 60_000, (isOpen) => reports.push(isOpen));
-  await expect.poll(() => reports).toEqual([true, false, false]);
+  await expect.poll(() => reports).toEqual(['open', 'refused']);
+  watchPort(address, 60_000, (result) => reports.push(result));
+  await expect.poll(() => reports).toEqual(['open', 'refused', 'refused']);
 });
 
 test('a node that starts without the map of a blocked seed says so', async ({ onTestFinished }) => {

@@ -141,7 +141,7 @@ test('a node on a full disk continues and reports it', async () => {
   expect(a.phase).toBe('running');
   await a.leave(); // Leaving writes the missing records.
   const saved = readLog(join(folder, 'a', 'log'))?.records ?? [];
-  expect(saved.map((record) => record[0])).toEqual([1, 2, 3]);
+  expect(saved.map((record) => record[0])).toEqual([1, 2, 3, 22]);
 });
 
 test('large values survive a restart in their own files', async () => {

@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Agent } from 'node:https';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
-import { causeText } from '../../cluster/joining/returned-seeds.ts';
+import { causeText } from '../../cluster/discovery/returned-seeds.ts';
 import { isObject } from '../../core/arguments.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import type { Variables } from '../discovery/plan.ts';

@@ -7,7 +7,7 @@
  * because the referee decides who leads.
  */
 import { createHash } from 'node:crypto';
-import { isGuestEntry } from '../../cluster/joining/listed-processes.ts';
+import { isGuestEntry } from '../../cluster/discovery/listed-processes.ts';
 import { parseSeed } from '../../cluster/options/seed.ts';
 import type { SeedsFunction, SeedsRequest } from '../../cluster/options/seeds-function.ts';
 import { withNotes, type SeedsResult } from '../../cluster/options/seeds-function.ts';

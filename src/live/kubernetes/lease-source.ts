@@ -1,7 +1,7 @@
 /** The source of a node that uses discovery and the referee of Kubernetes. */
 import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
 import { badArgument } from '../../core/arguments.ts';
-import type { Source } from '../discovery/source.ts';
+import type { Provider } from '../discovery/provider.ts';
 import { refuseOlderPods } from './older-pods.ts';
 import type { LeaseReferee } from './referee.ts';
 
@@ -10,7 +10,11 @@ import type { LeaseReferee } from './referee.ts';
  * @param given options of the call, with HEARSAY_CLUSTER
  * @throws UsageError BAD_OPTION
  */
-export function withLeases(source: Source, referee: LeaseReferee, given: DiscoveryOptions): Source {
+export function withLeases(
+  source: Provider,
+  referee: LeaseReferee,
+  given: DiscoveryOptions,
+): Provider {
   const { advertise, seedsStaleMs } = source.options;
   if (seedsStaleMs !== undefined) {
     const setting = given.seedsStaleMs === undefined ? 'HEARSAY_JOIN_STALE' : 'seedsStaleMs';

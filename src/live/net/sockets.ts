@@ -219,7 +219,8 @@ function bindError(error: unknown, { ip, port }: Bind, platform: NodeJS.Platform
       return new HearsayError(
         'PORT_IN_USE',
         `another process is using ${ip}:${port} (UDP or TCP): choose another port, or 0 for ` +
-          'any free port. A node with a name finds the others only through its seeds',
+          'any free port. A node with a name finds the others through `seeds`, or on this ' +
+          'machine with `oneMachine`',
         { cause: error },
       );
     case 'EADDRNOTAVAIL':

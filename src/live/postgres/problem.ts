@@ -1,5 +1,5 @@
 /** Finds the cause of a failed query, and the advice that fits it. */
-import { causeText } from '../../cluster/joining/returned-seeds.ts';
+import { causeText } from '../../cluster/discovery/returned-seeds.ts';
 import { isObject } from '../../core/arguments.ts';
 import { codeOf } from '../net/error-code.ts';
 

@@ -47,8 +47,8 @@ export const Timer = {
   WaveOffers: 71,
   /** Asks the remaining seeds, because no ready member has replied. */
   JoinQueue: 72,
-  /** Contacts the new seeds that haven't become members in the meantime. */
-  TryDiscovered: 73,
+  /** Dials the seeds, because none of them is alive. */
+  DialSeeds: 73,
   /** Takes the next step in the checks for blocked UDP. */
   UdpCheck: 79,
   /** Sends the next round of a roll call, or ends it. */
@@ -61,4 +61,10 @@ export const Timer = {
   DialAnswer: 93,
   /** Pings the next members whose deaths are only presumed. */
   PresumedDeaths: 94,
+  /** Counts the time for which processes are missing. */
+  MissingTick: 120,
+  /** Matches a long list of missing processes with the members that a turn has added. */
+  MissingMatch: 121,
+  /** Starts a cluster alone, if that is due. */
+  Bootstrap: 122,
 } as const;

@@ -1,5 +1,6 @@
 /** New addresses of seeds and of this node. */
 import { expect, test } from 'vitest';
+import { report } from '../../../test/membership/discovery.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
 test('seeds with new addresses replace the old ones and are contacted at once', () => {
@@ -8,10 +9,10 @@ test('seeds with new addresses replace the old ones and are contacted at once', 
   world.command((node, env) => node.join(env, [old]));
   expect(world.sentOf('sync').map(({ to }) => to)).toEqual([world.anyoneAt('old')]);
   world.clearEffects();
-  world.command((node, env) => node.replaceSeeds(env, [fresh]));
+  report(world, { addresses: [fresh] });
   expect(world.sentOf('sync').map(({ to }) => to)).toEqual([world.anyoneAt('fresh')]);
   world.clearEffects();
-  world.command((node, env) => node.replaceSeeds(env, [fresh]));
+  report(world, { addresses: [fresh] });
   expect(world.sentOf('sync')).toEqual([]);
   world.run(60_000);
   const tried = new Set(world.sentOf('sync').map(({ to }) => world.book.addressOf(to)));
@@ -23,7 +24,7 @@ test('a joining node contacts the new addresses of its seeds', () => {
   const fresh = world.address('fresh');
   world.start();
   world.clearEffects();
-  world.command((node, env) => node.replaceSeeds(env, [fresh, '10.0.0.1:7946']));
+  report(world, { addresses: [fresh, '10.0.0.1:7946'] });
   world.run(3000);
   const asked = new Set(world.sentOf('join').map(({ to }) => world.book.addressOf(to)));
   expect([...asked]).toEqual([fresh]);

@@ -32,7 +32,7 @@ export class HandOver {
     this.#startMs = env.now;
     this.#endMs = env.now + timeoutMs;
     this.#messagesReceived = view.messagesReceived;
-    view.features?.missing?.requestList(env);
+    view.candidates?.requestList(env);
     this.#chooseSuccessor(env);
   }
 
@@ -108,10 +108,11 @@ export class HandOver {
 
   /** True if a process is missing, or may have started since discovery has shown its list. */
   get #expectsMember(): boolean {
-    const missing = this.#view.features?.missing;
-    if (missing === undefined) return false;
-    const isListOld = missing.listedMs > -Infinity && missing.listedMs <= this.#startMs;
-    return missing.all.length > 0 || (isListOld && this.#rounds < LIST_ROUNDS);
+    const { candidates } = this.#view;
+    if (candidates === undefined) return false;
+    const { listedMs, missing } = candidates;
+    const isListOld = listedMs > -Infinity && listedMs <= this.#startMs;
+    return missing.length > 0 || (isListOld && this.#rounds < LIST_ROUNDS);
   }
 
   get #isSuccessorLost(): boolean {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { report } from '../../../test/membership/discovery.ts';
 import { GENERATION_MAX } from '../members/member-info.ts';
 import type { Peer } from '../../core/index.ts';
 import { IsolatedNode, timersSet } from '../../../test/support/isolated-node.ts';
@@ -32,7 +33,7 @@ test('a node waits while its seeds have no address, and contacts them once they 
   world.run(60_000);
   expect(world.sent).toEqual([]);
   expect(world.events).toEqual([]);
-  world.command((node, env) => node.replaceSeeds(env, SEEDS));
+  report(world, { addresses: SEEDS });
   expect(world.sentOf('join').map(({ to }) => to)).toEqual([
     world.anyoneAt('s1'),
     world.anyoneAt('s2'),
@@ -41,7 +42,7 @@ test('a node waits while its seeds have no address, and contacts them once they 
 
 test('a node whose only seed is itself starts a cluster', () => {
   const world = new IsolatedNode({ awaitsSeeds: true }).start();
-  world.command((node, env) => node.replaceSeeds(env, ['10.0.0.1:7946']));
+  report(world, { addresses: ['10.0.0.1:7946'] });
   expect(world.events).toMatchObject([{ type: 'joined', members: 1 }]);
 });
 
@@ -58,14 +59,14 @@ test('while its seeds have no address, a node tries the saved addresses', () => 
 test('a joining node contacts new seeds at once, unless a seed has accepted it', () => {
   const world = newcomer();
   const third = world.address('s3');
-  world.command((node, env) => node.replaceSeeds(env, [SEEDS[0]!, third]));
+  report(world, { addresses: [SEEDS[0]!, third] });
   expect(world.sentOf('join').map(({ to }) => to)).toEqual([
     world.anyoneAt('s1'),
     world.anyoneAt('s2'),
     world.anyoneAt('s3'),
   ]);
   admit(world, 's1');
-  world.command((node, env) => node.replaceSeeds(env, [SEEDS[1]!]));
+  report(world, { addresses: [SEEDS[1]!] });
   expect(world.sentOf('join')).toHaveLength(3);
   lastPage(world, 's1');
   expect(world.events.at(-1)).toMatchObject({ type: 'joined', members: 2 });
@@ -101,7 +102,7 @@ test('join requests are repeated after 1, 2, 4, 8 and 10 s, with up to 25 % jitt
 test('of many seeds, 64 more are asked after a second, or when all requests have failed', () => {
   const world = new IsolatedNode({ awaitsSeeds: true }).start();
   const seeds = Array.from({ length: 200 }, (_, i) => `10.2.0.${i}:7946`);
-  world.command((node, env) => node.replaceSeeds(env, seeds));
+  report(world, { addresses: seeds });
   const asked = (): number => new Set(world.sentOf('join').map(({ to }) => to)).size;
   world.run(300);
   expect(asked()).toBe(64);

@@ -9,8 +9,7 @@ export function keepsCopies(view: MembershipQueries, peer: Peer): boolean {
   const info = view.roster.info(view.roster.slotOfPeer(peer));
   const rank = info === undefined ? STAYING : rankOf(view, info);
   if (rank === STAYING) return true;
-  const missing = view.features?.missing;
-  if (missing !== undefined && missing.all.length > 0) return false;
+  if ((view.candidates?.missing.length ?? 0) > 0) return false;
   for (const other of view.liveMembers()) {
     if (rankOf(view, other) > rank && view.isOtherMember(other.peer)) return false;
   }

@@ -10,13 +10,18 @@ import type { JoinClient } from './join-client.ts';
 import type { JoinServer } from './join-server.ts';
 import type { Prober } from '../swim/prober.ts';
 import type { MembershipEnv } from '../contract/env.ts';
-import type { Reconnector } from './reconnector.ts';
+import type { Reconnector } from '../discovery/reconnector.ts';
 import type { PeerSnapshot } from './peer-snapshot.ts';
-import type { SeedAddresses } from './seed-addresses.ts';
+import type { SeedAddresses } from '../discovery/seed-addresses.ts';
 import type { WatchedMembers } from '../crash-evidence/watched-members.ts';
 import { Timer } from '../contract/timers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import type { ConditionMonitor } from '../local-condition/condition-monitor.ts';
+
+interface DiscoveryHooks {
+  readonly contact: { handleJoined(env: MembershipEnv): void };
+  handleRejoin(env: MembershipEnv): void;
+}
 
 interface LifecycleParts {
   readonly view: MembershipView;
@@ -28,6 +33,7 @@ interface LifecycleParts {
   readonly addresses: SeedAddresses;
   readonly joinClient: JoinClient;
   readonly joinServer: JoinServer;
+  readonly discovery: DiscoveryHooks | undefined;
   readonly reconnector: Reconnector;
   readonly peerSnapshot: PeerSnapshot;
   readonly watchedMembers: WatchedMembers;
@@ -58,43 +64,28 @@ export class Lifecycle {
 
   /** Sends join requests; without any seed, starts a cluster of its own. */
   tryJoin(env: MembershipEnv, triesBefore: number): void {
-    const { joinClient } = this.#parts;
-    if (joinClient.hasJoined) return;
+    const { joinClient, view } = this.#parts;
+    if (view.progress.hasJoined) return;
     if (triesBefore === 0) this.#joinSinceMs = env.now;
     this.changeAddress(env);
     if (joinClient.hasCandidates(triesBefore)) joinClient.sendJoins(env, triesBefore);
     else this.completeJoin(env);
   }
 
-  /** Returns the new ones. */
-  addSeeds(env: MembershipEnv, seeds: readonly Address[]): Address[] {
-    const { addresses, joinClient, reconnector } = this.#parts;
-    const newSeeds = addresses.add(env, seeds);
-    if (joinClient.hasJoined) reconnector.trySeeds(env, seeds);
+  addSeeds(env: MembershipEnv, seeds: readonly Address[]): void {
+    const { addresses, joinClient, reconnector, view } = this.#parts;
+    addresses.add(env, seeds);
+    const others = seeds.filter((seed) => addresses.seeds.has(seed));
+    if (view.progress.hasJoined) reconnector.contactSome(env, others);
     else joinClient.sendJoins(env, 0);
-    return newSeeds;
-  }
-
-  replaceSeeds(env: MembershipEnv, seeds: readonly Address[], awaitsSeeds: boolean): void {
-    const { joinClient, reconnector } = this.#parts;
-    const newSeeds = joinClient.replaceSeeds(env, seeds, awaitsSeeds);
-    if (joinClient.hasJoined) reconnector.handleDiscovered(env, newSeeds);
-    else if (!joinClient.hasCandidates(0)) this.completeJoin(env); // It is the only seed.
-  }
-
-  /** Starts a cluster although there are seeds, unless one of them is accepting this node. */
-  startAlone(env: MembershipEnv): void {
-    const { joinClient } = this.#parts;
-    if (!joinClient.hasJoined && !joinClient.isAccepted) this.completeJoin(env);
   }
 
   /** Announces this node as a member. `server`: the seed that accepted it, unless it is alone. */
   completeJoin(env: MembershipEnv, server?: Peer): void {
     const { joinClient, peerSnapshot, scheduler, view } = this.#parts;
-    joinClient.markJoined();
+    view.progress.finishJoin(env, server);
+    joinClient.handleJoined();
     if (server === undefined) joinClient.replies?.stopExpecting();
-    view.self.joined = { now: env.now, wallMs: env.wallMs };
-    view.self.greeter = server;
     view.self.saveGeneration(env);
     peerSnapshot.saveTime(env);
     this.#parts.condition.noteJoin(env.now - this.#joinSinceMs);
@@ -103,16 +94,18 @@ export class Lifecycle {
     view.features?.handleJoined(env);
     if (server === undefined && joinClient.hasCandidates(0)) env.emit({ type: 'isolated' });
     this.#startTimers(env);
-    if (server === undefined) return;
-    sendOwnEntry(env, view, server);
-    scheduler.noteJoin(env);
-    this.#parts.watchedMembers.noteJoin();
+    if (server !== undefined) {
+      sendOwnEntry(env, view, server);
+      scheduler.noteJoin(env);
+      this.#parts.watchedMembers.noteJoin();
+    }
+    this.#parts.discovery?.contact.handleJoined(env);
   }
 
   /** Announces this node to a seed that replies late, because the gossip about it may be over. */
   handleLastPage(env: MembershipEnv, from: Peer): void {
     const { joinClient, view } = this.#parts;
-    const isLate = joinClient.replies?.handleLastPage(from) === true && joinClient.hasJoined;
+    const isLate = joinClient.replies?.handleLastPage(from) === true && view.progress.hasJoined;
     if (isLate && view.phases.of(from)?.hasData !== false) sendOwnEntry(env, view, from);
     joinClient.handleLastPage(env, from);
   }
@@ -127,6 +120,7 @@ export class Lifecycle {
     this.rejoins++;
     absenceDetector.reset(env);
     const addresses = view.forgetAll(env);
+    this.#parts.discovery?.handleRejoin(env);
     view.features?.forgetAll(env);
     prober.probes.clear();
     env.emit({ type: 'slept', forMs, forgotten: addresses.length });
@@ -137,14 +131,14 @@ export class Lifecycle {
 
   /** Clears the member list and rejoins, if the list came with a wrong cluster time. */
   handleReportedTime(env: MembershipEnv, from: Peer, wallMs: number): void {
-    const { joinClient, pushPull, view } = this.#parts;
-    if (!joinClient.hasJoined) return;
+    const { pushPull, view } = this.#parts;
+    if (!view.progress.hasJoined) return;
     this.#falseClockDetector ??= new FalseClockDetector(view, pushPull);
     if (!this.#falseClockDetector.handleTime(env, from, wallMs)) return;
     view.clusterClock.clearClusterTime();
     view.self.isClockConfirmed = false;
     this.rejoinAfterAbsence(env, 0);
-    joinClient.forgetJoin();
+    view.progress.isRejoin = false; // The next join reply sets the generation anew.
   }
 
   changeAddress(env: MembershipEnv): void {
@@ -186,9 +180,9 @@ export class Lifecycle {
     if (handOver?.isOver(env) !== true) return;
     this.#finishedHandOver = handOver;
     this.#handOver = undefined;
-    const { joinClient, view } = this.#parts;
+    const { view } = this.#parts;
     view.self.leave();
-    if (!joinClient.hasJoined) this.withdraw(env);
+    if (!view.progress.hasJoined) this.withdraw(env);
     if (handOver.isAlone) {
       this.stop(env);
       return;

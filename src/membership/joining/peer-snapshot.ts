@@ -5,7 +5,7 @@
  * the other members keep its tombstone.
  */
 import { coverageMark, type Address } from '../../core/index.ts';
-import type { SeedAddresses } from './seed-addresses.ts';
+import type { SeedAddresses } from '../discovery/seed-addresses.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { encodeTime, SAVED_ADDRESSES_MAX, encodeSaved, sample } from '../contract/saved-records.ts';
 import type { SavedMembership } from '../contract/saved-records.ts';

@@ -32,6 +32,13 @@ export class ReadyList {
     this.#waveDueMs = -Infinity;
   }
 
+  /** Call it if the list came from a member that may not have met the running cluster. */
+  distrust(): void {
+    this.hasArrived = false;
+    this.#asked.clear();
+    this.#listDueMs = this.#waveDueMs = -Infinity;
+  }
+
   /** Asks for the missing entries, if the member is known to be ready and none are on their way. */
   request(env: MembershipEnv, member: Peer): void {
     const { book, config, phases, roster } = this.#list;

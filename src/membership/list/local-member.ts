@@ -8,7 +8,7 @@ import {
 } from '../members/member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags, Streams } from '../members/member-info.ts';
 import { type DisablingTrouble, qualityOf, type Quality } from '../members/quality.ts';
-import { coverageMark, NOBODY, type Address, type Peer } from '../../core/index.ts';
+import { coverageMark, NOBODY, type Address } from '../../core/index.ts';
 import { memberInfoBytes } from '../wire/member-codec.ts';
 import type { HearsayConfig } from '../contract/config.ts';
 import { AHEAD_MS_MAX } from './cluster-clock.ts';
@@ -18,11 +18,6 @@ import type { ProcessSharedData } from '../contract/process-shared-data.ts';
 import { inlineTags } from '../wire/tags.ts';
 import { Signer } from '../identity/signer.ts';
 
-interface JoinTime {
-  readonly now: number;
-  readonly wallMs: number;
-}
-
 export class LocalMember {
   readonly name: string;
   readonly #shared: ProcessSharedData;
@@ -31,12 +26,8 @@ export class LocalMember {
   signer: Signer | undefined;
   /** True once a member with the cluster time accepted this node, or took over its time. */
   isClockConfirmed = false;
-  #joined: JoinTime | undefined;
-  /** Steady clock at the start of this instance, and when it first became a member. */
+  /** Monotonic clock at the start of this instance. */
   startedMs = 0;
-  firstJoinedMs: number | undefined;
-  /** The seed that sent the member list of the last join, until it accepts this node again. */
-  greeter: Peer | undefined;
   /** Lowest generation above the one saved by the previous instance. */
   #generationMin = 0;
   #savedGeneration = -1;
@@ -61,16 +52,6 @@ export class LocalMember {
         slot: -1,
       }),
     );
-  }
-
-  /** Both clocks when this instance last became a member. */
-  get joined(): JoinTime | undefined {
-    return this.#joined;
-  }
-
-  set joined(time: JoinTime) {
-    this.#joined = time;
-    this.firstJoinedMs ??= time.now;
   }
 
   get info(): MemberInfo {

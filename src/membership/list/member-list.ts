@@ -7,7 +7,8 @@ import {
   type MemberUpdate,
   type Tags,
 } from '../members/member-info.ts';
-import type { FeatureFacts } from './feature-view.ts';
+import { JoinProgress } from './join-progress.ts';
+import type { CandidateList } from './missing-process.ts';
 import type { MemberInterner } from '../members/member-interner.ts';
 import { MESSAGE_BYTES } from '../wire/codec.ts';
 import type { HearsayConfig } from '../contract/config.ts';
@@ -17,6 +18,7 @@ import type {
   FeatureHooks,
   MembershipEnv,
   PacketChecks,
+  SeedDials,
   SilenceReports,
 } from '../contract/env.ts';
 import type { Member } from '../contract/events.ts';
@@ -46,6 +48,7 @@ export abstract class MemberList {
   readonly roster: MemberTable;
   readonly broadcasts: BroadcastQueue;
   readonly self: LocalMember;
+  readonly progress = new JoinProgress();
   /** Slot of this node; −1 until it has announced itself. */
   selfSlot = -1;
   messagesReceived = 0;
@@ -66,7 +69,10 @@ export abstract class MemberList {
   readonly interner: MemberInterner;
   readonly streamSender = new StreamSender(() => this.nextSeq());
   /** Undefined as long as no feature is used. */
-  features: (FeatureHooks & FeatureFacts) | undefined;
+  features: FeatureHooks | undefined;
+  /** Undefined for a node without discovery, such as one in a large simulation. */
+  candidates: (CandidateList & Pick<FeatureHooks, 'handleMemberChange'>) | undefined;
+  contact: SeedDials | undefined;
   readonly phases: Phases = new Phases(this);
   /** These are set by the protocol. */
   packetChecks: PacketChecks | undefined;
@@ -265,8 +271,8 @@ export abstract class MemberList {
     if (!this.isSuspected(peer)) this.silenceReports?.expectReply(env, peer);
   }
 
-  finishInitialSync(): void {
-    this.phases.isSyncing = false;
+  dialSilentSeeds(env: MembershipEnv): void {
+    this.contact?.dialSilentSeeds(env);
   }
 
   receiveClusterTime(env: MembershipEnv, wallMs: number): void {

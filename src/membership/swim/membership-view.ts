@@ -308,6 +308,7 @@ export class MembershipView extends MemberList implements FeatureView {
     if (isLive(status) && !(wasLive && before.address === after.address)) {
       this.#saveAddress(env, after.address);
     }
+    this.candidates?.handleMemberChange(env, before, after, isCrash(update));
     this.features?.handleMemberChange(env, before, after, isCrash(update));
     const { from, isLost, path } = source;
     const afterMs = suspectedAt === undefined ? 0 : env.now - suspectedAt;
@@ -336,7 +337,7 @@ export class MembershipView extends MemberList implements FeatureView {
   #forgetMember(env: MembershipEnv, slot: number): void {
     this.expiredTombstones++;
     const info = this.roster.info(slot);
-    const member = this.features && this.member(slot);
+    const member = (this.features ?? this.candidates) && this.member(slot);
     this.tombstones.delete(slot);
     this.broadcasts.delete(slot);
     this.roster.delete(slot);
@@ -344,6 +345,7 @@ export class MembershipView extends MemberList implements FeatureView {
       env.forget(info.peer);
       this.phases.forget(info.nodeId);
     }
+    this.candidates?.handleMemberChange(env, member, undefined);
     this.features?.handleMemberChange(env, member, undefined);
     this.#recentUpdates.fill(undefined); // The same update would add the member again.
   }

@@ -1,56 +1,77 @@
-/** The lists of processes that locks need, in a simulated world. */
+/** What discovery and the locks see of the processes in a simulated world. */
 import type { Address } from '../../core/index.ts';
 import { settleMsOf, type ProcessList } from '../../features/locks/contract/process-list.ts';
-import type { ListedProcess } from '../../features/missing/known-process.ts';
+import { localWaitMs } from '../../cluster/discovery/poller.ts';
+import type { Source } from '../../cluster/discovery/source.ts';
+import type { Report } from '../../membership/discovery/report.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import type { SimulatedNodeInstance } from './simulated-node-instance.ts';
 
-/** The seed of a node that discovers the others. It resolves to all such nodes of its cluster. */
-export const DISCOVERED_SEED = 'discovered.invalid';
-
-/** The nodes of a world that discover each other. */
+/** The nodes of a cluster that discover each other. It stands for their folder on one machine. */
 export class Registry {
-  /** The name of the cluster of each node. */
-  readonly #clusters = new Map<SimulatedNodeInstance, string>();
+  /** Oldest first. */
+  #nodes: readonly SimulatedNodeInstance[] = [];
+  /** The same array while nothing changes. */
+  #addresses: readonly Address[] = [];
 
-  add(instance: SimulatedNodeInstance, cluster: string): void {
-    this.#clusters.set(instance, cluster);
+  add(instance: SimulatedNodeInstance): void {
+    this.#nodes = [...this.#nodes, instance];
   }
 
   /** Addresses of the nodes that have not ended, also of paused and unreachable ones. */
-  addressesOf(cluster: string): Address[] {
-    const addresses: Address[] = [];
-    for (const [instance, own] of this.#clusters) {
-      const { address } = instance;
-      if (address === undefined) this.#clusters.delete(instance);
-      else if (own === cluster) addresses.push(address);
+  get addresses(): readonly Address[] {
+    if (this.#nodes.some(({ address }, i) => address !== this.#addresses[i] || !address)) {
+      this.#nodes = this.#nodes.filter(({ address }) => address !== undefined);
+      this.#addresses = this.#nodes.map(({ address }) => address!);
     }
-    return addresses;
-  }
-
-  /** The nodes that have not ended, without guests, as entries that are renewed all the time. */
-  entriesOf(cluster: string, version: string, reader: SimulatedNodeInstance): ListedProcess[] {
-    const ownIndex = [...this.#clusters.keys()].indexOf(reader);
-    return [...this.#clusters].flatMap(([{ address, protocol }, own], index) => {
-      if (own !== cluster || address === undefined || isGuest(protocol.self)) return [];
-      const { nodeId } = protocol.self;
-      return [{ address, nodeId, version, expiryMs: Infinity, isEarlier: index < ownIndex }];
-    });
+    return this.#addresses;
   }
 
   /** True if a node that is no guest has this address. */
-  runsAt(address: Address, cluster: string): boolean {
-    return [...this.#clusters].some(
-      ([node, own]) => own === cluster && node.address === address && !isGuest(node.protocol.self),
-    );
+  runsAt(address: Address): boolean {
+    return this.#nodes.some((node) => node.address === address && !isGuest(node.protocol.info));
+  }
+
+  /** @param wait resolves after the time that a read takes */
+  sourceFor(reader: SimulatedNodeInstance, wait: () => Promise<void>): Source {
+    let last: { readonly addresses: readonly Address[]; readonly report: Report } | undefined;
+    let calmReads = -1;
+    return {
+      name: 'the other simulated processes',
+      isCheap: true,
+      read: async (report) => {
+        const first = calmReads++ < 0 ? this.#reportFor(reader, true) : undefined;
+        await wait();
+        if (first !== undefined) return report(first);
+        const { addresses } = this;
+        if (addresses !== last?.addresses)
+          [last, calmReads] = [{ addresses, report: this.#reportFor(reader, false) }, 0];
+        report(last.report);
+      },
+      waitMs: () => localWaitMs(reader, calmReads),
+    };
+  }
+
+  /** A node reads the folder right after it has entered, so it sees no later one then. */
+  #reportFor(reader: SimulatedNodeInstance, isFirst: boolean): Report {
+    const running = this.#nodes.filter(({ address }) => address !== undefined);
+    const ownIndex = running.indexOf(reader);
+    const nodes = isFirst ? running.slice(0, ownIndex + 1) : running;
+    const guests = nodes.filter(({ protocol }) => isGuest(protocol.info));
+    const entries = nodes.flatMap(({ address, protocol: { info } }, index) => {
+      const entry = { address: address!, nodeId: info.nodeId, isEarlier: index < ownIndex };
+      return isGuest(info) ? [] : [{ ...entry, accepts: true }];
+    });
+    const addresses = [...entries, ...guests].map(({ address }) => address!);
+    return { addresses, entries, isLocal: true };
   }
 
   /** @param staleMs the option `seedsStaleMs`. The list is never stale, but a founding waits. */
-  listOf(cluster: string, staleMs: number | undefined): ProcessList {
+  listOf(staleMs: number | undefined): ProcessList {
     return {
       settleMs: staleMs === undefined ? 0 : settleMsOf(staleMs),
       mayVote: true,
-      addresses: () => this.addressesOf(cluster),
+      addresses: () => this.addresses,
       listedForMs: () => Infinity,
       problem: undefined,
     };

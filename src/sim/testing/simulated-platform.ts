@@ -6,11 +6,11 @@ import type {
 } from '../../cluster/platform.ts';
 import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
 import { type Address, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
-import type { WatchPort } from '../../features/missing/api.ts';
+import type { Source } from '../../cluster/discovery/source.ts';
 import type { PortState } from '../transport/port-state.ts';
 import type { Machine } from './machine.ts';
 import type { NormalizedOptions } from './node-options.ts';
-import { DISCOVERED_SEED, SeedList, type Registry } from './process-lists.ts';
+import { Registry, SeedList } from './process-lists.ts';
 import type { ProgramRun } from './program-run.ts';
 import type { SimulatedNodeInstance } from './simulated-node-instance.ts';
 import { watchSimulatedPort } from './simulated-port-watch.ts';
@@ -21,22 +21,19 @@ type FindHost = (name: string) => string | undefined;
 /** How the nodes of a world find each other. */
 export interface WorldNames {
   readonly findHost: FindHost;
-  readonly registry: Registry;
-  /** Number of running processes that haven't joined a cluster. */
-  readonly countStarting: () => number;
+  /** By the name of the cluster. */
+  readonly registries: Map<string, Registry>;
 }
 
 /** Simulated network, names and time for one `joinCluster` of one run of a program. */
 export class SimulatedPlatform implements Platform {
   readonly processes: Platform['processes'];
-  readonly startsLocks: boolean;
-  readonly missingWaitMs: number | undefined;
+  readonly isDiscovering: boolean;
   readonly #machine: Machine;
   readonly #run: ProgramRun;
   readonly #options: NormalizedOptions;
   readonly #names: WorldNames;
-  /** Result of the last `resolve`, by seed. */
-  readonly #resolved = new Map<string, readonly Address[]>();
+  readonly #registry: Registry | undefined;
   #host: SimulatedNodeInstance | undefined;
 
   constructor(machine: Machine, run: ProgramRun, options: NormalizedOptions, names: WorldNames) {
@@ -44,9 +41,12 @@ export class SimulatedPlatform implements Platform {
     this.#run = run;
     this.#options = options;
     this.#names = names;
+    if (options.isRegistered) {
+      this.#registry = names.registries.get(options.cluster) ?? new Registry();
+      names.registries.set(options.cluster, this.#registry);
+    }
     this.processes = this.#createList();
-    this.startsLocks = options.isDiscovering;
-    this.missingWaitMs = options.missingWaitMs;
+    this.isDiscovering = options.isDiscovering;
   }
 
   get hasSavedData(): boolean {
@@ -61,49 +61,27 @@ export class SimulatedPlatform implements Platform {
 
   async open(instanceStart: NodeInstanceOptions): Promise<HearsayHost> {
     if (!this.#run.isAlive) return new Promise(() => {});
-    this.#host = this.#machine.open(this.#run, this.#options, instanceStart);
-    if (this.#isRegistered) {
-      this.#names.registry.add(this.#host, this.#options.cluster);
-      this.after(0, () => this.#followEntries(this.#host!)); // The node has started by then.
-    }
+    const awaitsSeeds = instanceStart.awaitsSeeds || this.#registry !== undefined;
+    this.#host = this.#machine.open(this.#run, this.#options, { ...instanceStart, awaitsSeeds });
+    this.#registry?.add(this.#host);
     return this.#host;
   }
 
   async resolve(seeds: readonly string[]): Promise<ResolvedSeeds> {
-    const addresses: Address[] = [];
-    const unresolved: { seed: string; why: string }[] = [];
-    for (const seed of seeds) {
-      const isFirst = seed === DISCOVERED_SEED && this.#host?.address === undefined;
-      const isInCrowd = isFirst && this.#names.countStarting() > CROWD;
-      const found = isInCrowd ? await this.#firstContacts() : this.#addressesOf([seed]);
-      addresses.push(...found);
-      if (found.length > 0) this.#resolved.set(seed, found);
-      // Discovery finds nobody for the first process, which is no fault.
-      else if (seed !== DISCOVERED_SEED) unresolved.push({ seed, why: 'no machine has this name' });
-    }
-    return { addresses, unresolved };
-  }
-
-  /** Resolves the seeds at intervals, because machines can change their addresses. */
-  watch(
-    seeds: () => readonly string[],
-    found: (addresses: readonly Address[]) => void,
-  ): () => void {
-    const everyMs = this.#options.resolveIntervalMs;
-    let known = seeds()
-      .flatMap((seed) => this.#resolved.get(seed) ?? [])
-      .join();
-    const check = (): void => {
-      const addresses = this.#addressesOf(seeds());
-      if (addresses.join() !== known) found(addresses);
-      known = addresses.join();
-      stop = this.after(everyMs, check);
+    const unknown = seeds.filter((seed) => this.#addressOf(seed) === undefined);
+    return {
+      addresses: seeds.flatMap((seed) => this.#addressOf(seed) ?? []),
+      unresolved: unknown.map((seed) => ({ seed, why: 'no machine has this name' })),
     };
-    let stop = this.after(everyMs, check);
-    return () => stop();
   }
 
-  readonly watchPort: WatchPort = (address, report) => {
+  sources(): Source[] {
+    const wait = async (): Promise<void> =>
+      new Promise((resolve) => void this.after(READ_MS, resolve));
+    return this.#registry ? [this.#registry.sourceFor(this.#host!, wait)] : [];
+  }
+
+  readonly watchPort: Platform['watchPort'] = (address, report) => {
     const connectMsMax = this.#options.config.probeTimeoutMs / 2;
     return watchSimulatedPort(this.#run, () => this.#portState(address), connectMsMax, report);
   };
@@ -124,63 +102,18 @@ export class SimulatedPlatform implements Platform {
     return this.#run.after(delayMs, callback);
   }
 
-  get #isRegistered(): boolean {
-    return this.#options.seeds.includes(DISCOVERED_SEED);
-  }
-
-  /**
-   * As on a real machine, a node in a crowd asks the oldest few, and one that finds nobody is its
-   * own seed, so it starts the cluster. Later lookups return all nodes.
-   */
-  async #firstContacts(): Promise<Address[]> {
-    const earlier = this.#names.registry.addressesOf(this.#options.cluster);
-    if (earlier.length > 0) return earlier.slice(0, FIRST_CONTACTS_MAX);
-    await Promise.resolve(); // The node opens right after its first lookup has started.
-    return [this.#host?.address ?? []].flat();
-  }
-
-  #followEntries(host: SimulatedNodeInstance): void {
-    const poll = (): void => {
-      if (host.address !== undefined) this.after(this.#options.resolveIntervalMs, poll);
-      this.#readEntries(host);
-    };
-    host.on(({ type }) => {
-      if (type === 'list-requested') this.#readEntries(host);
-    });
-    poll();
-  }
-
-  /** Stands for the table of a referee, which shows a process behind a firewall that rejects. */
-  #readEntries(host: SimulatedNodeInstance): void {
-    const { cluster } = this.#options;
-    if (host.address === undefined) return;
-    const entries = this.#names.registry.entriesOf(cluster, String(this.now()), host);
-    this.after(READ_MS, () => {
-      if (host.address === undefined) return;
-      host.call((protocol, env) => protocol.listProcesses(env, 'entries', entries));
-    });
-  }
-
   #portState(address: Address): PortState {
-    if (!this.#isRegistered) return this.#host!.portState(address);
+    if (this.#registry === undefined) return this.#host!.portState(address);
     // The registry stands for all signs that a process runs, so it also finds an unreachable one.
-    return this.#names.registry.runsAt(address, this.#options.cluster) ? 0 : 'refused';
+    return this.#registry.runsAt(address) ? 0 : 'refused';
   }
 
   #createList(): Platform['processes'] {
-    const { cluster, seeds, seedsStaleMs } = this.#options;
-    if (this.#isRegistered) return this.#names.registry.listOf(cluster, seedsStaleMs);
+    const { seeds, seedsStaleMs } = this.#options;
+    if (this.#registry !== undefined) return this.#registry.listOf(seedsStaleMs);
     if (seeds.length === 0) return undefined;
     const resolve = (): (Address | undefined)[] => seeds.map((seed) => this.#addressOf(seed));
     return new SeedList(resolve, () => this.#host?.address, seedsStaleMs);
-  }
-
-  #addressesOf(seeds: readonly string[]): Address[] {
-    return seeds.flatMap((seed) =>
-      seed === DISCOVERED_SEED
-        ? this.#names.registry.addressesOf(this.#options.cluster)
-        : (this.#addressOf(seed) ?? []),
-    );
   }
 
   #addressOf(seed: string): Address | undefined {
@@ -192,9 +125,5 @@ export class SimulatedPlatform implements Platform {
   }
 }
 
-/** Fewer nodes that start together can afford to ask each other. */
-const CROWD = 32;
-/** The same as in `live/discovery/machine/stranger-turns.ts`. */
-const FIRST_CONTACTS_MAX = 3;
-/** A query in one data centre. So after a pause, the program runs before the list is current. */
+/** So after a pause, the program runs before the list is current. */
 const READ_MS = 2;

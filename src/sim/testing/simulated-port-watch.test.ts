@@ -42,23 +42,27 @@ test.for<[string, DiscoveryOptions]>([
 
 test.for<[string, (world: World) => void, DiscoveryOptions?]>([
   ['has crashed', crash],
-  ['has no power', powerOff],
-  ['is unreachable', isolate],
+  ['has no power, after `startAloneAfterMs`', powerOff, { startAloneAfterMs: 2000 }],
   ['belongs to another cluster', () => {}, { cluster: 'other' }],
   ['is paused beyond `startAloneAfterMs`', pause, { startAloneAfterMs: 2000 }],
 ])('`synced` does not wait for a seed that %s', async ([, fault, options]) => {
   expect((await joinAfter(fault, options)).seen).toEqual([undefined, undefined]);
 });
 
-test.for([
-  ['crashes', crash, 0],
-  ['loses power', powerOff, 14_000],
-  ['becomes unreachable', isolate, 14_000],
-] as const)('the wait ends once a paused seed %s', async ([, fault, unnoticedMs]) => {
+test('the wait ends once a paused seed crashes', async () => {
   const { seen, world } = await joinAfter(pause);
-  fault(world);
-  await world.run(unnoticedMs);
-  expect(seen).toEqual([]);
+  crash(world);
   await world.run(3000);
   expect(seen).toEqual([undefined, undefined]);
+});
+
+test('a paused seed that becomes unreachable is still awaited', async () => {
+  const { seen, world } = await joinAfter(pause);
+  isolate(world);
+  await world.run(60_000);
+  expect(seen).toEqual([]);
+  world.heal();
+  world.resume('old');
+  await world.run(20_000);
+  expect(seen).toEqual(['on', 'on']);
 });

@@ -93,11 +93,6 @@ export class SimulatedProcess implements Process {
     return this.#context.worldLog.lines.filter(({ by }) => by === this.name);
   }
 
-  /** @internal True if it runs, and hasn't joined a cluster yet. */
-  get isStarting(): boolean {
-    return this.#run !== undefined && this.#clusters.length === 0;
-  }
-
   /** Calls the program as the next event. */
   start(): void {
     const run = new ProgramRun(this.clock, this.#context.driver);

@@ -17,7 +17,7 @@ import { FaultMethods } from './fault-methods.ts';
 import { WorldLog, type LogLine } from './world-log.ts';
 import { Machine } from './machine.ts';
 import { parseRole } from './node-options.ts';
-import { Registry } from './process-lists.ts';
+import type { Registry } from './process-lists.ts';
 import { SimulatedProcess, type Process, type StartOptions } from './simulated-process.ts';
 import { WorldError, type WorldStatus, type TimedFault } from './world-error.ts';
 
@@ -77,7 +77,7 @@ export class World extends FaultMethods {
   readonly #driver: VirtualClockDriver;
   readonly #worldLog: WorldLog;
   readonly #processes = new Map<string, SimulatedProcess>();
-  readonly #registry = new Registry();
+  readonly #registries = new Map<string, Registry>();
   readonly #invariants: Invariant[] = [];
   readonly #pastFaults: TimedFault[] = [];
   /** The given options, with the faults as a list. */
@@ -171,8 +171,7 @@ export class World extends FaultMethods {
       clock: this.#simulation,
       driver: this.#driver,
       worldLog: this.#worldLog,
-      registry: this.#registry,
-      countStarting: () => [...this.#processes.values()].filter((each) => each.isStarting).length,
+      registries: this.#registries,
       findHost: (host) => this.#processes.get(host)?.ip,
       onError: (what, error) => {
         this.#failure ??= this.#worldError(`${what} threw`, error);

@@ -19,14 +19,6 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     instead: 'isPresumed',
   },
   {
-    id: 'application-timeout-in-own-pause',
-    what: 'a pause of the joining process counts as silence of its seeds',
-    checker: 'no-exception',
-    file: 'cluster/joining/join-attempt.ts',
-    text: 'lateMs < PAUSE_MS',
-    instead: 'true',
-  },
-  {
     id: 'partition-longer-than-tombstones',
     what: 'a long silence does not count as absence, so a removed member returns',
     checker: 'no-resurrection',
@@ -71,7 +63,7 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     what: 'updates that have waited since before a long absence are applied',
     checker: 'no-resurrection',
     file: 'membership/joining/join-client.ts',
-    text: 'this.#isRejoin && !this.hasJoined',
+    text: 'this.#progress.isRejoin && !this.#progress.hasJoined',
     instead: 'false',
   },
   {
@@ -79,8 +71,8 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     what: 'a node that a joining one has accepted never takes over the cluster time',
     checker: 'convergence',
     file: 'membership/joining/join-client.ts',
-    text: 'this.hasJoined ? !isTimeShared',
-    instead: 'this.hasJoined ? false',
+    text: 'this.#progress.hasJoined ? !isTimeShared',
+    instead: 'this.#progress.hasJoined ? false',
   },
   {
     id: 'seed-joins-its-own-newcomer',
@@ -110,7 +102,7 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     id: 'restarted-seed-without-udp',
     what: 'while UDP is blocked, only every second attempt to reach a seed uses TCP',
     checker: 'accuracy',
-    file: 'membership/joining/reconnector.ts',
+    file: 'membership/discovery/reconnector.ts',
     text: 'this.#view.packetChecks?.isBlocked === true',
     instead: 'false',
   },
@@ -175,7 +167,7 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     what: 'two scripts hand their events to each other while the server is missing',
     checker: 'lost-event',
     file: 'membership/joining/keeps-copies.ts',
-    text: 'missing.all.length > 0',
+    text: '(view.candidates?.missing.length ?? 0) > 0',
     instead: 'false',
   },
   {

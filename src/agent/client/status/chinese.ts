@@ -21,6 +21,9 @@ export const chinese: StatusTexts = {
   lost: (group) => `${members(group.count)}${when(group)}发生故障，至今未恢复${which(group)}。`,
   repeating: (group) => `${members(group.count)}反复故障${which(group)}。`,
   locksBlocked: (why) => `目前无法授予锁：${reasonText(why)}。`,
+  mapAwaits: (seeds) =>
+    `目前无法读取共享映射，因为 ${addressesText(seeds)} 没有回应。它回应、停止或不再是种子后，映射即可读取。` +
+    '也可以用 HEARSAY_START_ALONE_AFTER=1 重启任一进程，从空映射开始。',
   unreachableSeeds: (seeds) =>
     `集群只有一个成员，因为没有种子节点接受它（${addressesText(seeds)}）。` +
     '请查看它的日志，并确认种子节点的 TCP 和 UDP 端口已开放。',

@@ -45,6 +45,8 @@ export interface ClusterStatus {
   readonly unreachableSeeds: { readonly count: number; readonly addresses: readonly string[] };
   /** Processes that are running, but aren't members. Lists up to three. */
   readonly missing: { readonly count: number; readonly addresses: readonly string[] };
+  /** The seeds that must answer before the map can be read. A 0.8 daemon omits it. */
+  readonly mapAwaits?: { readonly count: number; readonly addresses: readonly string[] };
   /** Why locks can't be granted; null if nothing blocks them. */
   readonly locksBlocked: string | null;
   /** Members that are currently suspect. */

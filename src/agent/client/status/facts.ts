@@ -33,6 +33,8 @@ export interface Obstacles {
   /** The agent's seeds, if it's alone and none has answered. */
   readonly unreachableSeeds?: readonly string[];
   readonly missing?: readonly MissingProcess[];
+  /** The seeds that must answer before the map can be read. */
+  readonly mapAwaits?: readonly string[];
   /** Why locks can't be granted. */
   readonly locksBlocked?: string | undefined;
 }

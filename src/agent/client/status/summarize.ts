@@ -49,9 +49,10 @@ export function summarize(facts: Facts): ClusterStatus {
 
 function obstaclesIn({
   locksBlocked,
+  mapAwaits = [],
   missing = [],
   unreachableSeeds = [],
-}: Facts): Pick<ClusterStatus, 'unreachableSeeds' | 'missing' | 'locksBlocked'> {
+}: Facts): Pick<ClusterStatus, 'unreachableSeeds' | 'missing' | 'mapAwaits' | 'locksBlocked'> {
   const some = (all: readonly string[]) => ({
     count: all.length,
     addresses: all.slice(0, ADDRESSES_MAX),
@@ -59,6 +60,7 @@ function obstaclesIn({
   return {
     unreachableSeeds: some(unreachableSeeds),
     missing: some(missing.map(({ address }) => address)),
+    mapAwaits: some(mapAwaits),
     locksBlocked: locksBlocked ?? null,
   };
 }
@@ -78,6 +80,7 @@ function verdictOf(
   const { lost, missing, repeating, suspect, unreachableSeeds, unsound } = status;
   const isDegraded =
     [suspect, unsound, repeating, lost, missing, unreachableSeeds].some((each) => each.count > 0) ||
+    Boolean(status.mapAwaits?.count) ||
     levels.includes('warning');
   return isFlapping || isDegraded ? 'warning' : 'ok';
 }

@@ -34,6 +34,8 @@ export interface KeyValueSource<C extends KeyValueChange, E extends KeyValueEntr
   readonly type: C['type'];
   value(key: string): HeldValue | undefined;
   entries(): Iterable<E>;
+  /** Like `entries`, if that can throw because they are incomplete. */
+  entriesSoFar?(): Iterable<E>;
   /** Returns the change event for an existing entry. */
   readonly toChange: (entry: E) => C;
   /** True if the change belongs to this source. */
@@ -115,7 +117,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     const signal = signalOf(`${label}.watch`, options);
     checkText(`${label}.watch: prefix`, prefix);
     checkCount('bufferMax', bufferMax, 1);
-    const existing = present ? [...this.#entries(prefix)] : [];
+    const existing = present ? [...this.#entries(prefix, this.#source.entriesSoFar?.())] : [];
     const isChange = (event: { readonly type: string }): event is C => event.type === type;
     const listener = (event: { readonly type: string }): void => {
       if (event.type === 'closed') stream.end();
@@ -141,9 +143,9 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     return this.#source.value(key);
   }
 
-  *#entries(prefix: string): Generator<E> {
+  *#entries(prefix: string, all = this.#source.entries()): Generator<E> {
     warnOfPrefix(this.#handle.node, this.#source.label, prefix);
-    for (const entry of this.#source.entries()) if (entry.key.startsWith(prefix)) yield entry;
+    for (const entry of all) if (entry.key.startsWith(prefix)) yield entry;
   }
 }
 

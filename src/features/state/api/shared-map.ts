@@ -6,6 +6,7 @@ import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
 import { warnOfSecondKey } from '../../kit/redis-habits.ts';
 import { LockedReads, type EnclosingLock } from './locked-reads.ts';
+import { mapDoubtText } from './map-doubt-text.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
 import type { WriteMethod, WriteOptions, WriteWaits } from './write-waits.ts';
 import { fromHeld, type MapChange } from './changes.ts';
@@ -16,6 +17,8 @@ import { fromHeld, type MapChange } from './changes.ts';
  * If two members write the same key concurrently, all members converge on one of the two values.
  * There are no transactions, and reads can be stale even under a lock. Members reject writes from a
  * node whose clock is more than five minutes ahead.
+ *
+ * Until `cluster.synced` resolves, reads throw MAP_UNAVAILABLE rather than report a missing key.
  *
  * @example
  * await cluster.map.set('leader', { name: 'api-1' });
@@ -33,9 +36,11 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
       type: 'map-changed',
       value: (key) => {
         this.#lockedReads.add(key);
-        return handle.feature?.mapGet(key);
+        return settled(handle)?.mapGet(key);
       },
-      entries: () => handle.feature?.mapEntries() ?? [],
+      entries: () => settled(handle)?.mapEntries() ?? [],
+      // A watch also delivers the keys that arrive later.
+      entriesSoFar: () => handle.feature?.mapEntries() ?? [],
       toChange: ({ key, value, stamp }) => ({
         type: 'map-changed',
         key,
@@ -121,6 +126,14 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
     });
     return withCaller(applied);
   }
+}
+
+/** @throws HearsayError MAP_UNAVAILABLE */
+function settled({ feature }: StateHandle): StateHandle['feature'] {
+  const doubt = feature?.mapDoubt;
+  if (doubt === undefined) return feature;
+  const text = `the map cannot be read until cluster.synced resolves: ${mapDoubtText(doubt)}`;
+  throw new HearsayError('MAP_UNAVAILABLE', text);
 }
 
 function notJoinedError(what: string): HearsayError {

@@ -225,5 +225,7 @@ test('a write to the map fails after three seconds if the node cannot join', asy
   await world.run(100);
   const write = world.until(lonely.map.set('k', 1), 3100);
   await expect(write).rejects.toMatchObject({ code: 'JOIN_TIMEOUT' });
+  await world.until(world.cluster('late', {}, '10.9.9.9:7946').join());
+  await world.until(lonely.synced);
   expect(lonely.map.has('k')).toBe(false);
 });

@@ -5,7 +5,7 @@ import type { MembershipQueries } from '../../../membership/list/feature-view.ts
 /** True for another live member. One that has left still serves a node in its first sync. */
 export function servesData(view: MembershipQueries, peer: Peer): boolean {
   if (view.isOtherMember(peer)) return true;
-  return hasLeft(view, peer) && view.phases.isSyncing && view.phases.of(peer)?.hasData === true;
+  return hasLeft(view, peer) && view.progress.isSyncing && view.phases.of(peer)?.hasData === true;
 }
 
 export function hasLeft({ roster }: MembershipQueries, peer: Peer): boolean {

@@ -164,7 +164,7 @@ export class ValueFetcher {
     if (this.#fetches.size === 0 || this.#overdueAtMs === Infinity) return;
     this.#overdueAtMs = Infinity;
     this.rejected['values-overdue']++;
-    const { isSyncing } = this.#view.phases;
+    const { isSyncing } = this.#view.progress;
     env.emit({ type: 'values-overdue', count: this.#missing.size, isSyncing });
   }
 

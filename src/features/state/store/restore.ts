@@ -21,7 +21,7 @@ interface RestoredNode {
 }
 
 /**
- * Restores the entries that this node saved before a restart.
+ * Restores the entries that this node saved before a restart. Returns true if its map was settled.
  *
  * @param absentMs time since this node last ran
  */
@@ -30,7 +30,7 @@ export function restoreEntries(
   node: RestoredNode,
   records: readonly LogRecord[],
   absentMs: number,
-): void {
+): boolean {
   const { replica, view } = node;
   const { completeness, log, ownNodeId: owner, table } = replica;
   const { tombstoneMs } = view.config;
@@ -51,6 +51,7 @@ export function restoreEntries(
   replica.restoredMs = env.now;
   replica.staleAtMs = env.now + tombstoneMs - absentMs;
   log.reportUnused(env);
+  return saved.isSettled ?? saved.map.length > 0;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect, test, type TestContext } from 'vitest';
 import { World } from '../../../entries/testing.ts';
+import { LISTEN_MS } from '../../../membership/list/missing-process.ts';
 
 const KEYS = 200;
 type Seeds = Readonly<Record<string, string>>;
@@ -63,10 +64,10 @@ test.for<Seeds>([
   { a: 'abc', b: 'abc', c: 'abc' },
   { a: 'ab', b: 'ab', c: 'ab' },
   { a: 'a', b: 'ab', c: 'abc' },
-])('a new cluster waits for no timer: %o', async (nodes, context) => {
+])('a new cluster waits only while its seeds listen: %o', async (nodes, context) => {
   const { world, start } = setUp(context);
   await start(nodes);
-  expect(world.elapsedMs).toBeLessThan(250);
+  expect(world.elapsedMs).toBeLessThan(LISTEN_MS + 250);
 });
 
 test.for<Seeds>([
@@ -107,7 +108,7 @@ test('a newcomer warns if its only source crashes during the copy', async (conte
     await cluster.synced;
     keys = [...cluster.map].length;
   });
-  await world.until(() => keys !== undefined);
-  expect(keys).toBeLessThan(KEYS);
-  expect(warnings.filter((text) => /without the cluster's.*member a /.test(text))).toHaveLength(1);
+  await world.run(60_000);
+  expect(keys).toBeUndefined();
+  expect(warnings.filter((text) => text.includes('the map cannot be read yet'))).toHaveLength(1);
 });

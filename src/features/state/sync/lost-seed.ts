@@ -13,7 +13,7 @@
  * "Old" means before the seed accepted this node, by the seed's clock: this node's may be skewed.
  */
 import { coverageMark, hashText, type NodeId, type Peer } from '../../../core/index.ts';
-import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
+import type { JoinReplies } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
 import type { Entry } from '../entries/entry.ts';
@@ -21,7 +21,7 @@ import { hasLeft } from '../entries/serves-data.ts';
 
 export class LostSeed {
   readonly #view: FeatureView;
-  readonly #join: JoinProgress;
+  readonly #join: JoinReplies;
   /** Seeds that have shown that they have no entries, and those that have sent some. */
   readonly #contents = new Map<NodeId, 'empty' | 'sending'>();
   /** Sources whose copy didn't count. */
@@ -31,7 +31,7 @@ export class LostSeed {
   /** Time since the join, or since the last entries from a seed. */
   #searchedMs = 0;
 
-  constructor(view: FeatureView, join: JoinProgress) {
+  constructor(view: FeatureView, join: JoinReplies) {
     this.#view = view;
     this.#join = join;
   }

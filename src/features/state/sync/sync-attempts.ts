@@ -1,6 +1,6 @@
 /** Sends the requests of the first sync, and repeats them with backoff in case they are lost. */
 import type { Peer } from '../../../core/index.ts';
-import type { JoinProgress } from '../../../membership/joining/seed-replies.ts';
+import type { JoinReplies } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { StateEnv } from '../wire/env.ts';
 import type { StateMessage } from '../wire/messages.ts';
@@ -14,7 +14,7 @@ export class SyncAttempts {
   readonly #view: FeatureView;
   readonly #antiEntropy: AntiEntropy;
   readonly #replica: StateReplica;
-  readonly #join: JoinProgress;
+  readonly #join: JoinReplies;
   #partner: Peer | undefined;
   #planType: SyncPlan['type'] = 'waiting';
   /** Time since the last message from the partner. */
@@ -29,7 +29,7 @@ export class SyncAttempts {
     view: FeatureView,
     antiEntropy: AntiEntropy,
     replica: StateReplica,
-    join: JoinProgress,
+    join: JoinReplies,
   ) {
     this.#view = view;
     this.#antiEntropy = antiEntropy;
@@ -40,6 +40,22 @@ export class SyncAttempts {
   /** True if the first request was not enough. */
   get isRepeating(): boolean {
     return this.#count > 1;
+  }
+
+  /** True if the running sync has started after the member list had arrived. */
+  get isCopying(): boolean {
+    return this.#planType === 'copying';
+  }
+
+  /** The next step with members that have the data: first their list, then their entries. */
+  planFor(partners: readonly Peer[]): SyncPlan {
+    return { type: this.#join.readyList.hasArrived ? 'copying' : 'listing', partners };
+  }
+
+  /** Starts over, because the first sync has only met members that were new themselves. */
+  reset(): void {
+    this.#join.readyList.distrust();
+    this.#planType = 'waiting';
   }
 
   /** Returns the source if it has ignored this node's requests for too long. */
@@ -77,11 +93,17 @@ export class SyncAttempts {
     this.#retryInMs = RETRY_MS << (partner === undefined ? 0 : Math.min(this.#count, 3));
     this.#count++;
     if (partner === undefined) return;
-    const needsPhase = plan.type === 'listing' && view.phases.of(partner) === undefined;
-    if (plan.type === 'merging' || needsPhase) view.sendPhase(env, partner, 'ask');
+    if (plan.type === 'merging' || view.phases.of(partner) === undefined)
+      view.sendPhase(env, partner, 'ask');
     // Members that have left may stop at any moment, so there is no time to try them in turn.
     const targets = hasLeft(view, partner) ? partners : [partner];
     for (const target of targets) this.#antiEntropy.syncWith(env, target, true);
+  }
+
+  /** Drops the running sync with this member. The next `send` starts another. */
+  restart(peer: Peer): void {
+    this.#antiEntropy.cancelSync(peer);
+    if (peer === this.#partner) [this.#count, this.#hasAgreed] = [0, false];
   }
 
   handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
@@ -107,6 +129,8 @@ export class SyncAttempts {
   }
 }
 
+/** A key that changes all the time is missing from every sync. */
+export const PARTIAL_SYNCS_MAX = 4;
 /** Time until the first retry. Most round trips are shorter. */
 const RETRY_MS = 250;
 /** Probe timeouts until another source is tried: 1 s by default, or three requests. */

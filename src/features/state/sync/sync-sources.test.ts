@@ -1,10 +1,10 @@
 /** The choices of one node in its first sync, with scripted seeds s1 and s2. */
 import { describe, expect, test } from 'vitest';
+import { report } from '../../../../test/membership/discovery.ts';
 import { admit, lastPage, newcomer, SEEDS } from '../../../../test/membership/joining-node.ts';
 import { READY, SYNCING, welcome } from '../../../../test/membership/joining-node.ts';
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../../membership/wire/announcement.ts';
 import { PROTOCOL_LEVEL, type Announcement } from '../../../membership/wire/announcement.ts';
-import { missingFeature } from '../../missing/index.ts';
 import { ReconciliationSet } from '../reconcile/reconciliation-set.ts';
 import { randomSaltKey } from '../reconcile/salt.ts';
 import { SymbolEncoder } from '../reconcile/symbol-encoder.ts';
@@ -41,16 +41,45 @@ function setUp() {
 }
 
 describe('copying', () => {
-  test.for<[string, Announcement | undefined]>([
+  test.for<[string, Announcement]>([
     ['is ready', READY],
     ['is leaving', { ...READY, phase: 'leaving' }],
-    ['has a future level', { ...READY, level: 200 }],
-    ['announces nothing', undefined],
+    ['has a future level', { ...READY, level: 100 }],
   ])('a seed that %s is enough, although another is silent', ([, announcement]) => {
     const { accept, agree, isSynced, world } = setUp();
     accept('s1', announcement);
     agree('s1');
     expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
+  });
+
+  test('a sync counts only if it starts after the statement of its source', () => {
+    const { accept, agree, announce, isSynced, world } = setUp();
+    accept('s1');
+    agree('s1');
+    world.run(300);
+    announce('s1', READY);
+    agree('s1');
+    expect(isSynced()).toBe(false);
+    world.run(20);
+    agree('s1');
+    expect([isSynced(), world.node.progress.isMapSettled]).toEqual([true, true]);
+  });
+
+  test('a copy from an unsettled member is unsettled, until a later list and sync', () => {
+    const { accept, agree, announce, isSynced, world } = setUp();
+    accept('s1', { ...READY, isUnsettled: true });
+    agree('s1');
+    expect([isSynced(), world.node.data.mapDoubt]).toEqual([
+      true,
+      { unanswered: ['a seed of s1'] },
+    ]);
+    announce('s1', READY);
+    agree('s1');
+    expect(world.node.data.mapDoubt).toEqual({ unanswered: [] });
+    lastPage(world, 's1');
+    world.run(250);
+    agree('s1');
+    expect(world.node.data.mapDoubt).toBe(undefined);
   });
 
   test('a seed with the data is preferred to one that replied first', () => {
@@ -63,7 +92,7 @@ describe('copying', () => {
   test('an earlier process is a source, although it has not replied to the join', () => {
     const { accept, isAsked, world } = setUp();
     const earlier = [{ address: world.address('m'), isEarlier: true }];
-    world.command((node, env) => node.feature(missingFeature).list(env, 'entries', earlier));
+    report(world, { addresses: SEEDS, entries: earlier });
     accept('s1', SYNCING, 'm');
     expect(isAsked('m')).toBe(true);
   });
@@ -189,7 +218,7 @@ describe('listing', () => {
   test('a member is asked for its list only once it is known to be ready', () => {
     const { accept, announce, world } = setUp();
     const earlier = [{ address: world.address('m'), isEarlier: true }];
-    world.command((node, env) => node.feature(missingFeature).list(env, 'entries', earlier));
+    report(world, { addresses: SEEDS, entries: earlier });
     accept('s1', SYNCING, 'm');
     expect(world.sentOf('digest')).toEqual([]);
     announce('m', READY);
@@ -242,9 +271,10 @@ describe('a seed that had the data', () => {
   });
 
   test('is replaced by an elder that turns up during the search', () => {
-    const { agree, isSynced, world } = withLostSeed();
+    const { agree, announce, isSynced, world } = withLostSeed();
     world.run(1000);
     world.gossip('s2', world.update('elder'));
+    announce('elder', READY);
     world.run(20);
     agree('elder');
     expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
@@ -263,11 +293,8 @@ describe('waiting', () => {
 
   test('a seed whose port is closed causes no delay', () => {
     const { accept, isAsked, world } = setUp();
-    world.command((node, env) => {
-      const missing = node.feature(missingFeature);
-      missing.list(env, 'seeds', [{ address: SEEDS[1]!, isEarlier: true }]);
-      missing.handlePort(env, SEEDS[1]!, false);
-    });
+    const table = report(world, { addresses: SEEDS });
+    world.command((_, env) => table.handlePort(env, SEEDS[1]!, 'silent'));
     accept('s1', SYNCING);
     expect(isAsked('s1')).toBe(true);
   });
@@ -276,12 +303,9 @@ describe('waiting', () => {
     const { accept, isAsked, world } = setUp();
     const old = { address: SEEDS[1]!, isEarlier: true };
     const successor = { address: world.address('next'), isEarlier: false, accepts: true };
-    world.command((node, env) => {
-      const missing = node.feature(missingFeature);
-      missing.list(env, 'entries', [{ ...old, accepts: true }]);
-      missing.list(env, 'entries', [old, successor]);
-      missing.handlePort(env, old.address, false);
-    });
+    report(world, { addresses: SEEDS, entries: [{ ...old, accepts: true }] });
+    const table = report(world, { addresses: SEEDS, entries: [old, successor] });
+    world.command((_, env) => table.handlePort(env, old.address, 'refused'));
     accept('s1', SYNCING);
     world.run(5000);
     expect(isAsked('s1')).toBe(false);
@@ -316,9 +340,13 @@ describe('merging', () => {
   });
 
   test('a member that has announced nothing may have the data', () => {
-    const { agree, isSynced, world } = merging('m');
+    const { agree, announce, isSynced, world } = merging('m');
     for (const seed of ['s1', 's2']) agree(seed);
+    announce('m', READY);
+    world.run(20);
     expect(isSynced()).toBe(false);
+    lastPage(world, 'm');
+    world.run(20);
     agree('m');
     expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
   });

@@ -93,6 +93,10 @@ export type StateEvent =
   | { readonly type: 'write-confirmed'; readonly id: number; readonly replicas: number }
   /** This node has the entries of a synced member. Only after `startInitialSync`. */
   | { readonly type: 'synced' }
+  /** The first sync is done, but the map stays unsettled until somebody answers. */
+  | { readonly type: 'map-doubted' }
+  /** The map can be read, later than `synced`. */
+  | { readonly type: 'map-settled' }
   /** The first sync ends without a complete copy. `lost` names a member that had the data. */
   | { readonly type: 'synced-without-source'; readonly lost?: string | undefined }
   /**

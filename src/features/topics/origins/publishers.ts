@@ -57,11 +57,11 @@ export class Publishers {
 
   /** True if a member may be paused or cut off. One that died before this node joined is not. */
   get hasAbsentMember(): boolean {
-    const { roster, self, tombstones } = this.#view;
+    const { progress, roster, tombstones } = this.#view;
     return [...roster.slots()].some((slot) => {
       const status = roster.status(slot);
       if (status !== 'dead') return status === 'suspect';
-      const isEarlier = (tombstones.get(slot) ?? Infinity) < (self.firstJoinedMs ?? -Infinity);
+      const isEarlier = (tombstones.get(slot) ?? Infinity) < (progress.firstJoinedMs ?? -Infinity);
       return !isEarlier && !this.crashed.has(roster.info(slot)!.nodeId);
     });
   }

@@ -88,9 +88,9 @@ export class ReplayFetcher {
     for (const origin of origins.replaying)
       if (origin.hasLostReplay) origins.endReplay(env, origin);
     // The state and the map come first, because `joinCluster` waits for them.
-    const { firstJoinedMs = env.now } = view.self;
+    const { firstJoinedMs = env.now } = view.progress;
     if (origins.replaying.size === 0) return;
-    const isJoining = view.phases.isSyncing && env.now < firstJoinedMs + JOIN_MS_MAX;
+    const isJoining = view.progress.isSyncing && env.now < firstJoinedMs + JOIN_MS_MAX;
     const isUrgent = this.isWanted || (this.#hasLeavingMember && (!isJoining || this.#isAtRisk));
     if (!isUrgent && isGuest(view.self.info)) return;
     const pauseMs = isUrgent ? 0 : isJoining ? CHECK_MS : this.#nextMs - env.now;

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
+import { report } from '../../../../test/membership/discovery.ts';
 import { IsolatedNode } from '../../../../test/support/isolated-node.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import type { MissingProcess } from '../../../membership/list/missing-process.ts';
-import { missingFeature } from '../../missing/index.ts';
 import { MEETING_MS, SilentPublishers } from './silent-publishers.ts';
 
 function setUp() {
@@ -14,7 +13,7 @@ function setUp() {
 test('a process that is missing at the join may have old events', () => {
   const { world, silent } = setUp();
   const { nodeId } = world.info('x');
-  world.node.feature(missingFeature).all = [{ nodeId } as MissingProcess];
+  report(world, { entries: [{ address: world.address('x'), nodeId, isEarlier: true }] });
   silent.start(world.env.now, world.env.random);
   expect(silent.has(nodeId)).toBe(true);
 });

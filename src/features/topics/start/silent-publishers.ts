@@ -69,8 +69,7 @@ export class SilentPublishers {
 
   /** Adds the dead and missing members, and the live ones that must be asked. */
   start(now: number, random: Random): void {
-    const { features, roster } = this.#view;
-    const missing = features?.missing;
+    const { candidates, roster } = this.#view;
     this.isStarted = true;
     const departed = [...roster.slots()].filter((slot) => !roster.isLive(slot));
     const asked = this.#view.pickNear(
@@ -78,7 +77,7 @@ export class SilentPublishers {
       random,
     );
     for (const slot of [...departed, ...asked]) this.add(roster.info(slot)!.nodeId);
-    for (const { nodeId } of missing?.all ?? []) if (nodeId !== undefined) this.add(nodeId);
+    for (const { nodeId } of candidates?.missing ?? []) if (nodeId !== undefined) this.add(nodeId);
     for (const slot of asked) this.#unasked.add(roster.info(slot)!.nodeId);
     this.#noteGrowth(now);
   }
@@ -114,7 +113,8 @@ export class SilentPublishers {
     const isUnknown = nodeId !== before?.nodeId;
     const hasCome = isLive(after.status) && (isUnknown || !isLive(before.status));
     const wasAlone = before === undefined && roster.live === 2;
-    const isFirst = wasAlone && this.#metMs === -Infinity && self.greeter === undefined;
+    const isFirst =
+      wasAlone && this.#metMs === -Infinity && this.#view.progress.greeter === undefined;
     const isElder = hasCome && (isFirst || this.has(nodeId));
     if (this.isStarted && isUnknown && now < this.#pastMs(now) + MEETING_MS) this.add(nodeId);
     if (isElder) this.#metElderMs = now;
@@ -134,9 +134,12 @@ export class SilentPublishers {
 
   /** The last time at which this node has learned of members from before its start. */
   #pastMs(now: number): number {
-    const { features, self } = this.#view;
-    const missing = features?.missing;
-    return Math.max(self.firstJoinedMs ?? now, this.#metElderMs, missing?.metAllMs ?? -Infinity);
+    const { candidates, progress } = this.#view;
+    return Math.max(
+      progress.firstJoinedMs ?? now,
+      this.#metElderMs,
+      candidates?.metAllMs ?? -Infinity,
+    );
   }
 }
 

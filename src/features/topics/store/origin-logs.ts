@@ -265,7 +265,7 @@ export class OriginLogs {
    * @param isListComplete false during a join, when a publisher may not be listed yet
    */
   removeIdle(env: TopicEnv, isListComplete = true): void {
-    const { roster, self } = this.#view;
+    const { progress, roster } = this.#view;
     const slots = new Map([...roster.slots()].map((slot) => [roster.info(slot)!.nodeId, slot]));
     this.#quiet.clear();
     for (const origin of this.#origins.values()) {
@@ -274,7 +274,7 @@ export class OriginLogs {
       if (slot < 0 && !isListComplete) continue;
       const endedMs = this.publishers.endedMs(env, origin, slot);
       // A replay must not count as activity, or each new member would keep the log for the next.
-      const isReplay = endedMs !== undefined && endedMs < (self.joined?.now ?? -Infinity);
+      const isReplay = endedMs !== undefined && endedMs < (progress.joined?.now ?? -Infinity);
       const activeMs = isReplay ? endedMs : Math.max(origin.lastEventMs, endedMs ?? -Infinity);
       if (env.now - activeMs >= IDLE_MS_MAX) this.#remove(origin);
       else if (env.now - activeMs >= QUIET_MS) this.#quiet.add(origin);

@@ -6,6 +6,7 @@
  * newcomer started, and only while a process with the key runs that started before it.
  */
 import type { AppProcess, Observed } from './app-process.ts';
+import { hasKey } from './has-key.ts';
 
 export class SyncedChecker {
   readonly #observed: Observed;
@@ -62,5 +63,5 @@ export class SyncedChecker {
 }
 
 function has({ cluster }: AppProcess, key: string): boolean {
-  return cluster?.map.has(key) === true;
+  return hasKey(cluster, key);
 }

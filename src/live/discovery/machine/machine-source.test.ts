@@ -7,6 +7,7 @@ import { temporaryFolder } from '../../../../test/support/temporary-folder.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { DiscoveryOptions } from '../../../cluster/options/join-cluster-options.ts';
 import { HearsayProtocol } from '../../../cluster/protocol/protocol.ts';
+import { Reconnector } from '../../../membership/discovery/reconnector.ts';
 import { SILENT } from '../../../core/logger.ts';
 import type { GuestRole } from '../../../membership/members/guest.ts';
 import { joinCluster } from '../../join-cluster.ts';
@@ -69,11 +70,13 @@ test('nodes without options find each other in a private folder, and leave no fi
 
 test('a new process greets only eight of eleven others, and all of them list it', async () => {
   for (let i = 0; i < 11; i++) await start();
-  const greet = vi.spyOn(HearsayProtocol.prototype, 'join');
+  const greet = vi.spyOn(Reconnector.prototype, 'contactSome');
   onTestFinished(() => greet.mockRestore());
   await start();
   await expect.poll(() => clusters.every(({ members }) => members.size === 12), PATIENT).toBe(true);
-  expect(Math.max(...greet.mock.calls.map(([, addresses]) => addresses.length))).toBe(8);
+  expect(
+    Math.max(...greet.mock.calls.map(([, addresses, count = addresses.length]) => count)),
+  ).toBe(8);
 });
 
 test('a new process gets the data although many older processes are blocked', async () => {
@@ -209,8 +212,10 @@ test('a process that refuses locks is not taken for one whose voters may grant t
 
 test('a node restores its files, also if the folder has been calm', async () => {
   await start();
-  const confirm = vi.spyOn(HearsayProtocol.prototype, 'confirmProcesses');
-  await expect.poll(() => confirm.mock.calls.length, PATIENT).toBeGreaterThan(0);
+  const confirm = vi.spyOn(HearsayProtocol.prototype, 'discovered');
+  const isRepeated = () =>
+    confirm.mock.calls.length > new Set(confirm.mock.calls.map((call) => call[2])).size;
+  await expect.poll(isRepeated, PATIENT).toBe(true);
   confirm.mockRestore();
   fs.rmSync(join(folder(), entries()[0]!));
   await expect.poll(entries, PATIENT).toHaveLength(1);

@@ -1,11 +1,11 @@
 /** Shows commands and other processes of this machine that an application runs with seeds. */
 import { makeFolder } from '../../disk/disk.ts';
-import type { Source, SourceContext } from '../source.ts';
+import type { Provider, ProviderContext } from '../provider.ts';
 import { ClusterFolder, isApartSet, type KnownCluster } from './cluster-folder.ts';
 import { ProcessFiles, runningIn, type OwnFiles } from './process-files.ts';
 import { warnOfSplits } from './splits.ts';
 
-export function withNetworkNote(source: Source, context: SourceContext): Source {
+export function withNetworkNote(source: Provider, context: ProviderContext): Provider {
   const { application, given, isObserver, variables } = context;
   if (isObserver) return source;
   const cluster = given.cluster ?? source.options.cluster ?? application.name;
@@ -16,7 +16,7 @@ export function withNetworkNote(source: Source, context: SourceContext): Source 
     network: { cluster, givenName: given.cluster, place: source.place },
     isApart: isApartSet(variables),
   };
-  const follow: Source['follow'] = (host, node) => {
+  const follow: Provider['follow'] = (host, node) => {
     const unfollow = source.follow?.(host, node);
     let files: OwnFiles | undefined;
     try {

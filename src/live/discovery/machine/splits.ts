@@ -12,7 +12,7 @@ import { UsageError } from '../../../core/index.ts';
 import { isTestEnvironment } from '../application.ts';
 import type { Variables } from '../plan.ts';
 import { areReleases, relationOf } from '../project.ts';
-import type { SourceContext } from '../source.ts';
+import type { ProviderContext } from '../provider.ts';
 import { clusterNameOf, folderNameOf, usedClusters } from './cluster-folder.ts';
 import type { ClusterFolder, FoundCluster, KnownCluster } from './cluster-folder.ts';
 import { listeningSockets, runningIn } from './process-files.ts';
@@ -25,7 +25,7 @@ import { listeningSockets, runningIn } from './process-files.ts';
  */
 export async function refuseSplit(
   folder: ClusterFolder,
-  { given, variables }: SourceContext,
+  { given, variables }: ProviderContext,
 ): Promise<void> {
   const own = { ...folder.known, folder: folder.path, startMs: Date.now() };
   if (isIntendedApart(own)) return;

@@ -14,7 +14,7 @@ export function auditSyncs(simulation: HearsaySimulation): Checker {
     const [event, now] = [emitted as HearsayEvent, simulation.elapsedMs];
     if (event.type === 'map-changed' && event.key.startsWith(SETTINGS_PREFIX)) {
       if (!written.has(event.key)) written.set(event.key, now);
-    } else if (event.type === 'joined' && protocol.isSyncing) {
+    } else if (event.type === 'joined' && protocol.progress.isSyncing) {
       waiting.set(name, now);
     } else if (event.type === 'synced' && waiting.has(name)) {
       const due = [...written].filter(([, atMs]) => waiting.get(name)! - atMs >= SPREAD_MS);

@@ -7,16 +7,31 @@ export class Disturbances {
   /** Time within which a reply arrives, if neither side is disturbed. */
   readonly replyMs: number;
   readonly #episodes: readonly Episode<'pause' | 'cut'>[];
+  readonly #faults: Scenario['faults'];
 
   constructor({ faults, network: { latency, loss = 0 } }: Scenario) {
     const latencyMs = 'maxMs' in latency ? latency.maxMs : 'ms' in latency ? latency.ms : 0;
     this.replyMs = loss > 0 ? RETRANSMISSION_MS : TRIPS * latencyMs;
+    this.#faults = faults;
     this.#episodes = episodesOf(faults, 'pause', 'cut');
   }
 
   /** True if any process has been paused or cut off. */
   haveBegun(atMs: number): boolean {
     return inForce(this.#episodes, 0, atMs).length > 0;
+  }
+
+  /** True if a firewall has rejected connections within this time. */
+  haveRejected(fromMs: number, toMs: number): boolean {
+    return inForce(this.#episodes, fromMs, toMs).some(
+      ({ start }) => start.type === 'partition' && start.mode === 'reject',
+    );
+  }
+
+  /** True if the machine of this process loses power for good. */
+  staysOff(name: string): boolean {
+    const last = this.#faults.findLast((fault) => 'node' in fault && fault.node === name);
+    return last?.type === 'power-off';
   }
 
   /** True if the process was paused or cut off within this time. */

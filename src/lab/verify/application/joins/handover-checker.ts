@@ -3,6 +3,7 @@
  * warning. Only a process that had no way to know about the data may silently lack it.
  */
 import type { NodeId } from '../../../../core/index.ts';
+import { hasKey } from '../has-key.ts';
 import type { WorldRun } from '../world-run.ts';
 import type { Disturbances } from './disturbances.ts';
 import type { Joiner } from './joiner.ts';
@@ -88,6 +89,11 @@ export class HandoverChecker {
     this.#run.report('failed-join', at, text);
   }
 
+  /** Undefined until all first members have the data. */
+  holdsData(member: Joiner): boolean | undefined {
+    return this.#data.length > 0 ? this.#holdsMap(member) : undefined;
+  }
+
   /** Call it for a warning that comes after the join has resolved. */
   checkWarning(at: Joiner): void {
     if (at.warning !== 'missing' || this.#data.length === 0) return;
@@ -145,7 +151,8 @@ export class HandoverChecker {
   /** Returns a seed that had the data, and that the process could reach throughout its join. */
   #reachableSeed(at: Joiner): Joiner | undefined {
     const now = this.#run.now();
-    if (this.#disturbances.isolate(at, at.startMs, now)) return undefined;
+    if (this.#disturbances.isolate(at, at.startMs, now) || at.blindUntilMs > at.startMs)
+      return undefined;
     return this.#seedsOf(at).find(
       (seed) =>
         this.#holderSinceMs(seed) <= at.startMs && this.#disturbances.spare(seed, at.startMs, now),
@@ -174,12 +181,12 @@ export class HandoverChecker {
   }
 
   #hasSomeKey({ cluster }: Joiner): boolean {
-    return this.#data.some(({ keys }) => keys.some((key) => cluster!.map.has(key)));
+    return this.#data.some(({ keys }) => keys.some((key) => hasKey(cluster, key)));
   }
 }
 
 function hasKeys({ cluster }: Joiner, { keys }: Write): boolean {
-  return keys.every((key) => cluster!.map.has(key));
+  return keys.every((key) => hasKey(cluster, key));
 }
 
 function hasState({ cluster }: Joiner, { writer }: Write): boolean {

@@ -4,6 +4,7 @@ import type { Logger } from '../../../../cluster/events/logger.ts';
 import type { Io } from '../../../../cluster/io.ts';
 import type { DiscoveryOptions } from '../../../../cluster/options/join-cluster-options.ts';
 import { UsageError, type HearsayError, type NodeId } from '../../../../core/index.ts';
+import { canReadMap } from '../../../../features/state/api/can-read-map.ts';
 import { createAbortController } from '../../../../membership/api/node-handle.ts';
 import type { Command } from '../program.ts';
 import type { WorldRun } from '../world-run.ts';
@@ -11,22 +12,28 @@ import { DepartureChecker } from './departure-checker.ts';
 import type { Disturbances } from './disturbances.ts';
 import { HandoverChecker, STATE_KEY } from './handover-checker.ts';
 import type { Joiner } from './joiner.ts';
+import { MapChecker } from './map-checker.ts';
 
 export class JoinProgram {
   readonly #run: WorldRun;
   readonly #joiners: Joiner[] = [];
   readonly #handover: HandoverChecker;
   readonly #departures: DepartureChecker;
+  readonly #map: MapChecker;
 
   constructor(run: WorldRun, disturbances: Disturbances) {
     this.#run = run;
     this.#handover = new HandoverChecker(run, this.#joiners, disturbances);
     this.#departures = new DepartureChecker(run, this.#joiners, disturbances);
+    const holdsMap = (one: Joiner): boolean | undefined => this.#handover.holdsData(one);
+    this.#map = new MapChecker(run, this.#joiners, disturbances, holdsMap);
   }
 
   /** True if no check has anything left to wait for. */
   get isSettled(): boolean {
-    return this.#pending.length === 0 && !this.#departures.isWaiting;
+    return (
+      this.#pending.length === 0 && !this.#departures.isWaiting && this.#map.pending.length === 0
+    );
   }
 
   /**
@@ -73,6 +80,7 @@ export class JoinProgram {
     for (const one of this.#pending) {
       this.#run.report('no-hang', one, 'joinCluster() has neither resolved nor rejected');
     }
+    this.#map.checkEnd();
   }
 
   /** Joins that must still end. With `retry`, that takes a seed that is a member. */
@@ -100,6 +108,8 @@ export class JoinProgram {
     }
     self.joinedMs = this.#run.now();
     this.#handover.handleResolved(self);
+    if (canReadMap(self.cluster) && self.warning !== 'syncing') this.#map.handleOpened(self);
+    else void self.cluster.synced.then(() => this.#map.handleOpened(self));
     this.#watchMembers(self, self.cluster);
     return self.cluster;
   }
@@ -121,7 +131,11 @@ export class JoinProgram {
     const ignore = (): void => {};
     const warn = (text: string): void => {
       if (!DATA_WARNING.test(text)) return;
-      self.warning = text.includes('still syncing') ? 'syncing' : 'missing';
+      self.warning = text.includes('still syncing')
+        ? 'syncing'
+        : text.includes('may lack')
+          ? 'partial'
+          : 'missing';
       if (self.isMember) this.#handover.checkWarning(self);
     };
     return { debug: ignore, info: ignore, warn, error: ignore };

@@ -1,10 +1,10 @@
 /**
  * Random scenarios of a mass start: a few members write data, many processes join at once, and any
- * of them may fail at any moment.
+ * of them may fail at any moment. In a quarter of them, all seeds restart together instead.
  *
- * A node's `config` has options of `joinCluster`, with process names as `seeds`. The commands are
- * those of `join-program.ts`.
+ * A node's `config` is a {@link JoinConfig}. The commands are those of `join-program.ts`.
  */
+import type { DiscoveryOptions } from '../../../../cluster/options/join-cluster-options.ts';
 import { Xoshiro128 } from '../../../../core/index.ts';
 import type { Scenario, ScenarioFault, ScenarioNode } from '../../../../sim/scenario/scenario.ts';
 import { Choices } from '../../../basics/scenario-choices.ts';
@@ -16,10 +16,24 @@ export const JOINS = 'joins';
 /** Time after the last entry. Allows for a join's timeout and the longest backoff with `retry`. */
 export const CALM_MS = 60_000;
 
+/** Options of `joinCluster`, with process names as `seeds`. */
+export interface JoinConfig extends DiscoveryOptions {
+  /** True if the process has no `name`, so that it has the defaults of discovery. */
+  readonly discovers?: boolean;
+  /** Makes `seeds` a function with this fault. */
+  readonly source?: SourceFault;
+}
+
+export interface SourceFault {
+  readonly fault: 'slow' | 'empty' | 'failing';
+  readonly forMs: number;
+}
+
 /** `nodes` is the number of newcomers. */
 export function joinScenario({ seed, build, nodes }: ApplicationOptions): Scenario {
   const plan = new Plan(seed, nodes);
-  const processes = startProcesses(plan);
+  const variant = new Choices(new Xoshiro128(seed, `${JOINS} variant`));
+  const processes = variant.chance(0.25) ? restartSeeds(plan) : startProcesses(plan, variant);
   for (const node of plan.members) plan.faults.push(command(WRITE_MS, node, 'write', size(plan)));
   addFaults(plan);
   const faults = plan.faults.toSorted((a, b) => a.atMs - b.atMs);
@@ -63,7 +77,7 @@ class Plan extends Choices {
   }
 }
 
-function startProcesses(plan: Plan): ScenarioNode[] {
+function startProcesses(plan: Plan, variant: Choices): ScenarioNode[] {
   const { members, newcomers } = plan;
   const seeds = [...seedList(plan)];
   const nodes: ScenarioNode[] = [];
@@ -78,10 +92,54 @@ function startProcesses(plan: Plan): ScenarioNode[] {
   for (const [i, name] of members.entries()) {
     nodes.push({ name, atMs: 1 + 20 * i, config: i === 0 ? first : { seeds } });
   }
+  const badShare = variant.pick([0, 0, 0, 0.3]);
   for (const name of newcomers) {
-    nodes.push({ name, atMs: START_MS + plan.below(plan.spreadMs + 1), config: { seeds } });
+    const fault = variant.pick(['slow', 'empty', 'failing'] as const);
+    const isBad = !seeds.includes(name) && variant.chance(badShare);
+    const source = isBad && { source: { fault, forMs: variant.below(variant.pick(OUTAGES_MS)) } };
+    const atMs = START_MS + plan.below(plan.spreadMs + 1);
+    nodes.push({ name, atMs, config: { seeds, ...source } });
   }
   return nodes;
+}
+
+/**
+ * All processes have the same fixed list. Its seeds stop together, and return while members that it
+ * doesn't show keep running. Sometimes one seed is cut off with them instead, and keeps the data.
+ */
+function restartSeeds(plan: Plan): ScenarioNode[] {
+  const { members, newcomers, seeds } = plan;
+  const config = { seeds, discovers: true };
+  const downMs = 1 + plan.below(plan.pick(OUTAGES_MS));
+  const stopMs = START_MS - 1;
+  const how = plan.pick(['crash', 'crash', 'power-off', 'leave'] as const);
+  const keeper = seeds.length > 1 && plan.chance(0.5) ? seeds.at(-1) : undefined;
+  for (const node of seeds.filter((seed) => seed !== keeper)) {
+    // A leave takes a moment, and a restart would cut it short.
+    const backMs =
+      stopMs + downMs + plan.below(plan.pick([1, 50, 1000])) + (how === 'leave' ? 2500 : 0);
+    plan.faults.push(
+      how === 'leave' ? command(stopMs, node, how) : { atMs: stopMs, type: how, node },
+    );
+    plan.faults.push({ atMs: backMs, type: 'restart', node });
+    plan.recoveryMs.set(node, backMs);
+  }
+  if (keeper !== undefined) {
+    const others = members.filter((name) => !seeds.includes(name));
+    const healMs = stopMs + downMs + plan.below(15_000);
+    plan.faults.push(
+      { atMs: stopMs, type: 'partition', groups: [[keeper, ...others]], name: KEEPERS },
+      { atMs: healMs, type: 'heal', name: KEEPERS },
+    );
+    for (const node of [keeper, ...others]) plan.recoveryMs.set(node, healMs);
+  }
+  // Half of the newcomers join before, so that the seeds have unlisted survivors.
+  const atMsOf = (i: number): number =>
+    (keeper === undefined && i % 2 === 0 ? SURVIVORS_MS : START_MS) + plan.below(plan.spreadMs + 1);
+  return [
+    ...members.map((name, i) => ({ name, atMs: 1 + 20 * i, config })),
+    ...newcomers.map((name, i) => ({ name, atMs: atMsOf(i), config })),
+  ];
 }
 
 /** Draws the list that all processes share: running members, and sometimes starting ones. */
@@ -173,6 +231,9 @@ const STALE = 'stale';
 const START_ALONE_MS = 1000;
 /** The first members have joined by then, even if they waited for absent seeds. */
 const WRITE_MS = 4000;
+/** Shortly after the writes have spread. */
+const SURVIVORS_MS = 5500;
+const KEEPERS = 'keepers';
 /** Leaves the writes time to reach all members. */
 const START_MS = 7000;
 /** A seed collects newcomers for this long before it sends them its list. */

@@ -15,8 +15,12 @@ export class Joiner {
   /** When it was told to stop, exited or was killed. */
   stopMs = Infinity;
   isCancelled = false;
-  /** Its last warning about the data: that it's still syncing, or that it has given up. */
-  warning: 'syncing' | 'missing' | undefined;
+  /** True if it has `startAloneAfterMs`, or its source has shown no other process. */
+  acceptsEmptyMap = false;
+  /** Until then, its source is slow, empty or failing. */
+  blindUntilMs = 0;
+  /** Its last warning about the data: it's still syncing, or has given up with some or none. */
+  warning: 'syncing' | 'partial' | 'missing' | undefined;
 
   constructor(name: string, seeds: readonly string[], retries: boolean, startMs: number) {
     this.name = name;

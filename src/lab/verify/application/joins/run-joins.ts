@@ -1,5 +1,5 @@
 /** Runs a scenario of a mass start in a `World`, with the same `Cluster` as in production. */
-import type { DiscoveryOptions } from '../../../../cluster/options/join-cluster-options.ts';
+import type { Io } from '../../../../cluster/io.ts';
 import type { Outcome } from '../../../../sim/scenario/scenario-design.ts';
 import { nodesOf } from '../../../../sim/scenario/scenario-nodes.ts';
 import type { Scenario } from '../../../../sim/scenario/scenario.ts';
@@ -9,7 +9,7 @@ import type { Command } from '../program.ts';
 import { WorldRun } from '../world-run.ts';
 import { Disturbances } from './disturbances.ts';
 import { JoinProgram } from './join-program.ts';
-import { CALM_MS } from './join-scenario.ts';
+import { CALM_MS, type JoinConfig, type SourceFault } from './join-scenario.ts';
 import { Joiner } from './joiner.ts';
 
 /** Interval at which a run checks whether it can end early. */
@@ -40,7 +40,7 @@ function startProcesses(scenario: Scenario, world: World, program: JoinProgram):
   const nodes = nodesOf(scenario);
   const names = new Set(nodes.map(({ name }) => name));
   for (const { name, atMs = 0, config } of nodes) {
-    const given: DiscoveryOptions = { ...scenario.config, ...config };
+    const { discovers, source, ...given }: JoinConfig = { ...scenario.config, ...config };
     // Shrinking removes processes, but leaves them in the seed lists.
     const seeds = ((given.seeds ?? []) as readonly string[]).filter((seed) => names.has(seed));
     const { ip } = world.start(name, async (io) => {
@@ -51,8 +51,25 @@ function startProcesses(scenario: Scenario, world: World, program: JoinProgram):
           fault.type === 'command' && fault.node === name && fault.atMs >= bootMs,
       );
       const self = new Joiner(name, seeds, given.retry === true, world.elapsedMs);
-      await program.run(io, self, { ...given, name, seeds, bind: ip, insecure: true }, commands);
+      self.acceptsEmptyMap = given.startAloneAfterMs !== undefined || source?.fault === 'empty';
+      self.blindUntilMs = source === undefined ? 0 : self.startMs + source.forMs;
+      const own = {
+        name: discovers === true ? undefined : name,
+        seeds: source === undefined ? seeds : faultySource(io, seeds, source),
+      };
+      await program.run(io, self, { ...given, ...own, bind: ip, insecure: true }, commands);
       world.crash(name); // The process exits.
     });
   }
+}
+
+/** A `seeds` function that misbehaves for a while after the start of its process. */
+function faultySource(io: Io, seeds: readonly string[], { fault, forMs }: SourceFault) {
+  const untilMs = io.now() + forMs;
+  return async (): Promise<readonly string[]> => {
+    if (io.now() >= untilMs) return seeds;
+    if (fault === 'failing') throw new Error('the registry is down');
+    if (fault === 'slow') await io.sleep(untilMs - io.now());
+    return fault === 'empty' ? [] : seeds;
+  };
 }

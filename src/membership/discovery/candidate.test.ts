@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../membership/contract/events.ts';
-import { KnownProcess } from './known-process.ts';
+import { Candidate } from './candidate.ts';
 
 const row = (version: number) => {
   return { address: '10.0.0.2:7946', isEarlier: true, expiryMs: 30_000, version: `${version}` };
@@ -8,23 +8,23 @@ const row = (version: number) => {
 const member = (status: Member['status']) => ({ name: 'b', status, tags: {} }) as Member;
 
 /** Returns what is known after each read of a row with these versions. */
-function read(process: KnownProcess, versions: readonly (number | undefined)[]): string[] {
+function read(process: Candidate, versions: readonly (number | undefined)[]): string[] {
   return versions.map((version) => {
     process.handleRead(version === undefined ? undefined : row(version));
     return process.missing === undefined ? 'unknown' : (process.missing.sign ?? 'presumed');
   });
 }
 
-function behind(port: KnownProcess['port']): KnownProcess {
-  return Object.assign(new KnownProcess(row(1)), { port });
+function behind(port: Candidate['port']): Candidate {
+  return Object.assign(new Candidate(row(1)), { port });
 }
 
 test('a row that stands still is presumed to be renewed for two reads', () => {
-  expect(read(behind('closed'), [1, 1, 1])).toEqual(['presumed', 'presumed', 'unknown']);
+  expect(read(behind('silent'), [1, 1, 1])).toEqual(['presumed', 'presumed', 'unknown']);
 });
 
 test('a renewed row shows a process behind a closed port, until the renewals stop', () => {
-  expect(read(behind('closed'), [1, 2, 2, 2, 2]).join()).toBe(
+  expect(read(behind('silent'), [1, 2, 2, 2, 2]).join()).toBe(
     'presumed,renews,renews,renews,unknown',
   );
 });
@@ -55,7 +55,7 @@ test('a process stays earlier once a read has shown that', () => {
 });
 
 test('a closed port at its old address says nothing about a process that has moved', () => {
-  const process = behind('closed');
+  const process = behind('silent');
   expect(read(process, [1, 1, 1]).at(-1)).toBe('unknown');
   process.handleRead({ ...row(1), address: '10.0.0.3:7946' });
   expect(process.missing).toMatchObject({ address: '10.0.0.3:7946' });

@@ -1,7 +1,7 @@
 /** The entries that processes write through the option `seeds`, and what they show of them. */
 import type { Address } from '../../core/index.ts';
 import type { ListEntry } from '../../features/locks/lists/renewals.ts';
-import type { ListedProcess } from '../../features/missing/known-process.ts';
+import type { ListedProcess } from '../../membership/discovery/report.ts';
 import type { Member } from '../../membership/contract/events.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 

@@ -4,7 +4,6 @@
  */
 import { ANYONE, coverageMark, type Address, type Peer } from '../../core/index.ts';
 import type { PushPull } from '../dissemination/push-pull.ts';
-import type { JoinClient } from './join-client.ts';
 import type { SeedAddresses } from './seed-addresses.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { Timer } from '../contract/timers.ts';
@@ -13,27 +12,18 @@ import type { MembershipView } from '../swim/membership-view.ts';
 
 export class Reconnector {
   readonly #view: MembershipView;
-  readonly #joinClient: JoinClient;
   readonly #addresses: SeedAddresses;
   readonly #pushPull: PushPull;
   #nextReplacementMs = -Infinity;
   /** Every second round uses streams, because UDP may be blocked. */
   #byStream = false;
-  /** New seeds that wait for `Timer.TryDiscovered`. */
-  #discovered: Address[] | undefined;
   /** Dead members at whose address a foreign node answers. */
   #backoffs:
     | WeakMap<MemberInfo, { readonly sinceMs: number; readonly untilMs: number }>
     | undefined;
 
-  constructor(
-    view: MembershipView,
-    joinClient: JoinClient,
-    addresses: SeedAddresses,
-    pushPull: PushPull,
-  ) {
+  constructor(view: MembershipView, addresses: SeedAddresses, pushPull: PushPull) {
     this.#view = view;
-    this.#joinClient = joinClient;
     this.#addresses = addresses;
     this.#pushPull = pushPull;
   }
@@ -50,7 +40,7 @@ export class Reconnector {
   handleTimer(env: MembershipEnv): void {
     const chance = env.random.float();
     // Most nodes of a large cluster contact nobody, so they need not search their member list.
-    const { hasJoined } = this.#joinClient;
+    const { hasJoined } = this.#view.progress;
     const { previous, seeds } = this.#addresses;
     const lengthMax = this.#view.tombstones.size + seeds.size + previous.size;
     const candidates = hasJoined && this.#tries(lengthMax, chance) > 0 ? this.#candidates(env) : [];
@@ -69,29 +59,22 @@ export class Reconnector {
     this.schedule(env);
   }
 
-  /**
-   * Contacts new seeds that aren't members. Discovery shows each new process to all members, so in
-   * a larger cluster they first wait for the gossip about it instead of all contacting it.
-   */
-  handleDiscovered(env: MembershipEnv, seeds: readonly Address[]): void {
-    const { config, roster } = this.#view;
-    if (seeds.length === 0) return;
-    const isPending = this.#discovered !== undefined;
-    this.#discovered = [...(this.#discovered ?? []), ...seeds];
-    if (roster.live <= PROMPT_MEMBERS_MAX) this.tryDiscovered(env);
-    else if (!isPending) env.after(config.gossipIntervalMs * GOSSIP_ROUNDS, Timer.TryDiscovered);
+  /** Contacts this node's share of addresses that all members know. */
+  contactShare(env: MembershipEnv, addresses: readonly Address[], byStream = false): void {
+    const count = this.#tries(addresses.length, env.random.float());
+    this.contactSome(env, addresses, count, byStream);
   }
 
-  tryDiscovered(env: MembershipEnv): void {
-    this.trySeeds(env, this.#view.withoutMembers(this.#discovered ?? []));
-    this.#discovered = undefined;
-  }
-
-  trySeeds(env: MembershipEnv, seeds: readonly Address[]): void {
-    for (const seed of seeds) {
-      if (this.#addresses.seeds.has(seed)) {
-        this.#contact(env, this.#view.book.peer(seed, ANYONE));
-      }
+  contactSome(
+    env: MembershipEnv,
+    addresses: readonly Address[],
+    count = addresses.length,
+    byStream = false,
+  ): void {
+    const first = count < addresses.length ? env.random.below(addresses.length) : 0;
+    for (let i = 0; i < Math.min(count, addresses.length); i++) {
+      const address = addresses[(first + i) % addresses.length]!;
+      this.#contact(env, this.#view.book.peer(address, ANYONE), byStream);
     }
   }
 
@@ -152,11 +135,7 @@ export class Reconnector {
 
 /** Attempts per missing member and interval, by all live members together. */
 const TRIES_PER_CANDIDATE = 4;
-/** Up to this size, it costs little if every member contacts a new process. */
-const PROMPT_MEMBERS_MAX = 8;
-/** Enough for a join, and for the news of it to reach a few hundred members. */
-const GOSSIP_ROUNDS = 8;
 /** Attempts of one node in each interval. */
-const TRIES_MAX = 16;
+export const TRIES_MAX = 16;
 /** The new owner of an address then gets a few packets an hour. */
 const BACKOFF_MS_MAX = 3_600_000;

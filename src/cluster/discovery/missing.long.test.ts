@@ -141,7 +141,7 @@ test('an invalidation after a long pause lists a process that has started', asyn
     await sleep(2050);
     ({ unconfirmed } = await cache.delete('key'));
   });
-  await world.run(3020);
+  await world.run(2020);
   world.apply({ type: 'pause', node: 'a' });
   start('b');
   world.apply({ type: 'partition', groups: [['a'], ['b']] });

@@ -5,7 +5,7 @@
  * renewals and reads have succeeded for a whole entry lifetime.
  */
 import { BoundedMap, type NodeId } from '../../core/index.ts';
-import type { ListedProcess } from './known-process.ts';
+import type { ListedProcess } from './report.ts';
 
 export class ExpiredEntries {
   /** Only processes that have had an entry, because a member may also join through seeds. */

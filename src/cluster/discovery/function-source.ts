@@ -1,5 +1,5 @@
 /**
- * Calls the function of the option `seeds` while an instance runs, and contacts what it returns.
+ * The source for `seeds` as a function, which includes those of the referees.
  *
  * A failure keeps the members and the last seeds. Calls never overlap, unless one has timed out.
  */
@@ -8,7 +8,7 @@ import { ReportLimit, UsageError, type Address } from '../../core/index.ts';
 import { LIST_AGE_MS_MAX, POLL_MS, PolledList } from '../../features/locks/lists/polled-list.ts';
 import { SLOW_ADVICE } from '../../features/locks/lists/polled-list.ts';
 import type { NoProcessList, ProcessList } from '../../features/locks/contract/process-list.ts';
-import type { ListedProcess } from '../../features/missing/known-process.ts';
+import type { Report } from '../../membership/discovery/report.ts';
 import { createAbortController, type Signal } from '../../membership/api/node-handle.ts';
 import type { Logger } from '../events/logger.ts';
 import type { NodeInstance } from '../node-instance.ts';
@@ -17,9 +17,10 @@ import type { NodeSeedsRequest, SeedsFunction, SeedsResult } from '../options/se
 import type { Platform } from '../platform.ts';
 import { slowRefereeError } from '../referee-calls.ts';
 import { entryId, listedProcesses } from './listed-processes.ts';
+import type { Source, SourceListener } from './source.ts';
 import { checkReturnedSeeds, seedsError, toSeedsError } from './returned-seeds.ts';
 
-export interface SeedCallsOptions {
+export interface FunctionSourceOptions {
   readonly seeds: SeedsFunction;
   readonly cluster: string;
   readonly referee?: Referee | undefined;
@@ -29,22 +30,19 @@ export interface SeedCallsOptions {
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
-  /** Returns the join that is in progress. It gets the results instead of the instance. */
-  readonly joining: () => SeedsListener | undefined;
+  readonly joining: () => SourceListener | undefined;
 }
 
-export interface SeedsListener {
-  /** @param addresses include that of this node */
-  handleReturnedSeeds(addresses: readonly Address[]): void;
-  handleSeedsFailure(error: HearsayError): void;
-}
-
+type OnReport = (report: Report) => void;
 type Entry = Omit<NodeSeedsRequest, 'signal'>;
 
-export class SeedCalls {
+export const SEEDS_FUNCTION = 'the seeds function';
+
+export class FunctionSource implements Source {
+  readonly name = SEEDS_FUNCTION;
   readonly #platform: Platform;
   readonly #instance: NodeInstance;
-  readonly #options: SeedCallsOptions;
+  readonly #options: FunctionSourceOptions;
   /** Undefined if the results may omit processes. */
   readonly #list: PolledList | undefined;
   readonly #warnings = new ReportLimit(WARNING_INTERVAL_MS);
@@ -54,17 +52,17 @@ export class SeedCalls {
   #entries = 0;
   /** Entry of the previous address. It stays until the new one is stored. */
   #outdated: Entry | undefined;
-  #addresses: readonly Address[] = [];
-  #hasListed = false;
+  /** Undefined before the first result. */
+  #last: Report | undefined;
+  #sentMs = 0;
   #calls = 0;
   #timeoutsInRow = 0;
   #hasWarned = false;
   #isOver = false;
   #pending: Promise<void> | undefined;
   #abortCall = (): void => {};
-  #cancelNext = (): void => {};
 
-  constructor(platform: Platform, instance: NodeInstance, options: SeedCallsOptions) {
+  constructor(platform: Platform, instance: NodeInstance, options: FunctionSourceOptions) {
     this.#platform = platform;
     this.#instance = instance;
     this.#options = options;
@@ -73,35 +71,46 @@ export class SeedCalls {
       const now = (): number => platform.now();
       this.#list = new PolledList({ now, staleMs: staleMs ?? 0, expiryMs: seeds.expiryMs });
     }
-    instance.beforeClosed = async () => this.#stop();
-    this.#callAfter(0);
   }
 
   get processes(): ProcessList | NoProcessList {
     return this.#list ?? INCOMPLETE;
   }
 
-  #callAfter(delayMs: number): void {
-    this.#cancelNext = this.#platform.after(Math.max(0, delayMs), () => {
-      if (this.#instance.phase !== 'stopped') this.#pending = this.#call();
-    });
+  async read(report: OnReport): Promise<void> {
+    return (this.#pending = this.#call(report));
   }
 
-  async #call(): Promise<void> {
-    const sentMs = this.#platform.now();
-    const entry = this.#currentEntry();
-    const limitMs = this.#list?.requestMsMax ?? this.#options.timeoutMs;
-    try {
-      await this.#withLimit(limitMs, async (signal) => this.#ask(entry, sentMs, signal));
-      this.#handleSuccess(this.#platform.now() - sentMs, limitMs);
-    } catch (error) {
-      if (!this.#isOver) this.#handleFailure(toSeedsError(error));
-    }
-    if (this.#isOver) return;
-    this.#calls++;
+  waitMs(): number {
     // The route to the seeds can give this node another address.
-    const hasMoved = this.#instance.self.address !== entry.address;
-    this.#callAfter(hasMoved ? 0 : sentMs + this.#intervalMs(limitMs) - this.#platform.now());
+    if (this.#instance.self.address !== this.#entry?.address) return 0;
+    return this.#sentMs + this.#intervalMs(this.#limitMs) - this.#platform.now();
+  }
+
+  /** Waits for the last call, which could otherwise store the entry again. */
+  async close(): Promise<void> {
+    this.#isOver = true;
+    const abortCall = this.#abortCall;
+    if (this.#options.seeds.remove !== undefined && this.#entry !== undefined) {
+      await this.#remove(this.#entry, this.#pending);
+    }
+    abortCall();
+  }
+
+  get #limitMs(): number {
+    return this.#list?.requestMsMax ?? this.#options.timeoutMs;
+  }
+
+  async #call(report: OnReport): Promise<void> {
+    const [entry, limitMs] = [this.#currentEntry(), this.#limitMs];
+    this.#sentMs = this.#platform.now();
+    try {
+      await this.#withLimit(limitMs, async (signal) => this.#ask(entry, signal, report));
+      this.#handleSuccess(this.#platform.now() - this.#sentMs, limitMs);
+    } catch (error) {
+      if (!this.#isOver) this.#handleFailure(toSeedsError(error), report);
+    }
+    this.#calls++;
   }
 
   #intervalMs(limitMs: number): number {
@@ -114,8 +123,8 @@ export class SeedCalls {
     return Math.min(this.#options.intervalMs, FIRST_INTERVAL_MS * 2 ** (this.#calls - 1));
   }
 
-  async #ask(entry: Entry, sentMs: number, signal: Signal): Promise<void> {
-    const { seeds } = this.#options;
+  async #ask(entry: Entry, signal: Signal, report: OnReport): Promise<void> {
+    const [{ seeds }, sentMs] = [this.#options, this.#sentMs];
     const result: SeedsResult = await seeds({ ...entry, signal });
     const texts = checkReturnedSeeds(result);
     if (signal.aborted || this.#isOver) return;
@@ -132,8 +141,7 @@ export class SeedCalls {
     const { addresses, unresolved } = await this.#platform.resolve([...new Set(texts)]);
     if (signal.aborted || this.#isOver) return;
     const hasOthers = addresses.some((address) => address !== entry.address);
-    this.#listResult(result, addresses, entry.address);
-    if (hasOthers || unresolved.length === 0) this.#contact(addresses);
+    if (hasOthers || unresolved.length === 0) report(this.#reportOf(result, addresses, entry));
     const [lost] = unresolved;
     if (lost !== undefined)
       throw seedsError(`returned ${lost.seed}, which ${lost.why}`, 'correct it');
@@ -162,41 +170,11 @@ export class SeedCalls {
     this.#outdated = undefined;
   }
 
-  #listResult({ listEntries }: SeedsResult, addresses: readonly Address[], own: Address): void {
-    const isFirst = !this.#hasListed;
-    const { expiryMs } = this.#options.seeds;
-    this.#hasListed = true;
-    this.#listProcesses(
-      listEntries === undefined
-        ? addresses.map((address) => ({ address, isEarlier: isFirst }))
-        : listedProcesses(listEntries, own, { isFirst, expiryMs }),
-    );
-  }
-
-  #listProcesses(listed: readonly ListedProcess[]): void {
-    if (this.#instance.phase === 'stopped') return;
-    this.#instance.host.call((protocol, env) => protocol.listProcesses(env, 'entries', listed));
-  }
-
-  #contact(addresses: readonly Address[]): void {
-    const instance = this.#instance;
-    const own = instance.self.address;
-    const listed = new Set(addresses);
-    const gone = this.#addresses.filter((address) => !listed.has(address));
-    this.#addresses = addresses;
-    const joining = this.#options.joining();
-    if (joining !== undefined) return joining.handleReturnedSeeds([own, ...addresses]);
-    if (instance.phase !== 'running') return;
-    for (const address of [own, ...instance.liveAddresses()]) listed.delete(address);
-    const first = (this.#calls * STRANGERS_MAX) % Math.max(1, listed.size);
-    const strangers = [...listed, ...listed].slice(
-      first,
-      first + Math.min(listed.size, STRANGERS_MAX),
-    );
-    instance.command('reseed', (protocol, env) => {
-      if (gone.length > 0) protocol.forgetSeeds(gone);
-      if (strangers.length > 0) protocol.join(env, strangers);
-    });
+  #reportOf({ listEntries }: SeedsResult, addresses: readonly Address[], own: Entry): Report {
+    const first = { isFirst: this.#last === undefined, expiryMs: this.#options.seeds.expiryMs };
+    const entries = listEntries && listedProcesses(listEntries, own.address, first);
+    this.#options.joining()?.handleAddresses(this.name, [own.address, ...addresses]);
+    return (this.#last = { addresses, entries });
   }
 
   #handleSuccess(tookMs: number, limitMs: number): void {
@@ -209,12 +187,13 @@ export class SeedCalls {
     this.#hasWarned = false;
   }
 
-  #handleFailure(error: HearsayError): void {
+  #handleFailure(error: HearsayError, report: OnReport): void {
     this.#list?.handleFailure(error.message);
     // Renewals from before an outage no longer show that a process runs.
-    if (this.#list?.addresses().length === 0) this.#listProcesses([]);
+    if (this.#last?.entries && this.#list?.addresses().length === 0)
+      report({ ...this.#last, entries: [] });
     const joining = this.#options.joining();
-    if (joining !== undefined) return joining.handleSeedsFailure(error);
+    if (joining !== undefined) return joining.handleFailure(error);
     this.#warn(`${error.message}; this node keeps its current members and will retry`);
   }
 
@@ -224,17 +203,6 @@ export class SeedCalls {
     this.#options.logger.warn(text);
   }
 
-  /** Waits for the last call, which could otherwise store the entry again. */
-  async #stop(): Promise<void> {
-    this.#isOver = true;
-    this.#cancelNext();
-    const abortCall = this.#abortCall;
-    if (this.#options.seeds.remove !== undefined && this.#entry !== undefined) {
-      await this.#remove(this.#entry, this.#pending);
-    }
-    abortCall();
-  }
-
   async #remove(entry: Entry, after?: Promise<void>): Promise<void> {
     try {
       await this.#withLimit(REMOVE_MS_MAX, async (signal) => {
@@ -242,7 +210,7 @@ export class SeedCalls {
         if (!signal.aborted) await this.#options.seeds.remove?.({ ...entry, signal });
       });
     } catch (error) {
-      if (this.#addresses.length === 0) return; // The failed join has reported the cause.
+      if (this.#last === undefined) return; // The failed join has reported the cause.
       const why = toSeedsError(error).message;
       this.#options.logger.warn(`${why}; the entry for ${entry.address} stays until it expires`);
     }
@@ -298,6 +266,4 @@ const TIMEOUTS_UNTIL_PAUSE = 5;
 const PAUSE_MS = 15_000;
 /** Time that `leave()` waits for the source. It must fit into the grace period of a deploy. */
 const REMOVE_MS_MAX = 2000;
-/** Listed addresses without a member that are contacted after one call. */
-const STRANGERS_MAX = 32;
 const WARNING_INTERVAL_MS = 60_000;

@@ -1,15 +1,12 @@
 /** Watches the ports of missing processes, and warns of those that stay missing. */
 import { portOf, type Address } from '../../core/index.ts';
 import { listedNames } from '../../core/listed-names.ts';
+import type { Candidates } from '../../membership/discovery/candidates.ts';
 import { isLasting, type MissingProcess } from '../../membership/list/missing-process.ts';
-import type { FeatureHandle } from '../kit/feature-handle.ts';
-import type { MissingFeature } from './protocol.ts';
-
-/**
- * Opens a connection and keeps it. The kernel accepts for a blocked process, too. Reports true
- * then, and false if none is accepted soon or when it ends. Returns a function that stops this.
- */
-export type WatchPort = (address: Address, report: (isOpen: boolean) => void) => () => void;
+import type { EventRouter, NodeEvent } from '../../membership/api/node-handle.ts';
+import type { NodeInstance } from '../node-instance.ts';
+import type { Platform } from '../platform.ts';
+import type { HearsayEnv, HearsayEvent } from '../protocol/features.ts';
 
 /** A process that is running but isn't a live member, as reported by the API and the CLI. */
 export interface ShownProcess {
@@ -20,43 +17,41 @@ export interface ShownProcess {
   readonly sign: 'accepts' | 'renews';
 }
 
-export interface MissingOptions {
-  readonly watchPort: WatchPort;
-  /** Time for which a join waits for the data of a missing process. */
-  readonly waitMs: number;
-  /** Calls `warn` soon, or later if this process is late itself. */
-  readonly hold: (warn: () => void) => void;
+interface WatchingNode {
+  readonly events: Pick<EventRouter<HearsayEvent | NodeEvent>, 'on'>;
+  readonly platform: Platform;
+  readonly last: NodeInstance | undefined;
+  readonly phase: string;
+  warn(text: string): void;
 }
 
-export class MissingApi {
-  readonly #handle: FeatureHandle<MissingFeature>;
-  readonly #options: MissingOptions;
+export class PortWatches {
+  readonly #node: WatchingNode;
+  /** Calls `warn` soon, or later if this process is late itself. */
+  readonly #hold: (warn: () => void) => void;
   /** Stops the watch of each address. */
   readonly #watches = new Map<Address, () => void>();
   /** Addresses of the missing processes that a warning has named. */
   readonly #told = new Set<Address>();
   #isWarningDue = false;
 
-  constructor(handle: FeatureHandle<MissingFeature>, options: MissingOptions) {
-    const { events } = handle;
-    this.#handle = handle;
-    this.#options = options;
-    let update = handle.later();
-    events.on('instance-opened', () => {
+  constructor(node: WatchingNode, hold: (warn: () => void) => void) {
+    const { events } = node;
+    this.#node = node;
+    this.#hold = hold;
+    events.on('instance-ended', () => {
       this.#isWarningDue = false;
-      update = handle.later({ whileLeaving: true });
-      update((missing, env) => (missing.awaitedUntilMs = env.now + options.waitMs));
+      this.#watch(new Set());
     });
-    events.on('instance-ended', () => this.#watch(new Set()));
     events.on('missing-changed', () => this.#handleChange());
     events.on('introduced', ({ address, nodeId }) => {
-      update((missing, env) => missing.handleAnswer(env, address, nodeId));
+      this.#tell((table, env) => table.handleAnswer(env, address, nodeId));
     });
     events.on('rejected', ({ reason, source }) => {
-      if (FOREIGN.test(reason)) update((missing, env) => missing.handleForeign(env, source));
+      if (FOREIGN.test(reason)) this.#tell((table, env) => table.handleForeign(env, source));
     });
     events.on('identity-refused', ({ by }) => {
-      if (by !== undefined) update((missing, env) => missing.handleForeign(env, by));
+      if (by !== undefined) this.#tell((table, env) => table.handleForeign(env, by));
     });
   }
 
@@ -65,20 +60,30 @@ export class MissingApi {
    * any. They then get no warning of their own.
    */
   explainWait(): string | undefined {
-    const earlier = this.#handle.feature!.all.filter(({ isEarlier, sign }) => isEarlier && sign);
+    const earlier = this.#missing.filter(({ isEarlier, sign }) => isEarlier && sign);
     return this.#explain(earlier);
   }
 
+  get #missing(): readonly MissingProcess[] {
+    return this.#node.last!.protocol.missing;
+  }
+
+  #tell(run: (table: Candidates, env: HearsayEnv) => void): void {
+    const instance = this.#node.last!;
+    if (instance.phase !== 'stopped')
+      instance.host.call(({ candidates }, env) => candidates && run(candidates, env));
+  }
+
   #handleChange(): void {
-    const { feature, node } = this.#handle;
+    const node = this.#node;
     if (node.last?.phase === 'stopped') return;
-    const { all, watched } = feature!;
+    const { missing, watched } = node.last!.protocol.candidates!;
     this.#watch(watched);
-    const addresses = new Set(all.map(({ address }) => address));
+    const addresses = new Set(missing.map(({ address }) => address));
     for (const address of this.#told) if (!addresses.has(address)) this.#told.delete(address);
     if (this.#isWarningDue || this.#untold.length === 0) return;
     this.#isWarningDue = true;
-    this.#options.hold(() => {
+    this.#hold(() => {
       this.#isWarningDue = false;
       const text = this.#explain(this.#untold);
       if (text !== undefined) node.warn(text);
@@ -87,9 +92,8 @@ export class MissingApi {
 
   /** A join reports its seeds itself. */
   get #untold(): MissingProcess[] {
-    const { feature, node } = this.#handle;
-    if (node.phase !== 'running') return [];
-    return feature!.all.filter((one) => isLasting(one) && !this.#told.has(one.address));
+    if (this.#node.phase !== 'running') return [];
+    return this.#missing.filter((one) => isLasting(one) && !this.#told.has(one.address));
   }
 
   /** Names the processes that share the cause of the first one. */
@@ -113,11 +117,11 @@ export class MissingApi {
   }
 
   #watchSoon(address: Address): () => void {
-    const update = this.#handle.later({ whileLeaving: true });
+    const { platform } = this.#node;
     const delayMs = this.#watches.size < PROMPT_WATCHES ? REPLY_MS : SLOW_REPLY_MS;
-    let stop = this.#handle.node.platform.after(delayMs, () => {
-      stop = this.#options.watchPort(address, (isOpen) => {
-        update((missing, env) => missing.handlePort(env, address, isOpen));
+    let stop = platform.after(delayMs, () => {
+      stop = platform.watchPort(address, (result) => {
+        this.#tell((table, env) => table.handlePort(env, address, result));
       });
     });
     return () => stop();

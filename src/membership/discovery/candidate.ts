@@ -1,27 +1,11 @@
-/** What this node knows of one process that discovery has listed. */
+/** One row of the address table: what this node knows of a process that a source has listed. */
 import { isLive, withoutStream, type Address, type NodeId } from '../../core/index.ts';
-import type { Member } from '../../membership/contract/events.ts';
-import { isGuest } from '../../membership/members/guest.ts';
-import type { MissingProcess } from '../../membership/list/missing-process.ts';
+import type { Member } from '../contract/events.ts';
+import { isGuest } from '../members/guest.ts';
+import type { MissingProcess } from '../list/missing-process.ts';
+import type { ListedProcess, PortResult } from './report.ts';
 
-/** What a source of discovery says of a process. Guests are left out. */
-export interface ListedProcess {
-  readonly address: Address;
-  /** Names the process in its source. Default: its `nodeId`, or else its address. */
-  readonly id?: string | undefined;
-  readonly nodeId?: NodeId | undefined;
-  readonly pid?: number | undefined;
-  /** True if it started before this node. Once is enough. */
-  readonly isEarlier: boolean;
-  /** True if its socket on this machine has just accepted. */
-  readonly accepts?: boolean;
-  /** Changes with each renewal of its entry. */
-  readonly version?: string;
-  /** Lifetime of an entry, if every process renews its own each time it reads the source. */
-  readonly expiryMs?: number | undefined;
-}
-
-export class KnownProcess {
+export class Candidate {
   listed: ListedProcess;
   /** False if the source has dropped it. That proves no end: a blocked process renews nothing. */
   isListed = true;
@@ -32,10 +16,12 @@ export class KnownProcess {
   answeredBy: NodeId | undefined;
   /** True if a node with another secret or cluster name has its address. */
   isForeign = false;
+  /** True if it runs, but won't accept this node, for example because TCP to it is blocked. */
+  isRejecting = false;
   /** True if it has ever been a live member here. */
   isMet = false;
   // The other fields count from the time at which it was listed, or was last a live member.
-  port: 'unchecked' | 'open' | 'closed' = 'unchecked';
+  port: PortResult | 'unchecked' = 'unchecked';
   #accepts = false;
   #hasRenewed = false;
   /** -1 before a read. Reads count instead of time, so that a slow source gives more time. */
@@ -58,10 +44,19 @@ export class KnownProcess {
     return this.member !== undefined && isLive(this.member.status);
   }
 
+  get isClosed(): boolean {
+    return this.port === 'refused' || this.port === 'silent';
+  }
+
   /** True if it is no live member, and would be missing if it runs. */
   get isAbsent(): boolean {
     const { member } = this;
     return !this.isForeign && (!member || (member.status === 'dead' && !isGuest(member)));
+  }
+
+  /** True if it has left, but still runs, so that it may be handing over its data. */
+  get isLeaving(): boolean {
+    return this.#accepts && this.member?.status === 'left' && !isGuest(this.member);
   }
 
   /** Undefined if it is a member, if it has ended, or if nothing is known. */
@@ -72,7 +67,7 @@ export class KnownProcess {
     const renews = this.#hasRenewed && reads < READS_UNTIL_SILENT;
     const sign = this.#accepts || port === 'open' ? 'accepts' : renews ? 'renews' : undefined;
     const mayRenew = listed.expiryMs !== undefined && reads < READS_UNTIL_RENEWAL;
-    if (sign === undefined && port === 'closed' && !mayRenew) return undefined;
+    if (sign === undefined && this.isClosed && !mayRenew) return undefined;
     const forMs = sign === undefined ? 0 : this.#missingMs;
     const { address, pid } = listed;
     return { address, pid, name: member?.name, nodeId, isEarlier, sign, forMs };
@@ -98,10 +93,10 @@ export class KnownProcess {
     const wasMember = this.isMember;
     this.member = member;
     this.isMet ||= this.isMember;
-    if (this.isMember) this.answeredBy = undefined;
+    if (this.isMember) [this.answeredBy, this.isRejecting] = [undefined, false];
     if (!wasMember || this.isMember) return;
     this.isForeign = this.#accepts = this.#hasRenewed = false;
-    this.port = hasCrashed ? 'closed' : 'unchecked';
+    this.port = hasCrashed ? 'refused' : 'unchecked';
     this.#readsSinceRenewal = -1;
     this.#missingMs = 0;
   }

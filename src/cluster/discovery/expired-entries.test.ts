@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
-import { hearsay } from '../../cluster/protocol/index.ts';
+import { hearsay } from '../protocol/index.ts';
 import { hearsayConfig } from '../../membership/contract/config.ts';
 import { Simulation } from '../../sim/simulation.ts';
-import { cacheFeature } from '../cache/index.ts';
-import { ExpiredEntries } from './expired-entries.ts';
-import { missingFeature } from './index.ts';
+import { cacheFeature } from '../../features/cache/index.ts';
+import { ExpiredEntries } from '../../membership/discovery/expired-entries.ts';
 
 const expiryMs = 30_000;
 
@@ -16,16 +15,20 @@ function separated(isPortOpen = false) {
     simulation.add(name, hearsayConfig({ name, seeds: ['10.0.0.1:7946'] }));
   const [a, b] = [add('a'), add('b')];
   simulation.run(2000);
-  const [missing, cache] = [a.protocol.feature(missingFeature), a.protocol.feature(cacheFeature)];
+  a.call((node, env) =>
+    node.startDiscovery(env, { sources: [], startsAlone: 'never', patienceMs: 0 }),
+  );
+  const [table, cache] = [a.protocol.candidates!, a.protocol.feature(cacheFeature)];
   a.call((_, env) => cache.open(env, 'x', { bytesMax: 65_536, staleMs: 0 }));
   /** @param rows the processes in the table. None: the database is down. */
   const isCutOffAfter = (ms: number, ...rows: (typeof a)[]): boolean => {
     for (let leftMs = ms; leftMs > 0; leftMs -= 2000) {
       const row = { isEarlier: false, expiryMs, version: `${simulation.elapsedMs}` };
       const listed = rows.map(({ address, nodeId }) => ({ ...row, address, nodeId }));
-      a.call((_, env) => {
-        missing.list(env, 'entries', listed);
-        for (const address of missing.watched) missing.handlePort(env, address, isPortOpen);
+      a.call((node, env) => {
+        node.discovered(env, 'table', { addresses: [], entries: listed });
+        for (const address of table.watched)
+          table.handlePort(env, address, isPortOpen ? 'open' : 'silent');
       });
       simulation.run(2000);
     }

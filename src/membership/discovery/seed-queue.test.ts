@@ -1,5 +1,6 @@
 /** A node that joins with twenty seeds, s1 to s20. */
 import { expect, test } from 'vitest';
+import { report } from '../../../test/membership/discovery.ts';
 import { admit, lastPage } from '../../../test/membership/joining-node.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
@@ -37,11 +38,9 @@ test('an unreachable seed is replaced immediately', () => {
 test('a seed that discovery lists again is not asked again while its request is open', () => {
   const { world, requests } = setUp(['s1']);
   const seeds = [world.address('s1')];
-  world.command((node, env) => {
-    node.forgetSeeds(seeds);
-    node.replaceSeeds(env, seeds);
-  });
-  expect(requests()).toHaveLength(1);
+  report(world, { addresses: [world.address('other')] });
+  report(world, { addresses: seeds });
+  expect(requests()).toHaveLength(2);
 });
 
 test('without a prompt reply, all seeds are asked', () => {
@@ -69,18 +68,17 @@ test('discovery does not make a member contact seeds that it already knows', () 
   const world = new IsolatedNode().startAmong('known');
   const seeds = ['known', 'new'].map((name) => world.address(name));
   world.clearEffects();
-  world.command((node, env) => node.replaceSeeds(env, seeds));
+  report(world, { addresses: seeds });
   expect(world.sentOf('sync').map(({ to }) => to)).toEqual([world.anyoneAt('new')]);
 });
 
-test('in a larger cluster, a new seed is contacted only if gossip does not bring it', () => {
-  const world = new IsolatedNode({ reconnectIntervalMs: 86_400_000 }).startAmong(...NAMES);
-  const seeds = ['joining', 'stranger'].map((name) => world.address(name));
-  world.command((node, env) => node.replaceSeeds(env, seeds));
-  world.run(500);
-  world.gossip('s1', world.update('joining'));
-  world.run(1500);
-  const contacted = world.sentOf('sync').map(({ to }) => to);
-  expect(contacted).toContain(world.anyoneAt('stranger'));
-  expect(contacted).not.toContain(world.anyoneAt('joining'));
+test('a larger cluster shares the work of contacting a stranger', () => {
+  const names = Array.from({ length: 39 }, (_, i) => `m${i}`);
+  const world = new IsolatedNode({ reconnectIntervalMs: 86_400_000 }).startAmong(...names);
+  const stranger = world.anyoneAt('stranger');
+  for (let i = 0; i < 400; i++) {
+    report(world, { addresses: [world.address('stranger'), `10.5.${i >> 8}.${i & 255}:1`] });
+  }
+  const { length } = world.sentOf('sync').filter(({ to }) => to === stranger);
+  expect([length > 20, length < 60]).toEqual([true, true]);
 });

@@ -1,0 +1,13 @@
+import { listedNames } from '../../../core/listed-names.ts';
+import type { MapDoubt } from '../sync/unsettled-map.ts';
+
+/** Says why the map can't be read, and how to get out of that state. */
+export function mapDoubtText({ unanswered }: MapDoubt): string {
+  if (unanswered.length === 0) return 'it is still being copied';
+  return (
+    `there is no answer from ${listedNames(unanswered)}, so the cluster's map may be out of ` +
+    'reach. It opens when that answers, stops, or is no longer listed as a seed. To accept an ' +
+    'empty map instead, restart one process with HEARSAY_START_ALONE_AFTER=1 or ' +
+    '`startAloneAfterMs`'
+  );
+}
