@@ -94,6 +94,31 @@ test('`startAloneAfterMs` opens the map of a member that waits for a paused seed
   expect(states()).toEqual({ 10: 3 });
 });
 
+test('a pause of a restarted seed does not count as listening', async () => {
+  const { fill, restart, states, world } = fixedList(2, 1);
+  await fill();
+  world.crash('p0');
+  await world.run(20_000);
+  restart('p0');
+  await world.run(5);
+  world.pause('p0');
+  await world.run(2500);
+  world.resume('p0');
+  await world.run(10_000);
+  expect(states()).toEqual({ 5000: 2 });
+});
+
+test('a restarted seed gets the map back if a function lists it', async () => {
+  const { fill, options, restart, states, world } = fixedList(2, 1);
+  options.seeds = () => ['10.0.0.1'];
+  await fill();
+  world.crash('p0');
+  await world.run(20_000);
+  restart('p0');
+  await world.run(10_000);
+  expect(states()).toEqual({ 5000: 2 });
+});
+
 test('a deploy without the lost seed opens the map', async () => {
   const { options, restart, states, world } = await afterPowerCut();
   options.seeds = ['10.0.0.1', '10.0.0.2'];

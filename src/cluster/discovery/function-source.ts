@@ -174,7 +174,9 @@ export class FunctionSource implements Source {
     const first = { isFirst: this.#last === undefined, expiryMs: this.#options.seeds.expiryMs };
     const entries = listEntries && listedProcesses(listEntries, own.address, first);
     this.#options.joining()?.handleAddresses(this.name, [own.address, ...addresses]);
-    return (this.#last = { addresses, entries });
+    // Without a promise that the list is complete, members may run that it doesn't show.
+    const isFixed = this.#list === undefined && addresses.length > 0;
+    return (this.#last = { addresses, entries, isFixed });
   }
 
   #handleSuccess(tookMs: number, limitMs: number): void {

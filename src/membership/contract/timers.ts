@@ -67,4 +67,6 @@ export const Timer = {
   MissingMatch: 121,
   /** Starts a cluster alone, if that is due. */
   Bootstrap: 122,
+  /** Counts the time for which a new cluster has listened for running members. */
+  ListenTick: 123,
 } as const;

@@ -42,6 +42,8 @@ export class Candidates implements CandidateList {
   readonly #expired = new ExpiredEntries();
   readonly #tick = new Alarm(Timer.MissingTick);
   readonly #match = new Alarm(Timer.MissingMatch);
+  readonly #listenTick = new Alarm(Timer.ListenTick);
+  #listenedMs = 0;
 
   constructor(view: MemberList, sources: readonly string[], overrideMs: number) {
     for (const source of sources) this.listings.set(source, new Listing(source));
@@ -101,7 +103,7 @@ export class Candidates implements CandidateList {
   }
 
   isListening(now: number): boolean {
-    if (this.isOverridden(now) || now >= this.#view.self.startedMs + LISTEN_MS) return false;
+    if (this.isOverridden(now) || this.#listenedMs >= LISTEN_MS) return false;
     return [...this.listings.values()].some(({ report }) => report.isFixed);
   }
 
@@ -133,7 +135,8 @@ export class Candidates implements CandidateList {
     this.listings.set(source, listing);
     this.listedMs = env.now;
     if (report === listing.report && this.#isWhole && progress.hasJoined) return false;
-    const { addresses, entries } = report;
+    const { addresses, entries, isFixed } = report;
+    if (isFixed === true) this.#listen(env);
     this.#expired.handleRead(env.now, entries ?? []);
     const added = listing.handleReport(report, progress.isSyncing || !progress.isMapSettled);
     for (const row of added)
@@ -181,6 +184,10 @@ export class Candidates implements CandidateList {
   }
 
   handleTimer(env: MembershipEnv, timer: number): void {
+    if (timer === Timer.ListenTick) {
+      if (this.#listenTick.handleTimer(env.now)) this.#listenedMs += LISTEN_TICK_MS;
+      return this.#listen(env);
+    }
     if (timer === Timer.MissingMatch) {
       this.#match.handleTimer(env.now);
       this.#findMembers(this.#rows);
@@ -213,6 +220,11 @@ export class Candidates implements CandidateList {
   forgetAll(env: MembershipEnv): void {
     this.#findMembers(this.#rows);
     this.#update(env);
+  }
+
+  #listen(env: MembershipEnv): void {
+    if (this.#listenedMs < LISTEN_MS && !this.#view.progress.isMapSettled)
+      this.#listenTick.set(env, LISTEN_TICK_MS);
   }
 
   get #rows(): Candidate[] {
@@ -325,6 +337,7 @@ export class Candidates implements CandidateList {
 
 /** Ticks are counted instead of time, so that a pause of this node is no silence of the others. */
 const TICK_MS = 1000;
+const LISTEN_TICK_MS = 250;
 /** The host reports rejected input from one address only this often. */
 const FOREIGN_MS = 10_000;
 /** With more missing processes, a new member stays missing until the end of the turn. */

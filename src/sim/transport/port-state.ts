@@ -11,7 +11,7 @@ export function portState<P, E>(
   from: SimNode<P, E>,
   address: Address,
 ): PortState {
-  if (from.hasFault('descriptors')) return 'refused';
+  if (from.hasFault('descriptors')) return 'silent';
   const to = world.nodeAt(address);
   if (to === undefined) return 'silent';
   const { partitions } = world.network;
