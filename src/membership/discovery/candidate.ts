@@ -48,6 +48,11 @@ export class Candidate {
     return this.port === 'refused' || this.port === 'silent';
   }
 
+  /** True if it is listed, but has neither answered nor refused. */
+  get isSilent(): boolean {
+    return this.isListed && this.isAbsent && this.port === 'silent';
+  }
+
   /** True if it is no live member, and would be missing if it runs. */
   get isAbsent(): boolean {
     const { member } = this;

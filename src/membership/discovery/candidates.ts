@@ -23,6 +23,8 @@ export class Candidates implements CandidateList {
   /** Addresses whose ports must be watched. */
   watched: ReadonlySet<Address> = new Set();
   readonly closedPorts = new Set<Address>();
+  /** Seeds that neither answer nor refuse, so that a process may run there. */
+  readonly silentSeeds = new Set<Address>();
   listedMs = -Infinity;
   metAllMs = -Infinity;
   hasEarlierLeft = false;
@@ -65,13 +67,6 @@ export class Candidates implements CandidateList {
     const earlier = this.missing.filter(({ isEarlier }) => isEarlier).map(({ address }) => address);
     // Running members dial only the seeds, so no other node can tell that there are none.
     return [...new Set([...names, ...earlier, ...this.downSeeds, ...this.silentSeeds])];
-  }
-
-  /** Seeds that neither answer nor refuse, so that a process may run there. */
-  get silentSeeds(): Address[] {
-    return this.#listedWhere(({ showsEnds }) => !showsEnds)
-      .filter((row) => row.isAbsent && row.port === 'silent' && !this.#isOwn(row))
-      .map(({ listed }) => listed.address);
   }
 
   /** The other seeds, unless one of them is or was a member. Empty if no name has an address. */
@@ -175,8 +170,7 @@ export class Candidates implements CandidateList {
 
   /** A message to this address has met a closed port. Only that settles a silent one. */
   handleRefusal(env: MembershipEnv, address: Address): void {
-    if (this.closedPorts.has(address) && this.silentSeeds.includes(address))
-      this.handlePort(env, address, 'refused');
+    if (this.silentSeeds.has(address)) this.handlePort(env, address, 'refused');
   }
 
   handleRejection(address: Address): void {
@@ -235,11 +229,7 @@ export class Candidates implements CandidateList {
 
   /** The rows that are only an address. */
   get #seeds(): Candidate[] {
-    return this.#listedWhere(({ report }) => report.entries === undefined);
-  }
-
-  #listedWhere(matches: (listing: Listing) => boolean): Candidate[] {
-    const listings = [...this.listings.values()].filter(matches);
+    const listings = [...this.listings.values()].filter(({ report }) => !report.entries);
     return listings.flatMap(({ rows }) => [...rows.values()]).filter(({ isListed }) => isListed);
   }
 
@@ -303,10 +293,11 @@ export class Candidates implements CandidateList {
       (this.hasEarlierLeft ||
         this.#rows.some((one) => one.isEarlier && one.member?.status === 'left'));
     this.closedPorts.clear();
+    this.silentSeeds.clear();
     const hadUnmet = this.metAllMs === Infinity;
     this.metAllMs = Math.min(this.metAllMs, env.now);
     this.#isWhole = true;
-    for (const { rows } of this.listings.values()) {
+    for (const { rows, showsEnds } of this.listings.values()) {
       for (const [id, process] of rows) {
         const isOwn = this.#isOwn(process);
         this.#isWhole &&= isOwn || process.isMember;
@@ -314,6 +305,7 @@ export class Candidates implements CandidateList {
         const missing = isOwn ? undefined : process.missing;
         if (!process.isListed && !process.isMember && missing === undefined) rows.delete(id);
         if (process.isClosed) this.closedPorts.add(process.listed.address);
+        if (!showsEnds && !isOwn && process.isSilent) this.silentSeeds.add(process.listed.address);
         if (missing === undefined) continue;
         if (!process.isMet && (process.isEarlier || hadUnmet)) this.metAllMs = Infinity;
         // A large list of dead addresses must not take all descriptors. Others wait their turn.

@@ -77,7 +77,7 @@ export class Contact implements SeedDials {
   dialSilentSeeds(env: MembershipEnv): void {
     if (!isDue(this.#dialedSilentMs, env.now)) return;
     this.#dialedSilentMs = env.now;
-    this.#reconnector.contactSome(env, this.#candidates.silentSeeds, TRIES_MAX, true);
+    this.#reconnector.contactSome(env, [...this.#candidates.silentSeeds], TRIES_MAX, true);
   }
 
   get #listings(): Listing[] {
