@@ -30,13 +30,13 @@ export function fixedList(count: number, listed = count, seed = 1) {
     clusters,
     restart: (...names: string[]) => names.forEach((name) => world.restart(name)),
     /** Replaces the default with a real value. */
-    async fill(): Promise<void> {
+    fill: async (): Promise<void> => {
       await world.run(5000);
       await world.until(clusters.get('p0')!.map.set('limit', 5000));
       await world.run(3000);
     },
     /** Counts the running processes by what they read. */
-    states(): Record<string, number> {
+    states: (): Record<string, number> => {
       const counts: Record<string, number> = {};
       for (const { name, state } of processes)
         if (state !== 'down') counts[stateOf(name)] = (counts[stateOf(name)] ?? 0) + 1;

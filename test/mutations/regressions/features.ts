@@ -178,4 +178,12 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     text: 'candidates?.metAllMs ?? -Infinity',
     instead: '-Infinity',
   },
+  {
+    id: 'application-founded-beside-starting-process',
+    what: 'a process opens an empty map because an earlier one has once said that it is syncing',
+    checker: 'synced',
+    file: 'features/state/sync/initial-sync.ts',
+    text: '!this.#sources.hasSkippedEarlier',
+    instead: 'true',
+  },
 ];
