@@ -63,7 +63,7 @@ export const JOIN_BUGS: readonly JoinBug[] = [
     id: 'join-does-not-await-members',
     what: 'the first sync ends without the member list of a ready member',
     file: 'features/state/sync/sync-sources.ts',
-    text: "this.#join.readyList.hasArrived ? 'copying' : 'listing'",
+    text: "readyList.hasArrived ? 'copying' : 'listing'",
     instead: "'copying'",
     checkers: ['missing-member'],
     firstSeed: 2,

@@ -7,7 +7,7 @@ import type { StateMessage } from '../wire/messages.ts';
 import { isSameChecksum } from '../reconcile/reconciliation-set.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { AntiEntropy } from './anti-entropy.ts';
-import type { SyncPlan } from './sync-sources.ts';
+import { planCopy, type SyncPlan } from './sync-sources.ts';
 import { hasLeft } from '../entries/serves-data.ts';
 
 export class SyncAttempts {
@@ -47,9 +47,8 @@ export class SyncAttempts {
     return this.#planType === 'copying';
   }
 
-  /** The next step with members that have the data: first their list, then their entries. */
   planFor(partners: readonly Peer[]): SyncPlan {
-    return { type: this.#join.readyList.hasArrived ? 'copying' : 'listing', partners };
+    return planCopy(this.#join, partners);
   }
 
   /** Starts over, because the first sync has only met members that were new themselves. */
