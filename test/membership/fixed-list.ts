@@ -3,10 +3,11 @@ import type { DiscoveryOptions } from '../../src/cluster/options/join-cluster-op
 import { World } from '../../src/sim/testing/world.ts';
 
 /** Servers whose first `listed` are the seeds. Each writes a default if its map lacks the key. */
-export function fixedList(count: number, listed = count, seed = 1) {
+export function fixedList(count: number, listed = count, seed = 1, preset?: 'wan') {
   const world = new World({ seed });
   const seeds = Array.from({ length: listed }, (_, i) => `10.0.0.${i + 1}`);
   const options: { -readonly [K in keyof DiscoveryOptions]: DiscoveryOptions[K] } = { seeds };
+  if (preset !== undefined) options.preset = preset;
   const clusters = new Map<string, Cluster>();
   const processes = Array.from({ length: count }, (_, i) =>
     world.start(`p${i}`, async ({ joinCluster, name }) => {

@@ -41,6 +41,18 @@ test.for(['crash', 'powerOff', 'stop'] as const)(
   },
 );
 
+test.for([2, 5, 30])('%i members find a seed that reboots fast', async (count) => {
+  for (let seed = 1; seed <= 4; seed++) {
+    const { fill, restart, states, world } = fixedList(count, 1, seed, 'wan');
+    await fill();
+    world.powerOff('p0');
+    await world.run(1000);
+    restart('p0');
+    await world.run(10_000);
+    expect(states()).toEqual({ 5000: count });
+  }
+});
+
 test('a process that is no seed waits for one, although all refuse', async () => {
   const { fill, restart, states, world } = fixedList(3, 1);
   await fill();

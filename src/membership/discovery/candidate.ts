@@ -93,6 +93,12 @@ export class Candidate {
     this.#readsSinceRenewal = isRenewal ? 0 : this.#readsSinceRenewal + 1;
   }
 
+  /** A process without a free descriptor closes each connection, but still answers a packet. */
+  handleAnswer(nodeId: NodeId): void {
+    this.answeredBy = nodeId;
+    if (this.port === 'refused') this.port = 'silent';
+  }
+
   /** @param hasCrashed true if its port has refused a connection */
   setMember(member: Member | undefined, hasCrashed = false): void {
     const wasMember = this.isMember;

@@ -42,6 +42,18 @@ function listForty(accepts: boolean) {
   return { isolated, table, names };
 }
 
+test('a seed that closes connections but answers a packet stays unanswered until it refuses', () => {
+  const world = new IsolatedNode().start();
+  const [seed] = SEEDS;
+  const table = report(world, { addresses: [seed!] });
+  world.command((_, env) => table.handlePort(env, seed!, 'refused'));
+  expect(table.unanswered).toEqual([]);
+  world.command((_, env) => table.handleAnswer(env, seed!, world.info('b').nodeId));
+  expect(table.unanswered).toEqual([seed]);
+  world.command((_, env) => table.handleRefusal(env, seed!));
+  expect(table.unanswered).toEqual([]);
+});
+
 test('a seed at which this node has answered itself is not unmet', () => {
   const world = new IsolatedNode().start();
   const table = report(world, { addresses: SEEDS });

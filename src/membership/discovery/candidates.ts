@@ -30,6 +30,8 @@ export class Candidates implements CandidateList {
   hasEarlierLeft = false;
   /** The fixed seeds, if neither this node nor an alive member is one of them. */
   downSeeds: readonly Address[] = [];
+  /** An alive member that is a fixed seed, unless this node is one itself. */
+  liveSeed: Member | undefined;
   /** By the name of the source. */
   readonly listings = new Map<string, Listing>();
   readonly #view: MemberList;
@@ -156,7 +158,7 @@ export class Candidates implements CandidateList {
 
   handleAnswer(env: MembershipEnv, address: Address, nodeId: NodeId): void {
     const absent = this.#at(address).filter(({ isMember }) => !isMember);
-    for (const process of absent) process.answeredBy = nodeId;
+    for (const process of absent) process.handleAnswer(nodeId);
     this.#findMembers(absent);
     this.#update(env);
   }
@@ -238,11 +240,17 @@ export class Candidates implements CandidateList {
     return nodeId === self.info.nodeId || place === withoutStream(book.addressOf(self.info.peer));
   }
 
-  #downSeedsOf({ report, rows }: Listing): Address[] {
-    if (report.isFixed !== true) return [];
-    const seeds = [...rows.values()].filter(({ isForeign, isListed }) => isListed && !isForeign);
-    const isUp = (row: Candidate): boolean => row.member?.status === 'alive' || this.#isOwn(row);
-    return seeds.some(isUp) ? [] : seeds.map(({ listed }) => listed.address);
+  #updateSeeds(env: MembershipEnv): void {
+    [this.downSeeds, this.liveSeed] = [[], undefined];
+    for (const { report, rows } of this.listings.values()) {
+      if (report.isFixed !== true) continue;
+      const seeds = [...rows.values()].filter(({ isForeign, isListed }) => isListed && !isForeign);
+      if (seeds.some((row) => this.#isOwn(row))) continue;
+      const alive = seeds.find(({ member }) => member?.status === 'alive');
+      if (alive !== undefined) this.liveSeed = alive.member;
+      else this.downSeeds = [...this.downSeeds, ...seeds.map(({ listed }) => listed.address)];
+    }
+    this.#view.contact?.dialSoon(env);
   }
 
   #noteDropped(processes: Iterable<Candidate>): void {
@@ -317,8 +325,7 @@ export class Candidates implements CandidateList {
         all.set(process.place, { ...(twin?.sign === undefined ? missing : twin), isEarlier });
       }
     }
-    this.downSeeds = [...this.listings.values()].flatMap((one) => this.#downSeedsOf(one));
-    if (this.downSeeds.length > 0) this.#view.contact?.dialSoon(env);
+    this.#updateSeeds(env);
     if (all.size === 0 && this.missing.length === 0) return;
     this.missing = [...all.values()];
     this.watched = watched;

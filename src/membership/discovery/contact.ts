@@ -6,6 +6,7 @@
  * | it joins                      | all of them; in a crowd on one machine, the oldest first   |
  * | it has joined, on one machine | the newest, which gossip would reach last                  |
  * | a source reports              | its share of those without a member, at most once a second |
+ * | it is no fixed seed           | its share of pings to an alive seed, every second          |
  * | no fixed seed is alive        | its share of the seeds, every second                       |
  * | its map is unsettled          | the seeds that haven't answered, every second              |
  *
@@ -62,15 +63,20 @@ export class Contact implements SeedDials {
   }
 
   dialSoon(env: MembershipEnv): void {
-    this.#dials.set(env, INTERVAL_MS);
+    const { downSeeds, liveSeed } = this.#candidates;
+    if (downSeeds.length > 0 || liveSeed !== undefined) this.#dials.set(env, INTERVAL_MS);
   }
 
   /** Uses streams, because packets to an address that was silent are held back for seconds. */
   handleDialTimer(env: MembershipEnv): void {
-    const seeds = this.#candidates.downSeeds;
-    if (!this.#dials.handleTimer(env.now) || seeds.length === 0) return;
+    if (!this.#dials.handleTimer(env.now)) return;
     const { phases, progress } = this.#view;
-    if (progress.hasJoined && !phases.isLeaving) this.#reconnector.contactShare(env, seeds, true);
+    const { downSeeds, liveSeed } = this.#candidates;
+    if (progress.hasJoined && !phases.isLeaving) {
+      if (downSeeds.length > 0) this.#reconnector.contactShare(env, downSeeds, true);
+      // Random probes can miss a seed that reboots, for longer than it listens.
+      if (liveSeed !== undefined) this.#reconnector.pingShare(env, liveSeed);
+    }
     this.dialSoon(env);
   }
 

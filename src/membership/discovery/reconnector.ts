@@ -6,6 +6,7 @@ import { ANYONE, coverageMark, type Address, type Peer } from '../../core/index.
 import type { PushPull } from '../dissemination/push-pull.ts';
 import type { SeedAddresses } from './seed-addresses.ts';
 import type { MembershipEnv } from '../contract/env.ts';
+import type { Member } from '../contract/events.ts';
 import { Timer } from '../contract/timers.ts';
 import type { MemberInfo } from '../members/member-info.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
@@ -63,6 +64,13 @@ export class Reconnector {
   contactShare(env: MembershipEnv, addresses: readonly Address[], byStream = false): void {
     const count = this.#tries(addresses.length, env.random.float());
     this.contactSome(env, addresses, count, byStream);
+  }
+
+  /** A new instance at its address says so, which leads to `handleReplacedInstance`. */
+  pingShare(env: MembershipEnv, { address, nodeId }: Member): void {
+    if (this.#tries(1, env.random.float()) === 0) return;
+    const view = this.#view;
+    env.send(view.book.peer(address, nodeId), { type: 'ping', seq: view.nextSeq(), updates: [] });
   }
 
   contactSome(
