@@ -27,8 +27,7 @@ export const queryRoutes = [
       if (name === KEYS_QUERY && context.env.caller.role !== 'admin') {
         throw new HearsayError('NO_ACCESS', 'this query requires a token with the admin role');
       }
-      const where = tags === undefined ? undefined : { tags };
-      const received = agent.cluster.query(name, payload, { where, ...options });
+      const received = agent.cluster.query(name, payload, { where: tags, ...options });
       return sendEvents(context, received, queryNotices(received));
     },
   }),

@@ -37,9 +37,7 @@ test('queries select members by tag and by name, also if none matches', async ()
   const { a, b } = await trio(world);
   b.answer('x', () => undefined);
   const answer = { from: 'b', value: undefined };
-  expect(await all(world, a.query('x', 1, { where: { tags: { role: 'worker' } } }))).toEqual([
-    answer,
-  ]);
+  expect(await all(world, a.query('x', 1, { where: { role: 'worker' } }))).toEqual([answer]);
   expect(await all(world, a.query('x', undefined, { names: ['b', 'nobody'] }))).toEqual([answer]);
   const none = a.query('x', 1, { names: ['nobody'] });
   expect(await all(world, none)).toEqual([]);

@@ -18,7 +18,7 @@ import { onAbort, signalOf, type SubscribeOptions } from '../../../membership/ap
 /** Options for `cluster.query`. */
 export interface QueryOptions {
   /** Queries only members that have all these tags (at most 512 bytes). Default: all members. */
-  readonly where?: { readonly tags: Tags } | undefined;
+  readonly where?: Tags | undefined;
   /** Queries only the live members with these names. Default: all members. */
   readonly names?: readonly string[] | undefined;
   /** How long to wait for answers: 1 to 600,000 ms. Later answers are ignored. Default: 5,000. */
@@ -85,12 +85,11 @@ export class QueriesApi {
     const { where, names, timeoutMs = TIMEOUT_MS, limit } = options;
     const signal = signalOf('query', options);
     checkOptionNames('query', options, ['where', 'names', 'timeoutMs', 'limit', 'signal']);
-    if (where !== undefined) checkOptionNames('query: where', where, ['tags']);
     const spec = {
       name,
       payload: encodePayload('query', payload, LIMIT),
       deadlineMs: timeoutMs,
-      ...(where !== undefined && { where: where.tags }),
+      ...(where !== undefined && { where }),
       ...(names !== undefined && { names }),
       ...(limit !== undefined && { answersMax: limit }),
     };
