@@ -14,7 +14,7 @@ await runServer((cluster) => {
   const sendCommand = async (name = '', ...args: string[]) =>
     (await redis.call(name, ...args)) as RedisReply;
   const stores: Record<string, Store> = {
-    hearsay: createStore(cluster, { exact: true }),
+    hearsay: createStore(cluster),
     redis: new RedisStore({ sendCommand }),
   };
   const app = express();

@@ -1,5 +1,5 @@
 export {
-  type ExactStoreOptions,
+  type CreateStoreOptions,
   type RateLimitStore,
   type RateLimitStoreOptions,
   createStore,

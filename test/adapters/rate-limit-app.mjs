@@ -8,9 +8,13 @@ const [name, ...seeds] = process.argv.slice(2);
 const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
 // No window ends during a test.
 const windowMs = 1e13;
-const limiter = rateLimit({ windowMs, limit: 6, store: createStore(cluster) });
-const wide = rateLimit({ windowMs, limit: 99, store: createStore(cluster, { name: 'wide' }) });
-const store = createStore(cluster, { name: 'exact', exact: true });
+const limiter = rateLimit({ windowMs, limit: 6, store: createStore(cluster, { exact: false }) });
+const wide = rateLimit({
+  windowMs,
+  limit: 99,
+  store: createStore(cluster, { name: 'wide', exact: false }),
+});
+const store = createStore(cluster, { name: 'exact' });
 const exact = rateLimit({ windowMs: '3600000', limit: 5, store });
 const http = express()
   .get('/', wide, limiter, (_, response) => response.end())

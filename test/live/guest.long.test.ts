@@ -166,9 +166,14 @@ test('process.exit() after an emit of socket.io gives a warning', async () => {
   expect((await outputOf(script)).join()).toContain('may be lost');
 });
 
-test('a guest warns that it cannot be sure to reset a rate limit', async () => {
-  const script = start(`(await import('hearsay/rate-limit')).createStore(cluster).resetKey('a');`);
-  expect((await outputOf(script)).join()).toContain('`exact: true`');
+test('a guest cannot reset a rate limit that is not exact', async () => {
+  const script = start(`const { createStore } = await import('hearsay/rate-limit');
+    try {
+      createStore(cluster, { exact: false }).resetKey('a');
+    } catch (error) {
+      console.log(error.code);
+    }`);
+  expect((await outputOf(script)).join()).toContain('BAD_OPTION');
 });
 
 test.each([

@@ -1,5 +1,4 @@
 import { expect } from 'vitest';
-import { expectSoon } from '../adapters/web-servers.ts';
 import { describePage, sampleWith } from './samples.ts';
 import { admitted, serveTwo, textOf } from './web-sample.ts';
 
@@ -8,17 +7,13 @@ const EXACT = 'rate-limit/exact/login';
 
 describePage(GUIDE, {
   'limit: 100': async (sample) => {
-    // A window of a minute could end during the test. The route /hits is not counted.
-    const code = sample.code
-      .replace('60_000', '20 * 86_400_000')
-      .replace('createStore(cluster)', '(globalThis.store = $&)')
-      .replace(
-        'express();',
-        "$& app.get('/hits', (request, response) => response.json(store.get(request.ip)));",
-      );
-    const [a, b] = await serveTwo(sample, 'rate-limit/default', { code, after: 'app.listen();' });
+    // A window of a minute could end during the test.
+    const code = sample.code.replace('60_000', '20 * 86_400_000');
+    const [a, b] = await serveTwo(sample, 'rate-limit/exact/default', {
+      code,
+      after: 'app.listen();',
+    });
     expect(await admitted([a.url], 70)).toBe(70);
-    await expectSoon(async () => textOf(`${b.url}/hits`)).toContain('"totalHits":70');
     expect(await admitted([b.url], 70)).toBe(30);
   },
   loginLimit: async (sample) => {

@@ -9,7 +9,8 @@ afterEach(() => void vi.useRealTimers());
 async function twoStores(options?: RateLimitStoreOptions) {
   const { world, nodes, settle } = await worldCluster(['a', 'b', 'c']);
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'], now: 0 });
-  const [a, b] = [createStore(nodes.a, options), createStore(nodes.b, options)];
+  const fast = { ...options, exact: false } as const;
+  const [a, b] = [createStore(nodes.a, fast), createStore(nodes.b, fast)];
   /** Lets the membership settle, then the stores send once. Returns their hits of `ada`. */
   const sync = async () => {
     await world.run(60_000);
@@ -77,7 +78,7 @@ test('ignores garbage and explains misuse', async () => {
   const garbage = [null, new Uint8Array(9), { windowMs: 60_000, endMs: 60_000, clients: [{}] }];
   const results = await settle(...garbage.map((payload) => nodes.c.send('a', KEY, payload)));
   expect(results).toEqual([true, true, true]);
-  expect(() => createStore(nodes.a)).toThrow(withCode('HANDLER_TAKEN', '"name"'));
+  expect(() => createStore(nodes.a, { exact: false })).toThrow(withCode('HANDLER_TAKEN', '"name"'));
   expect(() => createStore(nodes.c, { syncMs: 2 ** 31 })).toThrow(withCode('BAD_OPTION', 'syncMs'));
   expect(() => createStore(nodes.c, { countersMax: 0 })).toThrow(
     withCode('BAD_OPTION', 'countersMax'),
@@ -116,8 +117,8 @@ test('an exact store reports another window', async () => {
   onTestFinished(() => warn.mockRestore());
   const { nodes, settle, world } = await worldCluster(['a', 'b']);
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-  const a = createStore(nodes.a, { exact: true });
-  const b = createStore(nodes.b, { exact: true });
+  const a = createStore(nodes.a);
+  const b = createStore(nodes.b);
   a.init({ windowMs: 900_000 });
   b.init({ windowMs: 60_000 });
   await world.run(5000);

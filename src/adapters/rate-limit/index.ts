@@ -21,13 +21,14 @@ export interface RateLimitStoreOptions {
   readonly countersMax?: number | undefined;
 }
 
-/** Options for {@link createStore} when a limit must be exact, such as on logins. */
-export interface ExactStoreOptions extends RateLimitStoreOptions {
+/** Options for {@link createStore}. */
+export interface CreateStoreOptions<Exact extends boolean = boolean> extends RateLimitStoreOptions {
   /**
    * If true, one process counts all of a client's requests, at the cost of a round trip per
-   * request. If false, each process decides using its own copy of the counts. Default: false.
+   * request. If false, each process decides immediately using its own copy of the counts, so a
+   * burst can get the full limit from every process. Default: true.
    */
-  readonly exact: boolean | undefined;
+  readonly exact?: Exact | undefined;
 }
 
 /** The methods of an exact store return promises. */
@@ -47,7 +48,7 @@ interface Counting<Exact extends boolean> {
 }
 
 /** Store for express-rate-limit, created by {@link createStore}. The limiter calls its methods. */
-export interface RateLimitStore<Exact extends boolean = false> extends Counting<Exact> {
+export interface RateLimitStore<Exact extends boolean = true> extends Counting<Exact> {
   /** Identifies this store for the limiter: `hearsay/NAME/`. */
   readonly prefix: string;
   /** Tells the limiter that other processes share the counts. */
@@ -60,34 +61,25 @@ export interface RateLimitStore<Exact extends boolean = false> extends Counting<
 }
 
 /**
- * Returns a store for express-rate-limit that keeps exact counts across all processes. Its methods
- * return promises.
- *
- * @throws UsageError BAD_OPTION, HANDLER_TAKEN or NOT_PERMITTED
- */
-export function createStore(
-  cluster: Cluster,
-  options: ExactStoreOptions & { readonly exact: true },
-): RateLimitStore<true>;
-/** Returns a store for express-rate-limit. With `exact`, its methods return promises. */
-export function createStore(cluster: Cluster, options: ExactStoreOptions): RateLimitStore<boolean>;
-/**
- * Returns a store for express-rate-limit that shares its counts with the other processes every
- * `syncMs`. Each limiter needs its own store and `name`.
+ * Returns a store for express-rate-limit that enforces one limit across all processes. Each limiter
+ * needs its own store and `name`. Its methods return promises, unless `exact` is false.
  *
  * @example
  * app.use(rateLimit({ limit: 100, store: createStore(cluster) }));
  *
  * @throws UsageError BAD_OPTION, HANDLER_TAKEN or NOT_PERMITTED
  */
-export function createStore(cluster: Cluster, options?: RateLimitStoreOptions): RateLimitStore;
+export function createStore<Exact extends boolean = true>(
+  cluster: Cluster,
+  options?: CreateStoreOptions<Exact>,
+): RateLimitStore<NoInfer<Exact>>;
 export function createStore(
   cluster: Cluster,
-  options: Partial<ExactStoreOptions> = {},
+  options: CreateStoreOptions = {},
 ): RateLimitStore<boolean> {
   checkCluster('createStore', cluster);
   checkOptionNames('createStore', options, ['name', 'exact', 'syncMs', 'countersMax']);
-  const { name = 'default', exact = false } = options;
+  const { name = 'default', exact = true } = options;
   if (typeof exact !== 'boolean') throw badArgument('createStore: exact', 'expected a boolean');
   const hits = new SharedHits(cluster, { name, exact, ...sharingOf('createStore', options) });
   const counting: Counting<boolean> = exact ? countAtOwner(cluster, name, hits) : countHere(hits);
@@ -147,7 +139,7 @@ function countHere(hits: SharedHits): Counting<false> {
       if (added > removed) hits.write({ key, resets, counters: [[storeId, added, removed + 1]] });
     },
     resetKey(key) {
-      hits.warnOfBlindReset();
+      hits.checkCanReset();
       hits.write({ key, resets: readOwn(key).resets + 1, counters: [[storeId, 0, 0]] });
     },
     shutdown: () => hits.close(),

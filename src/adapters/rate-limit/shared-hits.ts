@@ -1,6 +1,7 @@
 /** Keeps the hits of the current window, and exchanges them with the other stores. */
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
+import { badArgument } from '../../core/arguments.ts';
 import { ReportLimit } from '../../core/index.ts';
 import { beforeLeave } from '../../cluster/before-leave.ts';
 import { printable } from '../../core/printable.ts';
@@ -91,12 +92,12 @@ export class SharedHits {
   }
 
   /** A guest knows neither the window nor the earlier resets, which a new one must exceed. */
-  warnOfBlindReset(): void {
-    if (this.#cluster.phase !== 'running' || !isGuest(this.#cluster.self)) return;
-    if (!this.#warnings.isFirst('reset')) return;
-    const text =
-      'resetKey may have no effect in a guest: call it in a server, or use `exact: true`';
-    process.emitWarning(`hearsay/rate-limit: ${text}`, 'HearsayWarning');
+  checkCanReset(): void {
+    if (this.#cluster.phase === 'running' && isGuest(this.#cluster.self))
+      throw badArgument(
+        'resetKey',
+        'a guest cannot reset with `exact: false`: call it in a server',
+      );
   }
 
   isPeer(member: string): boolean {
