@@ -21,7 +21,6 @@ test.each<[string, (cluster: Cluster) => unknown]>([
   ['topic.on', (cluster) => cluster.topic('t').on(() => {}, wrong)],
   ['topic.events', (cluster) => cluster.topic('t').events(wrong)],
   ['query', (cluster) => cluster.query('q', 1, wrong)],
-  ['query: where', (cluster) => cluster.query('q', 1, { where: wrong })],
   ['trace', (cluster) => cluster.trace(traced, wrong)],
   ['events', (cluster) => cluster.events(wrong)],
   ['join', (cluster) => cluster.join(wrong)],
@@ -51,7 +50,7 @@ test('known options are accepted without a warning', async () => {
   a.events({ bufferMax: 1 });
   a.map.watch('', { present: true, bufferMax: 1 });
   const { signal } = new AbortController();
-  a.query('q', 1, { where: { tags: {} }, names: ['b'], timeoutMs: 10, limit: 1, signal });
+  a.query('q', 1, { where: {}, names: ['b'], timeoutMs: 10, limit: 1, signal });
   await settle(
     a.topic('t').publish(1, { key: 'k', trace: true }),
     a.trace(traced, { timeoutMs: 10 }),
@@ -60,11 +59,15 @@ test('known options are accepted without a warning', async () => {
   expect(warnings).toEqual([]);
 });
 
-test('a handler with a reserved name works, with a warning', async () => {
-  const { a, b, settle, warnings } = await pair();
-  b.receive('hearsay:x', () => 7);
-  expect(await settle(a.send('b', 'hearsay:x'))).toEqual([7]);
-  expect(warnings).toEqual([expect.stringMatching(/^receive: .*hearsay:/)]);
+test('a handler cannot have a reserved name', async () => {
+  const { a } = await pair();
+  expect(() => a.receive('hearsay:x', () => 7)).toThrow(withCode('BAD_OPTION', 'reserved'));
+});
+
+test('a query refuses a filter that is not a set of tags', async () => {
+  const { a } = await pair();
+  for (const where of [{ tags: { role: 'db' } }, { role: undefined }, 'db', null] as never[])
+    expect(() => a.query('q', 1, { where })).toThrow(withCode('BAD_OPTION', "{ role: 'db' }"));
 });
 
 test('tags that are set while a node joins reach the members', async () => {
@@ -145,26 +148,67 @@ test('a listener of a topic that throws fails a simulated world', async () => {
   });
 });
 
-test.each<[string, (cluster: Cluster) => unknown]>([
-  ['topic: * is not', (cluster) => cluster.topic('orders.*').on(() => {})],
-  ['cache.delete: * is not', (cluster) => cluster.cache('c').delete('user:*:name')],
-  ['map: * is not', ({ map }) => [...map.keys('flags*')]],
-  ['state: * is not', ({ state }) => state.watch('*')],
-  ['everywhere: * is not', ({ everywhere }) => [...everywhere.entries('online/*')]],
-  ['map: keys cannot be numbers', ({ map }) => map.get(42 as never)],
-  ['map.delete: only the first', ({ map }) => map.delete('a', 'b' as never)],
-  ['state.delete: only the first', ({ state }) => state.delete('a', 'b' as never)],
-])('a habit from Redis gives one warning: %s', async (start, call) => {
-  const { a, settle, warnings } = await pair();
-  const use = async () => void (await call(a));
-  expect(await settle(use(), use())).toEqual([undefined, undefined]);
-  expect(warnings).toEqual([expect.stringContaining(start)]);
+test('a topic cannot be a pattern', async () => {
+  const { a } = await pair();
+  expect(() => a.topic('orders.*')).toThrow(withCode('BAD_TOPIC', 'wildcard'));
 });
 
-test('calls that only resemble those habits give no warning', async () => {
+test('a prefix may end in a wildcard, and no prefix or number makes a read throw', async () => {
   const { a, settle, warnings } = await pair();
-  await settle(a.cache('c').delete('SELECT * FROM users'), a.map.delete('a', 'a' as never));
+  const watches = [a.state.watch('flags/*'), a.everywhere.watch('flags/*')];
+  for (const key of ['other', 'flags/x', 'flags/*', '42']) a.state.set(key, 1);
+  expect([...a.state.keys('flags/*')].sort()).toEqual(['flags/*', 'flags/x']);
+  expect([...a.state.keys('flags/**')]).toEqual(['flags/*']);
+  expect([...a.everywhere.entries('flags*')]).toHaveLength(2);
+  const first = { value: { key: 'flags/x' } };
+  expect(await settle(...watches.map((one) => one.next()))).toMatchObject([first, first]);
+  expect(a.state.get(42 as never)).toBe(1);
   expect(warnings).toEqual([]);
+  expect([...a.state.keys('*/x')]).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining('only a wildcard at the end')]);
+});
+
+test('a delete with a second key fails, and deletes nothing', async () => {
+  const { a, settle } = await pair();
+  a.state.set('a', 1);
+  await settle(a.map.set('a', 1));
+  expect(() => a.state.delete('a', 'b' as never)).toThrow(withCode('BAD_OPTION', 'separately'));
+  expect(await settle(a.map.delete('a', 'b' as never))).toEqual(['BAD_OPTION']);
+  expect([a.state.has('a'), a.map.has('a')]).toEqual([true, true]);
+});
+
+test.each([[['k']], [new Set(['k'])], [new Map([['name', 'k']])]])(
+  'a delete can be the callback of forEach: %o',
+  async (keys) => {
+    const { a, settle } = await pair();
+    const cache = a.cache('c');
+    a.state.set('k', 1);
+    await settle(a.map.set('k', 1), cache.set('k', 1));
+    const calls: Promise<unknown>[] = [];
+    for (const one of [a.state, a.map, cache] as { delete(...given: unknown[]): unknown }[])
+      keys.forEach((...given: unknown[]) => calls.push(Promise.resolve(one.delete(...given))));
+    await settle(...calls);
+    expect([a.state.get('k'), a.map.get('k'), ...(await settle(cache.get('k')))]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
+  },
+);
+
+test('an invalidation by pattern rejects, but a key or tag may contain a star', async () => {
+  const { a, settle, warnings } = await pair();
+  const cache = a.cache('c');
+  await settle(cache.set('user:1:name', 1, { tags: ['shop:1'] }), cache.set('user:*', 1));
+  expect(await settle(cache.delete('user:*'))).toMatchObject([{ found: true }]);
+  const patterns = ['user:*', 'user:*:name', '*'].map((pattern) => cache.delete(pattern));
+  expect(new Set(await settle(...patterns, cache.deleteByTag('shop*')))).toEqual(
+    new Set(['KEY_UNUSABLE']),
+  );
+  await settle(cache.delete('SELECT * FROM users'), cache.get('user:*'));
+  expect(warnings).toEqual([]);
+  expect(await settle(cache.delete('user:*:age'))).toMatchObject([{ found: false }]);
+  expect(warnings).toEqual([expect.stringContaining('not a wildcard')]);
 });
 
 test('a promise as a value is refused with the missing word', async () => {

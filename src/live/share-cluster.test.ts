@@ -100,12 +100,13 @@ test('takes a contract', async () => {
   expect((await cluster.send(cluster.name, 'size', 'four')) satisfies number).toBe(4);
 });
 
-test('refuses other options and wrong arguments, and warns of another value', async () => {
+test('refuses other options, other values and wrong arguments', async () => {
   await share();
   await expect(shareCluster('app', () => {})).rejects.toThrow(withCode('BAD_OPTION', 'cluster'));
   await expect(shareCluster('app', OPTIONS as never)).rejects.toThrow(
     withCode('BAD_OPTION', 'setup'),
   );
-  await shareCluster('app', { ...OPTIONS, cluster: 'other' }, () => {});
-  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/^cluster: /));
+  await expect(shareCluster('app', { ...OPTIONS, cluster: 'other' }, () => {})).rejects.toThrow(
+    withCode('BAD_OPTION', 'another value'),
+  );
 });

@@ -65,7 +65,7 @@ export class SharedNode {
 
   /**
    * Refuses options that would select another cluster if the modules were loaded in another order.
-   * Another value only gives a warning, because each evaluation may compute it anew.
+   * Another name or other tags only give a warning, because each evaluation may compute them anew.
    */
   compare(options: ShareOptions): void {
     for (const name of Object.keys({ ...this.#options, ...options }) as (keyof ShareOptions)[]) {
@@ -80,9 +80,9 @@ export class SharedNode {
         );
       }
       if (name === 'referee' || JSON.stringify(first) === JSON.stringify(later)) continue;
-      this.node.warnOnce(
-        `${name}: the shared node keeps the first value of this option: ${advice}`,
-      );
+      const text = `the shared node already runs with another value: ${advice}`;
+      if (name !== 'name' && name !== 'tags') throw badArgument(name, text);
+      this.node.warnOnce(`${name}: ${text}`);
     }
   }
 

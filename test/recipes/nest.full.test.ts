@@ -103,20 +103,19 @@ describe.each(NEST_VERSIONS)('NestJS %i', (version) => {
   });
 
   test.each([
-    ['warn once without the module', '', 'production', 1],
+    ['fail the start without the module', '', 'production', 1],
     ['are quiet with the module', 'HearsayModule.forRoot()', 'development', 0],
     ['are quiet in a test of their provider', '', 'test', 0],
-  ])('decorators %s', async (_, imports, NODE_ENV, warnings) => {
+  ])('decorators %s', async (_, imports, NODE_ENV, code) => {
     const text = SCRIPT.replace('HearsayModule.forRoot()', imports).replace(
       'run() {',
       `word = 'own hook'; onApplicationBootstrap() { console.log(this.word); } run() {`,
     );
     const env = { NODE_ENV, NODE_OPTIONS: '' }; // The history would take the output.
     const script = newMachine().start(['--input-type=module', '-e', text], env, folder);
-    expect(await script.ended()).toBe(0);
-    expect(script.lines).toContainEqual(expect.stringContaining('own hook'));
-    expect(script.lines.filter((line) => /"a" of Tasks.*forRoot/.test(line))).toHaveLength(
-      warnings,
+    expect(await script.ended()).toBe(code);
+    expect(script.lines).toContainEqual(
+      expect.stringMatching(code === 0 ? /own hook/ : /"a" of Tasks.*forRoot/),
     );
   });
 

@@ -1,10 +1,11 @@
-/** Warns if an application starts with jobs or singletons, but without `HearsayModule`. */
+/** Fails the start of an application that has jobs or singletons, but no `HearsayModule`. */
 import type { OnApplicationBootstrap } from '@nestjs/common';
+import { badArgument } from '../../core/arguments.ts';
 import { isTestProcess } from '../../live/reload-warning.ts';
 
 /** Call it when NestJS creates the providers of the module, which is before all hooks. */
 export function noteModule(): void {
-  isSettled = true;
+  hasModule = true;
 }
 
 /** Adds a hook to the class, because without the module NestJS calls no other code of ours. */
@@ -13,9 +14,7 @@ export function expectModule(prototype: Partial<OnApplicationBootstrap>, label: 
   // oxlint-disable-next-line typescript/unbound-method -- It is called with its instance.
   const original = prototype.onApplicationBootstrap;
   function hook(this: object, ...given: []): unknown {
-    if (!isSettled)
-      process.emitWarning(`${label} of ${this.constructor.name} ${TEXT}`, 'HearsayWarning');
-    isSettled = true;
+    if (!hasModule) throw badArgument(`${label} of ${this.constructor.name}`, TEXT);
     return original?.apply(this, given);
   }
   // Metadata of other decorators is inherited along the chain of prototypes.
@@ -24,6 +23,5 @@ export function expectModule(prototype: Partial<OnApplicationBootstrap>, label: 
   Object.defineProperty(prototype, 'onApplicationBootstrap', method);
 }
 
-/** True if this process has the module, or has warned. */
-let isSettled = false;
-const TEXT = 'will never run: add `HearsayModule.forRoot()` to the imports of the root module';
+let hasModule = false;
+const TEXT = 'it would never run: add `HearsayModule.forRoot()` to the imports of the root module';

@@ -24,6 +24,8 @@ export type CallEnded =
       readonly type: 'cache-read';
       readonly id: number;
       readonly value: Value | undefined;
+      /** Tags of the entry, if it was found by a miss. */
+      readonly tags?: readonly string[];
       /** True if the value has expired. */
       readonly isStale?: boolean;
     }

@@ -83,7 +83,7 @@ export class Misses {
     const { id, cache, key, loadMs, signal } = read;
     if (signal?.aborted) return env.emit({ type: 'cache-load-failed', id, error: signal.reason });
     const entry = this.#node.valid(cache, key, env.now);
-    if (entry !== undefined) return env.emit({ type: 'cache-read', id, value: entry.value });
+    if (entry !== undefined) return serve(env, id, entry);
     const miss: Miss = {
       read,
       followers: [],
@@ -124,7 +124,7 @@ export class Misses {
     if (answer !== 'none') miss.owners = miss.owners.filter((other) => other !== from);
     if (answer instanceof Entry) {
       // If another member was faster, only the call that runs the loader goes on waiting for that.
-      if (miss.phase !== 'loading') env.emit({ type: 'cache-read', id, value: answer.value });
+      if (miss.phase !== 'loading') serve(env, id, answer);
       this.#finish(env, miss, answer);
     } else if (miss.phase === 'asking') {
       if (answer === 'none') this.#search(env, miss, from);
@@ -332,7 +332,7 @@ export class Misses {
       // A copy can expire on its way, before a call joins the wait for it.
       if (Math.floor(sinceMs) > entry.expiresMs || sinceMs >= sharedUntilMs)
         this.start(env, read, sinceMs);
-      else env.emit({ type: 'cache-read', id: read.id, value: entry.value });
+      else serve(env, read.id, entry);
     }
   }
 
@@ -353,6 +353,10 @@ export class Misses {
   #ownerOf({ cache, key }: Read): Contact {
     return cache.ring.first(key) ?? this.#node.self;
   }
+}
+
+function serve(env: CacheEnv, id: number, { tags, value }: Entry): void {
+  env.emit({ type: 'cache-read', id, value, tags });
 }
 
 function serveStale(env: CacheEnv, id: number, { value }: Entry): void {

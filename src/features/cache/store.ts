@@ -111,6 +111,11 @@ export class Store {
       this.#keysByTag.set(tag, (this.#keysByTag.get(tag) ?? new Set<string>()).add(key));
   }
 
+  /** The keys or the tags of all entries. */
+  names(scope: 'key' | 'tag'): Iterable<string> {
+    return scope === 'key' ? this.#entries.keys() : this.#keysByTag.keys();
+  }
+
   /** Returns true if one of the removed entries had not expired. */
   remove({ name, scope }: Target, now: number): boolean {
     const keys =

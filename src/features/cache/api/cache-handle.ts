@@ -16,8 +16,6 @@ export interface CacheContext {
   readonly calls: PendingCalls<CacheFeature, CallEnded>;
   /** Warns at intervals for each cause. */
   warn(cause: string, text: string): void;
-  /** Warns once. */
-  readonly warnOfUse: (text: string) => void;
 }
 
 /** The cache on the current instance of the node. */

@@ -1,7 +1,7 @@
 import { badArgument, checkName, checkOptionNames } from '../../../core/arguments.ts';
 import { notRunningError, UsageError } from '../../../core/index.ts';
 import { listedNames } from '../../../core/listed-names.ts';
-import { warnOfWildcard } from '../../kit/redis-habits.ts';
+import { isFromForEach, isPattern, matchesPattern } from '../../kit/redis-habits.ts';
 import type { CallEnded, Confirmations } from '../env.ts';
 import { TAG_BYTES_MAX, VALUE_BYTES_MAX, type Target, type Value } from '../messages.ts';
 import type { LocalTarget, Replacement } from '../invalidations.ts';
@@ -135,18 +135,18 @@ export class Cache<T = unknown> {
   /**
    * Invalidates a key in all processes. Call it after updating the source data. Once it resolves,
    * no member that confirmed will return the old value, even from a load that started earlier.
-   * Rejects with KEY_UNUSABLE or NOT_RUNNING.
+   * Rejects with KEY_UNUSABLE, also for a pattern such as `user:*`, or with NOT_RUNNING.
    */
   delete(key: CacheKey): Promise<Confirmations> {
     return this.#node.wrapPromise(
-      this.#delete('cache.delete', 'key', textOf(key), arguments.length - 1),
+      this.#delete('cache.delete', 'key', textOf(key), extraKeys(arguments)),
     );
   }
 
   /** Invalidates all entries with this tag in all processes. Resolves like {@link delete}. */
   deleteByTag(tag: CacheKey): Promise<Confirmations> {
     return this.#node.wrapPromise(
-      this.#delete('cache.deleteByTag', 'tag', textOf(tag), arguments.length - 1),
+      this.#delete('cache.deleteByTag', 'tag', textOf(tag), extraKeys(arguments)),
     );
   }
 
@@ -179,15 +179,9 @@ export class Cache<T = unknown> {
   #hit(key: string, options?: LoadOptions): Promise<unknown> | undefined {
     const entry = this.#handle.entry(key);
     if (entry === undefined || options?.signal?.aborted) return undefined;
-    if (
-      Array.isArray(options?.tags) &&
-      options.tags.some((tag: CacheKey) => !entry.tags.includes(textOf(tag)))
-    ) {
-      const text = `cache "${this.name}": an entry was read with a tag that it was not stored with`;
-      const advice =
-        'use the same tags for a key in every call, and bump the version when they change';
-      this.#node.warnOfUse(`${text}, so deleteByTag would miss it: ${advice}`);
-    }
+    const tags = options?.tags;
+    if (Array.isArray(tags) && tags.some((tag: CacheKey) => !entry.tags.includes(textOf(tag))))
+      return undefined;
     const data = this.#hot.read(entry);
     const turnEnd =
       ++this.#handle.counts.hits % HITS_IN_A_ROW === 0 && this.#node.platform.yieldIfBusy?.();
@@ -203,12 +197,7 @@ export class Cache<T = unknown> {
   ): Promise<Confirmations> {
     checkKey('cache.set', key);
     checkOptionNames('cache.set', options, ['ttlMs', 'tags']);
-    const { tags, ttlMs } = entrySettingsOf(
-      'cache.set',
-      options,
-      this.options,
-      this.#context.warnOfUse,
-    );
+    const { tags, ttlMs } = entrySettingsOf('cache.set', options, this.options);
     const target = { scope: 'key', name: key, store } as const;
     let value: Value | undefined;
     try {
@@ -233,8 +222,19 @@ export class Cache<T = unknown> {
     if (extra > 0) throw badArgument(what, 'too many arguments: delete each key or tag separately');
     if (scope === 'key') checkKey(what, name);
     if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
-    warnOfWildcard(this.#node, what, name, 'tag the entries and use `deleteByTag`');
-    return this.#write(what, { scope, name, store });
+    const result = await this.#write(what, { scope, name, store });
+    if (scope !== 'all' && !result.found && isPattern(name)) this.#refusePattern(what, scope, name);
+    return result;
+  }
+
+  /** A real key may contain a `*`, so only an entry that the pattern missed proves a mistake. */
+  #refusePattern(what: string, scope: 'key' | 'tag', pattern: string): void {
+    const advice = 'give the entries a common tag, and pass that to `deleteByTag`';
+    const text = `${what}: * is not a wildcard here: ${advice}`;
+    for (const name of this.#handle.opened?.local.store.names(scope) ?? [])
+      if (name !== pattern && matchesPattern(name, pattern))
+        throw new UsageError('KEY_UNUSABLE', text);
+    this.#node.warnOfUse(text);
   }
 
   async #write(
@@ -264,6 +264,10 @@ export class Cache<T = unknown> {
     await this.#node.platform.yieldIfBusy?.();
     return { confirmed, unconfirmed, found };
   }
+}
+
+function extraKeys(given: ArrayLike<unknown>): number {
+  return isFromForEach(given) ? 0 : given.length - 1;
 }
 
 /** A loop of hits lets input through. Asking after each one would read the clock twice. */

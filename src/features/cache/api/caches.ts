@@ -36,7 +36,7 @@ export class Caches implements CacheContext {
     const known = this.#byName.get(name);
     if (known === undefined) return this.#create(name, options ?? {});
     if (options === undefined) return known;
-    const settings = settingsOf(name, options, known.options, this.warnOfUse);
+    const settings = settingsOf(name, options, known.options);
     for (const option of Object.keys(settings) as (keyof CacheOptions)[]) {
       if (settings[option] === known.options[option]) continue;
       // A module that is loaded again makes a new object.
@@ -52,8 +52,6 @@ export class Caches implements CacheContext {
     }
     return known;
   }
-
-  readonly warnOfUse = (text: string): void => this.handle.node.warnOfUse(text);
 
   warn(cause: string, text: string): void {
     const { node } = this.handle;
@@ -71,7 +69,7 @@ export class Caches implements CacheContext {
         'cache',
         `${CACHES_MAX} caches are already open: combine some, using key prefixes or tags`,
       );
-    const cache = new Cache(name, settingsOf(name, options, DEFAULTS, this.warnOfUse), this);
+    const cache = new Cache(name, settingsOf(name, options, DEFAULTS), this);
     this.#byName.set(name, cache);
     return cache;
   }

@@ -13,7 +13,7 @@ type Untyped = any;
 /** Options for `cluster.cache`. */
 export interface CacheOptions<T = Untyped> {
   /**
-   * Time to live (TTL) of an entry, in ms. No entry is kept for more than a day. Default: 600,000
+   * Time to live (TTL) of an entry, in ms: at most 86,400,000 (a day). Default: 600,000
    * (10 minutes).
    */
   readonly ttlMs?: number | undefined;
@@ -24,7 +24,8 @@ export interface CacheOptions<T = Untyped> {
   readonly bytesMax?: number | undefined;
   /**
    * How long after expiry a value may still be served if its load fails or is unusually slow, in
-   * ms. The load is retried with backoff. Deleted values are never served. Default: 0.
+   * ms: at most a day. The load is retried with backoff. Deleted values are never served.
+   * Default: 0.
    */
   readonly staleOnErrorMs?: number | undefined;
   /**
@@ -56,7 +57,7 @@ export interface Serializer<T = Untyped> {
 
 /** Options for `cache.getOrLoad` and `cache.set`. */
 export interface EntryOptions {
-  /** Time to live of this entry, in ms. Default: the cache's `ttlMs`. */
+  /** Time to live of this entry, in ms: at most a day. Default: the cache's `ttlMs`. */
   readonly ttlMs?: number | undefined;
   /** Tags for use with `deleteByTag`: up to 64 distinct strings of 1 to 256 bytes. */
   readonly tags?: readonly string[] | undefined;
@@ -88,7 +89,6 @@ export function settingsOf(
   name: string,
   options: CacheOptions,
   defaults: CacheSettings,
-  warn: (text: string) => void,
 ): CacheSettings {
   checkOptionNames('cache', options, [...Object.keys(DEFAULTS), 'version', 'serializer']);
   const { version = defaults.version, serializer = defaults.serializer } = options;
@@ -99,9 +99,9 @@ export function settingsOf(
   checkCount('cache: bytesMax', bytesMax, BYTES_MIN);
   checkTimeout('cache', timeoutMs);
   const settings = {
-    ttlMs: durationOf('cache: ttlMs', ttlMs, 1, warn),
+    ttlMs: durationOf('cache: ttlMs', ttlMs, 1),
     bytesMax,
-    staleOnErrorMs: durationOf('cache: staleOnErrorMs', staleOnErrorMs, 0, warn),
+    staleOnErrorMs: durationOf('cache: staleOnErrorMs', staleOnErrorMs, 0),
     timeoutMs: Math.ceil(timeoutMs),
     ...(version !== undefined && { version: versionOf(version) }),
     ...(serializer && { serializer }),
@@ -126,12 +126,11 @@ export function entrySettingsOf(
   what: string,
   options: EntryOptions,
   cache: { readonly ttlMs: number },
-  warn: (text: string) => void,
 ): EntrySettings {
   const { ttlMs = cache.ttlMs } = options;
   return {
     tags: tagsOf(what, options.tags ?? []),
-    ttlMs: durationOf(`${what}: ttlMs`, ttlMs, 1, warn),
+    ttlMs: durationOf(`${what}: ttlMs`, ttlMs, 1),
   };
 }
 
@@ -194,11 +193,12 @@ function versionOf(version: string | number): string {
   return text;
 }
 
-function durationOf(what: string, ms: unknown, min: number, warn: (text: string) => void): number {
+function durationOf(what: string, ms: unknown, min: number): number {
   if (typeof ms !== 'number' || !(ms >= min))
     throw badArgument(what, `expected a duration of at least ${min} ms, not ${shown(ms)}`);
-  if (ms > TTL_MS_MAX) warn(`${what}: capped at the maximum of one day (${TTL_MS_MAX} ms)`);
-  return Math.min(ms, TTL_MS_MAX);
+  if (ms > TTL_MS_MAX)
+    throw badArgument(what, `no entry is kept for more than a day: use at most ${TTL_MS_MAX} ms`);
+  return ms;
 }
 
 /** A smaller number was probably meant as megabytes, or as a number of entries. */

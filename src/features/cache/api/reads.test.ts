@@ -189,15 +189,41 @@ test.for([
   },
 );
 
-test('a number is a key, and what cannot work as written is named', async () => {
+test('a call with a new tag reloads the entry once, and then each tag invalidates it', async () => {
+  const { a, b, c, settle } = await caches();
+  let loads = 0;
+  const read = (one: typeof a, ...tags: string[]) => one.getOrLoad('k', () => ++loads, { tags });
+  await settle(read(a, 'old'));
+  await settle(c.deleteByTag('new'));
+  expect(await settle(read(b, 'new'), read(b, 'new'))).toEqual([2, 2]);
+  expect(await settle(read(a, 'old'), read(c, 'new'), read(b))).toEqual([2, 2, 2]);
+  expect(await settle(read(a, 'third'))).toEqual([3]);
+  for (const tag of ['third', 'new']) {
+    await settle(read(a, 'third', 'new'));
+    await settle(c.deleteByTag(tag));
+    expect(await settle(b.get('k'))).toEqual([undefined]);
+  }
+});
+
+test('a TTL above a day is refused, unless a loader has computed it', async () => {
   const { a, b, settle, warnings } = await caches();
-  await settle(a.set(7, 'seven', { ttlMs: 7 * 86_400_000 }));
-  expect(await settle(b.get('7'), b.get(7n), a.getOrLoad(7, fail, { tags: ['new'] }))).toEqual([
+  const week = { ttlMs: 7 * 86_400_000 };
+  expect(await settle(a.set('k', 1, week), a.getOrLoad('k', fail, week))).toEqual([
+    'BAD_OPTION',
+    'BAD_OPTION',
+  ]);
+  await settle(a.getOrLoad('k', ({ setOptions }) => (setOptions(week), 1)));
+  expect([await settle(b.get('k')), warnings]).toEqual([[1], []]);
+});
+
+test('a number is a key, and half a character is not', async () => {
+  const { a, b, settle } = await caches();
+  await settle(a.set(7, 'seven'));
+  expect(await settle(b.get('7'), b.get(7n), a.getOrLoad(7, fail))).toEqual([
     'seven',
     'seven',
     'seven',
   ]);
-  expect(warnings.join()).toMatch(/capped at the maximum of one day.*was read with a tag/);
   expect(await settle(b.delete(7))).toMatchObject([{ found: true }]);
   await expect(a.get('😀'.slice(0, 1))).rejects.toThrow('lone surrogate');
 });

@@ -1,5 +1,5 @@
 /** Runs the handlers for received messages, and lets a leave wait for them. */
-import { checkName, isObject } from '../../../core/arguments.ts';
+import { badArgument, checkName, isObject } from '../../../core/arguments.ts';
 import { HearsayError } from '../../../core/index.ts';
 import { SerialMap } from '../../../core/limits/serial-map.ts';
 import { describeError } from '../../../core/logger.ts';
@@ -74,8 +74,8 @@ export class ReceiveApi implements Gates {
   ): () => void {
     checkName('receive: name', name, DIRECT_NAME_BYTES_MAX);
     if (name.startsWith(OWN_PREFIX)) {
-      const text = `receive: names that start with ${OWN_PREFIX} are reserved: choose another name`;
-      this.#handle.node.warnOfUse(text);
+      const text = `names that start with ${OWN_PREFIX} are reserved: choose another name`;
+      throw badArgument('receive', text);
     }
     if (this.#gates.has(name)) this.checkFree('receive', name);
     return this.#handlers.add('receive', name, handler, options);

@@ -2,7 +2,7 @@ import { tagsBytes } from '../../../membership/wire/tags.ts';
 import { compareValues, isInline, lengthOf, type HeldValue } from '../entries/value.ts';
 import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
-import { warnOfPrefix } from '../../kit/redis-habits.ts';
+import { literalPrefix } from '../../kit/redis-habits.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import {
   CHANGES_MAX,
@@ -142,10 +142,10 @@ export class Everywhere {
 
   /** Iterates over the entries with keys that start with `prefix`, in no particular order. */
   *entries<T = Content>(prefix = ''): Generator<MemberValue<T> & { readonly key: string }> {
-    warnOfPrefix(this.#handle.node, 'everywhere', prefix);
+    const start = literalPrefix(this.#handle.node, 'everywhere', prefix);
     for (const member of this.#live.list) {
       for (const { key, value } of this.#handle.feature?.entries(member.name) ?? []) {
-        if (key.startsWith(prefix)) yield { member, key, value: fromHeld(value) as T };
+        if (key.startsWith(start)) yield { member, key, value: fromHeld(value) as T };
       }
     }
   }
@@ -163,8 +163,8 @@ export class Everywhere {
     checkCount('bufferMax', bufferMax, 1);
     const { events, isRunning, node } = this.#handle;
     if (!isRunning) throw notRunningError('everywhere.watch');
-    warnOfPrefix(node, 'everywhere', prefix);
-    const entries = new ReportedEntries(node.last!, this.#handle.feature!, prefix);
+    const start = literalPrefix(node, 'everywhere', prefix);
+    const entries = new ReportedEntries(node.last!, this.#handle.feature!, start);
     const existing = this.#live.list.flatMap(({ name }) => entries.updateMember(name));
     const push = (changes: readonly HeldChange[]): void => {
       for (const change of changes) stream.push(decoded<T>(change), change.bytes);

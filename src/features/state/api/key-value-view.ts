@@ -3,7 +3,7 @@ import { badArgument, checkCount, checkOptionNames, checkText } from '../../../c
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import { warnOfPrefix } from '../../kit/redis-habits.ts';
+import { literalPrefix } from '../../kit/redis-habits.ts';
 import type { StateFeature } from '../protocol.ts';
 import { fromHeld, changeBytesOf, type MapChange, type StateChange } from './changes.ts';
 import { signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
@@ -47,7 +47,10 @@ export interface KeyValueEntry {
   readonly value: HeldValue;
 }
 
-/** Read access to keys and values. Base class of {@link MemberState} and {@link SharedMap}. */
+/**
+ * Read access to keys and values. Base class of {@link MemberState} and {@link SharedMap}. A prefix
+ * may end in a wildcard: `flags/*` is the same as `flags/`.
+ */
 export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   readonly #handle: StateHandle;
   readonly #source: KeyValueSource<C, E>;
@@ -113,15 +116,15 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     if (typeof options === 'function')
       throw badArgument(`${label}.watch`, 'takes no listener: iterate over it with `for await`');
     checkOptionNames(`${label}.watch`, options, WATCH_OPTIONS);
-    warnOfPrefix(node, label, prefix);
     const signal = signalOf(`${label}.watch`, options);
     checkText(`${label}.watch: prefix`, prefix);
     checkCount('bufferMax', bufferMax, 1);
+    const start = literalPrefix(node, label, prefix);
     const existing = present ? [...this.#entries(prefix, this.#source.entriesSoFar?.())] : [];
     const isChange = (event: { readonly type: string }): event is C => event.type === type;
     const listener = (event: { readonly type: string }): void => {
       if (event.type === 'closed') stream.end();
-      else if (isChange(event) && event.key.startsWith(prefix) && includesChange(event)) {
+      else if (isChange(event) && event.key.startsWith(start) && includesChange(event)) {
         stream.push(event, changeBytesOf(event));
       }
     };
@@ -138,14 +141,12 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   }
 
   #value(key: string): HeldValue | undefined {
-    if (typeof key === 'number')
-      this.#handle.node.warnOfUse(`${this.#source.label}: keys cannot be numbers: pass a string`);
-    return this.#source.value(key);
+    return this.#source.value(typeof key === 'number' ? String(key) : key);
   }
 
   *#entries(prefix: string, all = this.#source.entries()): Generator<E> {
-    warnOfPrefix(this.#handle.node, this.#source.label, prefix);
-    for (const entry of all) if (entry.key.startsWith(prefix)) yield entry;
+    const start = literalPrefix(this.#handle.node, this.#source.label, prefix);
+    for (const entry of all) if (entry.key.startsWith(start)) yield entry;
   }
 }
 

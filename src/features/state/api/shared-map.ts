@@ -4,7 +4,7 @@ import { noteUnconfirmedWrite, withCaller } from '../../../membership/api/node-h
 import type { VisibleEntry } from '../large-values/available-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
-import { warnOfSecondKey } from '../../kit/redis-habits.ts';
+import { checkOneKey } from '../../kit/redis-habits.ts';
 import { LockedReads, type EnclosingLock } from './locked-reads.ts';
 import { mapDoubtText } from './map-doubt-text.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
@@ -85,12 +85,12 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
   delete(key: string, options?: WriteOptions): Promise<void> {
     const write = (): Promise<void> | undefined => {
       checkText('map.delete: key', key);
+      checkOneKey('map.delete', arguments);
       const isApplied = this.#handle.command('map.delete', (state, env) =>
         state.mapDelete(env, key),
       );
       return isApplied ? undefined : this.#untilApplied('map.delete', key);
     };
-    warnOfSecondKey(this.#handle.node, 'map.delete', key, options);
     // `keys.forEach` passes an index.
     return this.#write('map.delete', key, typeof options === 'object' ? options : undefined, write);
   }

@@ -2,7 +2,7 @@ import type { StateEntry } from '../entries/entry.ts';
 import type { VisibleEntry } from '../large-values/available-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
-import { warnOfSecondKey } from '../../kit/redis-habits.ts';
+import { checkOneKey } from '../../kit/redis-habits.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
 import type { WriteOptions, WriteWaits } from './write-waits.ts';
 import { fromHeld, type StateChange } from './changes.ts';
@@ -89,7 +89,7 @@ export class OwnState extends MemberState {
       return this.#waits.write('state.delete', key, options, () => this.delete(key));
     }
     checkText('state.delete: key', key);
-    warnOfSecondKey(this.#handle.node, 'state.delete', key, options);
+    checkOneKey('state.delete', arguments);
     return this.#handle.command('state.delete', (state, env) => state.delete(env, key));
   }
 }
