@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Cluster } from '../cluster/cluster.ts';
 import { checkOptionNames } from '../core/arguments.ts';
-import { HearsayError, ReportLimit } from '../core/index.ts';
+import { HearsayError, ReportLimit, UsageError } from '../core/index.ts';
 import { printable } from '../core/printable.ts';
 import { TTL_MS_MAX } from '../features/cache/messages.ts';
 import type { Cache } from '../features/cache/api/cache.ts';
@@ -47,9 +47,7 @@ export class KeyvStore {
   readonly #namespaces: KeyvNamespaces;
   #namespace: string | undefined;
   #isCompared = false;
-  #isRenamed = false;
-  /** Number of Keyv objects that have this store. */
-  #users = 0;
+  #hasKeyv = false;
 
   /** @internal */
   constructor(cluster: Cluster, cache: Cache) {
@@ -65,9 +63,6 @@ export class KeyvStore {
   }
 
   set namespace(namespace: string | undefined) {
-    this.#isRenamed ||=
-      this.#namespace !== namespace && (this.#namespace !== undefined || this.#users > 1);
-    if (this.#isRenamed && this.#users > 1) this.#warn('shared', SHARED);
     this.#namespaces.count(this.#namespace ?? '', -1);
     this.#namespaces.count(namespace ?? '', 1);
     this.#namespace = namespace;
@@ -129,9 +124,16 @@ export class KeyvStore {
     return (await Promise.all(keys.map((key) => this.delete(key)))).includes(true);
   }
 
-  /** Keyv listens for `error`, but this store never emits it: its methods reject instead. */
+  /**
+   * Each Keyv listens for `error` when it takes a store. This store never emits it: its methods
+   * reject instead.
+   *
+   * @throws UsageError BAD_OPTION for a second Keyv, because a store has only one namespace
+   */
   on(event?: string): this {
-    if (event === 'error') this.#users++;
+    if (event !== 'error') return this;
+    if (this.#hasKeyv) throw new UsageError('BAD_OPTION', SHARED);
+    this.#hasKeyv = true;
     return this;
   }
 
@@ -184,7 +186,8 @@ const LOST =
   'a write or delete was lost because this node is not running, so other processes keep the ' +
   'old value: call leave() only after the last use of the cache';
 const SHARED =
-  'two namespaces share a store, which mixes their entries: call createKeyvStore for each Keyv';
+  'hearsay/keyv: a store serves only one Keyv: call createKeyvStore for each Keyv, and add ' +
+  '`error` listeners to the Keyv instead of the store';
 
 type KeyvEntry = {
   key: string;

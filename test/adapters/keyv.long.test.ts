@@ -3,6 +3,7 @@ import * as vitest from 'vitest';
 import { joinCluster, type Cluster } from '../../src/entries/hearsay.ts';
 import { createKeyvStore } from '../../src/entries/keyv.ts';
 import { sampleWith } from '../manual/samples.ts';
+import { withCode } from '../support/with-code.ts';
 import { importOtherCache, installOtherCaches } from './other-caches.ts';
 
 const { afterAll, describe, expect, test } = vitest;
@@ -112,10 +113,17 @@ test.for(['keyv', 'keyv6'])('%s warns only of a wrong namespace', async (version
   const wrong = open(guest, 'wrong');
   await wrong.delete('k');
   await wrong.clear();
-  const store = storeOf(a);
-  for (const namespace of ['one', 'two']) await new Version({ store, namespace }).get('k');
   expect(warn.mock.calls.map(([text]) => text)).toEqual([
     expect.stringMatching(/"wrong".*namespace: undefined/),
-    expect.stringContaining('each Keyv'),
   ]);
+});
+
+test.for(['keyv', 'keyv6'])('%s cannot share a store with another Keyv', async (version) => {
+  const { Keyv: Version } = await importOtherCache(version);
+  const store = createKeyvStore(a, { name: `shared-${version}` });
+  const first = new Version({ store, namespace: 'acme' });
+  await first.set('k', 1);
+  for (const namespace of ['other', undefined])
+    expect(() => new Version({ store, namespace })).toThrow(withCode('BAD_OPTION', 'each Keyv'));
+  expect(await first.get('k')).toBe(1);
 });
