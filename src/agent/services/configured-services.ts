@@ -134,7 +134,7 @@ function optionsOf({ name: _name, check = {}, ...options }: ServiceConfig): Offe
   return {
     ...options,
     timeoutMs: kind === 'command' ? Math.min(timeoutMs + KILL_MS, TIMEOUT_MS_MAX) : timeoutMs,
-    check: async ({ signal }) => CHECKS[kind as CheckKind](target, signal, timeoutMs),
+    check: ({ signal }) => CHECKS[kind as CheckKind](target, signal, timeoutMs).then(() => true),
   };
 }
 

@@ -65,7 +65,11 @@ test('each change of health is one event, but a withdrawal and a leave are none'
       { signal: controller.signal },
     );
   }
-  const offer = nodes.a.services.offer('web', { port: 1, intervalMs: 500, check: () => failure });
+  const offer = nodes.a.services.offer('web', {
+    port: 1,
+    intervalMs: 500,
+    check: () => failure ?? true,
+  });
   for (const step of [
     () => offer.setLoad(3),
     () => (failure = new Error('password=abc')),
@@ -281,16 +285,37 @@ test('a watcher sees an instance return after a partition', async () => {
 
 test('what a check returns decides, whichever client it uses', async () => {
   const { nodes, world } = await worldCluster(['a']);
-  const good = [undefined, true, 'PONG', { statusCode: 204 }, { ok: true, status: 200 }];
-  const bad = [false, null, 0, new Error('x'), { statusCode: 503 }, { status: 500 }, { ok: false }];
+  const good = [1, true, 'PONG', { statusCode: 204 }, { ok: true, status: 200 }];
+  const bad = [
+    false,
+    null,
+    0,
+    '',
+    NaN,
+    () => true,
+    new Error('x'),
+    { statusCode: 503 },
+    { status: 500 },
+    { ok: false },
+  ];
   for (const [i, result] of [...good, ...bad].entries())
     nodes.a.services.offer('web', { port: i + 1, check: () => result });
   await world.run(100);
   expect(ports(nodes.a)).toEqual([1, 2, 3, 4, 5]);
 });
 
+test('a check that returns undefined fails, and says what to return', async () => {
+  const { nodes, world } = await worldCluster(['a']);
+  nodes.a.services.offer('web', { port: 1, check: async () => {} });
+  await world.run(100);
+  expect(nodes.a.services.all()).toMatchObject([
+    { isHealthy: false, why: expect.stringContaining('return `true`') },
+  ]);
+});
+
 test.each([
-  [[true, [null, 0], { status: 'fulfilled' }], true],
+  [[true, [null, 0, ''], { status: 'fulfilled', value: true }], true],
+  [[true, undefined], false],
   [[true, false], false],
   [[{ statusCode: 503 }], false],
   [[[new Error('x'), null]], false],
