@@ -109,11 +109,7 @@ function addAggregate(to: Command): Command {
       });
       const { skipped, ...numbers } = aggregate;
       const lines = Object.entries(numbers).map(([name, value]) => `${name.padEnd(9)}${value}`);
-      if (skipped > 0)
-        lines.push(
-          `skipped  ${skipped} non-numeric: see \`hearsay get --all\``,
-          '         `hearsay set` stores 0.50 as a string unless you add --as json',
-        );
+      if (skipped > 0) lines.push(`skipped  ${skipped} non-numeric: see \`hearsay get --all\``);
       print(flags, aggregate, lines);
     });
 }

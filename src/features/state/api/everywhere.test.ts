@@ -52,13 +52,28 @@ test('aggregates cover the numbers of live members, and count other values', asy
   nodes.a.state.set('n', 10);
   nodes.b.state.set('n', -3);
   nodes.c.state.set('n', 2);
-  nodes.d.state.set('n', '7');
+  nodes.d.state.set('n', 'seven');
   await world.run(2000);
   expect(all()).toEqual([3, 9, -3, 10, 3]);
   expect(everywhere.aggregate('n').skipped).toBe(1);
   world.crash('a');
   await world.run(5000);
   expect(all()).toEqual([2, -1, -3, 2, -0.5]);
+});
+
+test.for([
+  ['0.50', 0.5],
+  ['.5', 0.5],
+  [' -07\n', -7],
+  ['1e3', 1000],
+  ['', undefined],
+  ['0x10', undefined],
+  ['1.2.3', undefined],
+  ['1e999', undefined],
+] as const)('the string %j counts as %s', async ([text, number]) => {
+  const { nodes } = await worldCluster(['a']);
+  nodes.a.state.set('n', text);
+  expect(nodes.a.everywhere.aggregate('n').max).toBe(number);
 });
 
 test('all members round a sum alike', async () => {

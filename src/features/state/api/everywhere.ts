@@ -26,7 +26,7 @@ export interface MemberValue<T = Content> {
   readonly value: T;
 }
 
-/** Summary of the numeric values that live members have for one key. */
+/** Summary of the live members' numeric values for one key, including strings such as `'0.50'`. */
 export interface Aggregate {
   /** Number of members with a numeric value for the key. */
   readonly count: number;
@@ -38,7 +38,7 @@ export interface Aggregate {
   readonly max?: number;
   /** Mean of the values; absent if there are none. */
   readonly mean?: number;
-  /** Number of members skipped because their value isn't a number. */
+  /** Number of members skipped because their value isn't numeric. */
   readonly skipped: number;
 }
 
@@ -202,11 +202,15 @@ function numberIn(held: HeldValue): number {
   let number = decodedNumbers.get(held);
   if (number === undefined) {
     const value = isInline(held) && fromHeld(held);
-    decodedNumbers.set(held, (number = typeof value === 'number' ? value : Number.NaN));
+    const isNumeric =
+      typeof value === 'number' || (typeof value === 'string' && DECIMAL.test(value));
+    decodedNumbers.set(held, (number = isNumeric ? Number(value) : Number.NaN));
   }
   return number;
 }
 
+/** Shell scripts and `toFixed` write numbers such as `0.50`, which are stored as strings. */
+const DECIMAL = /^\s*[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?\s*$/i;
 const decodedNumbers = new WeakMap<HeldValue, number>();
 
 interface HeldChange extends Omit<EverywhereChange<HeldValue>, 'type'> {
