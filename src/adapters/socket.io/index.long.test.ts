@@ -124,6 +124,15 @@ test('reports an unusable value, and a listener that throws on another server', 
   expect(errors).toEqual(['VALUE_UNUSABLE', 'HANDLER_FAILED']);
 });
 
+test('reports a value that another server would get as an empty object', async () => {
+  const { a, b, errors, countsAfter } = await twoServers();
+  const received: unknown[] = [];
+  b.on('note', (value) => received.push(value));
+  const values = [{ ids: new Set([1]) }, { hash: Buffer.of(1) }];
+  await countsAfter(() => values.map((value) => a.serverSideEmit('note', value)));
+  expect([errors, received]).toEqual([['VALUE_UNUSABLE'], [values[1]]]);
+});
+
 test('ignores garbage, and counts a member once whatever its uid is', async () => {
   const { nodes, settle, countsAfter } = await twoServers();
   const chunks = [null, {}, { opts: 1, requestId: 'r' }].flatMap((data) =>

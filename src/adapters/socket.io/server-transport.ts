@@ -9,6 +9,7 @@ import { MessageType } from 'socket.io-adapter';
 import { beforeLeave } from '../../cluster/before-leave.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { HearsayError, UsageError, type NodeId } from '../../core/index.ts';
+import { findJsonLoss } from '../../features/kit/json-loss.ts';
 import { PeerGroup } from '../peer-group.ts';
 import { BatchWriter } from './batches.ts';
 import { encodeBinaryJson, toBinaryJson, type BinaryJson } from './binary-json.ts';
@@ -90,6 +91,7 @@ export class ServerTransport {
     }
     if (message.type === MessageType.BROADCAST) this.#cluster['noteWrite']();
     try {
+      checkServerEvent(message);
       const value = toBinaryJson(withExactValues(message));
       const frame = { count: 1, isCall: isCall(message) };
       const fitsBatch = server === undefined && !frame.isCall && value.binaries.length === 0;
@@ -193,6 +195,24 @@ export class ServerTransport {
     this.#listener.removed(server);
     link.close();
   }
+}
+
+/**
+ * Packets for clients aren't checked, because socket.io's parser decides what becomes of them.
+ *
+ * @throws Error that names the first part of a `serverSideEmit` or its reply that would be lost
+ */
+function checkServerEvent({ type, data }: ServerMessage): void {
+  if (type !== MessageType.SERVER_SIDE_EMIT && type !== MessageType.SERVER_SIDE_EMIT_RESPONSE)
+    return;
+  const loss = findJsonLoss({ arguments: data.packet }, isSocketIoValue);
+  if (loss !== undefined) throw new Error(`serverSideEmit: ${loss}`);
+}
+
+/** Bytes survive. As everywhere in socket.io, an omitted argument and NaN become null. */
+function isSocketIoValue(part: unknown): boolean {
+  const isBinary = ArrayBuffer.isView(part) || part instanceof ArrayBuffer;
+  return isBinary || part === undefined || typeof part === 'number';
 }
 
 export function asHearsayError(error: unknown): HearsayError {

@@ -20,13 +20,13 @@ export type Contract<C> = {
       : Refused<'a contract may only have topics, messages, queries, state, map and caches'>;
 };
 
-/** Non-JSON types that a cache preserves. A Buffer comes back as its `toJSON` result. */
+/** Non-JSON types that a cache preserves. */
 type Cacheable =
   | DateLike
   | bigint
   | ReadonlyMap<unknown, unknown>
   | ReadonlySet<unknown>
-  | (Uint8Array & { readonly toJSON?: undefined });
+  | Uint8Array;
 type Values<S, Kept> = { [N in keyof S]: Sendable<S[N], Kept> };
 type Calls<S> = { [N in keyof S]: Call<S[N]> };
 

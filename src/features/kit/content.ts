@@ -14,8 +14,9 @@ export type Json =
   | { readonly [key: string]: Json | undefined };
 
 /**
- * A value in the state, the map, an event, a message or a query. A Uint8Array is preserved only as
- * the top-level value. Inside JSON, a Buffer or Date is replaced by its `toJSON` result.
+ * A value in the state, the map, an event, a message or a query. An object with `toJSON`, such as
+ * a Date, is replaced by its result. Other class instances, functions and nested bytes are rejected
+ * with VALUE_UNUSABLE.
  */
 export type Content = Json | Uint8Array;
 
@@ -28,7 +29,7 @@ export interface EncodedValue {
 /**
  * @param what operation for the error message, such as `map.set`
  * @throws UsageError VALUE_UNUSABLE if JSON cannot represent a part of the value: undefined, NaN, a
- * cycle, a Map or an ArrayBuffer
+ * cycle, a class instance or nested bytes
  */
 export function toValue(what: string, content: unknown, pool?: BytePool): EncodedValue {
   // Not `slice()`, because a slice of a Buffer shares its memory.

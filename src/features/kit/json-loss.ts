@@ -1,3 +1,5 @@
+type IsHandled = (part: unknown) => boolean;
+
 interface Loss {
   /** Fields and indexes, such as `.load[3]`. */
   readonly path: string;
@@ -8,21 +10,23 @@ interface Loss {
  * Describes the first part of a value that JSON would change, with the path to it. Undefined if
  * there is none.
  *
- * As in `JSON.stringify`, `toJSON` may replace a part, and fields that are undefined or functions
- * are left out.
+ * As in `JSON.stringify`, `toJSON` may replace a part, and undefined fields are left out.
+ *
+ * @param isHandled true for the parts that the caller encodes in its own way
  */
-export function findJsonLoss(value: unknown): string | undefined {
-  const loss = lossIn(value, []);
+export function findJsonLoss(value: unknown, isHandled?: IsHandled): string | undefined {
+  const loss = lossIn(value, [], isHandled);
   return loss && `${loss.path === '' ? 'it' : loss.path.replace(/^\./, '')} ${loss.why}`;
 }
 
 /** @param parents objects that contain the value; changed while it is checked */
-function lossIn(given: unknown, parents: object[]): Loss | undefined {
+function lossIn(given: unknown, parents: object[], isHandled?: IsHandled): Loss | undefined {
   if (typeof given === 'string' || typeof given === 'boolean' || given === null) return undefined;
   const value = replaced(given);
+  if (isHandled?.(value)) return undefined;
   if (typeof value === 'object' && value !== null) {
     const why = parents.includes(value) ? 'contains itself' : unusableObject(value);
-    return why === undefined ? lossInside(value, parents) : { path: '', why };
+    return why === undefined ? lossInside(value, parents, isHandled) : { path: '', why };
   }
   if (value === null) {
     const isDate = Object.prototype.toString.call(given) === '[object Date]';
@@ -31,18 +35,19 @@ function lossIn(given: unknown, parents: object[]): Loss | undefined {
   if (typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) {
     return undefined;
   }
-  return { path: '', why: `is ${typeof value === 'number' ? value : typeof value}` };
+  const isNamed = typeof value === 'number' || value === undefined;
+  return { path: '', why: isNamed ? `is ${value}` : `is a ${typeof value}` };
 }
 
-function lossInside(value: object, parents: object[]): Loss | undefined {
+function lossInside(value: object, parents: object[], isHandled?: IsHandled): Loss | undefined {
   const isArray = Array.isArray(value);
   const keys = isArray ? value.keys() : Object.keys(value);
   parents.push(value);
   for (const key of keys) {
     const item = (value as Readonly<Record<PropertyKey, unknown>>)[key];
     if (typeof item === 'string' || Number.isFinite(item)) continue;
-    if (!isArray && LEFT_OUT.has(typeof item)) continue;
-    const loss = lossIn(item, parents);
+    if (!isArray && item === undefined) continue;
+    const loss = lossIn(item, parents, isHandled);
     if (loss === undefined) continue;
     return { ...loss, path: `${isArray ? `[${key}]` : `.${key}`}${loss.path}` };
   }
@@ -50,27 +55,30 @@ function lossInside(value: object, parents: object[]): Loss | undefined {
   return undefined;
 }
 
-/** Types of the fields that JSON leaves out. */
-export const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);
-
 function replaced(value: unknown): unknown {
   if (typeof value !== 'object' && typeof value !== 'bigint') return value;
   const { toJSON } = value as { readonly toJSON?: unknown };
-  return typeof toJSON === 'function' ? (toJSON.call(value) as unknown) : value;
+  // A Buffer's `toJSON` doesn't count, because nobody wants bytes back as a list of numbers.
+  if (typeof toJSON !== 'function' || ArrayBuffer.isView(value)) return value;
+  return toJSON.call(value) as unknown;
 }
 
-/** Returns the reason for bytes, errors and instances without fields, such as a Map. */
+/** Says why an object is more than its items or fields. Undefined for arrays and plain objects. */
 export function unusableObject(value: object): string | undefined {
-  if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
-    return 'is binary data, which is only supported as a top-level Uint8Array';
-  }
-  if (Object.prototype.toString.call(value) === '[object Promise]')
-    return 'is a Promise that was not awaited';
+  if (Array.isArray(value)) return undefined;
   const prototype = Object.getPrototypeOf(value) as object | null;
-  const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
-  const isKept = isPlain || Array.isArray(value) || Object.keys(value).length > 0;
-  if (isKept && !(value instanceof Error)) return undefined;
-  // The class of a generator has no name, but a tag.
+  // Not compared with `Object.prototype`, because jest gives a test another one than Node.js has.
+  if (prototype === null || Object.getPrototypeOf(prototype) === null)
+    return isIterable(value) ? 'is an iterable whose items were not collected' : undefined;
+  if (value instanceof ArrayBuffer || ArrayBuffer.isView(value))
+    return 'is binary data, which is only supported as a top-level Uint8Array';
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  return `is an instance of ${value.constructor.name || tag}`;
+  if (tag === 'Promise') return 'is a Promise that was not awaited';
+  // The class of a generator has no name, but a tag.
+  const name = prototype.constructor?.name || tag;
+  return name === 'Object' ? 'is not a plain object' : `is an instance of ${name}`;
+}
+
+export function isIterable(value: object): boolean {
+  return Symbol.asyncIterator in value || Symbol.iterator in value;
 }

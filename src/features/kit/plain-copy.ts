@@ -1,3 +1,5 @@
+import { isIterable } from './json-loss.ts';
+
 /**
  * Returns what `JSON.parse(JSON.stringify(value))` does, in a fraction of the time. Undefined if a
  * part is not plain data, for example a Date, NaN or a cycle.
@@ -7,7 +9,7 @@ export function plainCopy(value: unknown, depth = 0): unknown {
   if (typeof value === 'number') return Number.isFinite(value) ? value || 0 : undefined; // No −0.
   if (typeof value !== 'object' || depth > DEPTH_MAX || 'toJSON' in value) return undefined;
   if (Array.isArray(value)) return copyItems(value, depth + 1);
-  const isPlain = Object.getPrototypeOf(value) === Object.prototype;
+  const isPlain = Object.getPrototypeOf(value) === Object.prototype && !isIterable(value);
   return isPlain ? copyFields(value as Record<string, unknown>, depth + 1) : undefined;
 }
 

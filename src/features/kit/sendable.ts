@@ -5,11 +5,13 @@
  *
  * @typeParam Kept what the feature keeps besides JSON
  */
-export type Sendable<T, Kept = never> = T extends Uint8Array
-  ? T extends HasToJson
-    ? Refused<'a Buffer arrives as a Uint8Array: use that type instead'>
-    : T
-  : AsJson<T, Kept>;
+export type Sendable<T, Kept = never> = T extends Kept
+  ? T
+  : T extends Uint8Array
+    ? T extends HasToJson
+      ? Refused<'a Buffer arrives as a Uint8Array: use that type instead'>
+      : T
+    : AsJson<T, Kept>;
 
 /**
  * Accepts JSON values typed with an `interface`, which TypeScript won't assign to `Json`. When `V`

@@ -93,12 +93,10 @@ export class CacheHandle {
         'VALUE_UNUSABLE',
         `${this.describe(key)}: serialize() returned undefined, but must return the data to cache`,
       );
-    return encode(this.describe(key), data, limitBytes, (name) => {
-      if (serializer && data instanceof Uint8Array) return;
-      const text = `cache "${this.name}": an instance of ${name} loses its class when cached`;
-      const advice = serializer ? 'convert it in serialize()' : 'set the `serializer` option';
-      this.node.warnOfUse(`${text}: use plain data, or ${advice}`);
-    });
+    // Serializers such as `node:v8` return a Buffer, which takes less space as plain bytes.
+    const isBytes = serializer && data instanceof Uint8Array;
+    const plain = isBytes ? new Uint8Array(data.buffer, data.byteOffset, data.length) : data;
+    return encode(this.describe(key), plain, limitBytes);
   }
 
   /** Turns decoded data into the value of the program. */

@@ -220,12 +220,11 @@ test('dates and bytes arrive whole, and a caller cannot change the stored value'
   }
 });
 
-test('an instance of a class is plain already for its first caller, with one warning', async () => {
+test('an object with toJSON is plain already for its first caller', async () => {
   const { a, settle, warnings } = await caches();
   const load = () => ({ home: new URL('https://example.com/') });
-  const [first] = await settle(a.getOrLoad('1', load), a.getOrLoad('2', load));
-  expect(first).toEqual({ home: 'https://example.com/' });
-  expect(warnings.filter((text) => text.includes('URL'))).toHaveLength(1);
+  expect(await settle(a.getOrLoad('k', load))).toEqual([{ home: 'https://example.com/' }]);
+  expect(warnings).toEqual([]);
 });
 
 test('1 MiB is shared; a larger value is loaded locally, and leaves no old one', async () => {

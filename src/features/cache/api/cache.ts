@@ -46,8 +46,9 @@ export interface CacheStats {
  * An in-memory cache in each process, returned by `cluster.cache`. Concurrent misses across all
  * processes trigger a single load, which prevents stampedes. Invalidations reach all processes.
  *
- * Values are JSON, and may also contain Date, bigint, Map, Set and Uint8Array values. Each caller
- * gets its own copy. Instances of other classes lose their class unless you set a `serializer`.
+ * Values are JSON, and may also contain Date, bigint, Map, Set, Uint8Array and Buffer values. Each
+ * caller gets its own copy. An object with `toJSON` is replaced by its result. Instances of other
+ * classes are rejected with VALUE_UNUSABLE unless you set a `serializer`.
  *
  * @example
  * const users = cluster.cache('users', { ttlMs: 60_000 });

@@ -40,16 +40,15 @@ export interface CacheOptions<T = Untyped> {
    */
   readonly version?: string | number | undefined;
   /**
-   * Converts values, for example to preserve their class. The `node:v8` module works as a
-   * serializer that preserves Buffers. Processes with a serializer don't share values with
-   * processes without one. Default: none.
+   * Converts values, for example to preserve their class. Processes with a serializer don't share
+   * values with processes without one. Default: none.
    */
   readonly serializer?: Serializer<T> | undefined;
 }
 
 /** Serializes and deserializes cache values. Not called for `null` or `undefined`. */
 export interface Serializer<T = Untyped> {
-  /** Converts a value to plain data that the cache can store. */
+  /** Converts a value to plain data or bytes. Bytes reach `deserialize` as a Uint8Array. */
   serialize(value: NonNullable<T>): unknown;
   /** Restores a value. Called on every read, with a fresh copy of the serialized data. */
   deserialize(data: Untyped): T;

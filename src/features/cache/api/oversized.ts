@@ -1,6 +1,5 @@
 /** Detects a value that is too large before encoding it, which takes many times its memory. */
 import { isObject } from '../../../core/arguments.ts';
-import { LEFT_OUT } from '../../kit/json-loss.ts';
 import { VALUE_BYTES_MAX } from '../messages.ts';
 import { classOf } from './rich-json.ts';
 
@@ -17,9 +16,7 @@ export function isOversized(content: unknown, limitBytes: number): boolean {
     (bytesLeft -= bytes) >= 0 && (itemsLeft -= items) >= 0;
   /** Returns false to stop: at the limit, or at a cycle, which the encoder reports. */
   const visit = (given: unknown): boolean => {
-    // A Buffer's `toJSON` would allocate an array item for each byte.
-    if (ArrayBuffer.isView(given))
-      return take(given.byteLength, 'toJSON' in given ? given.byteLength : 1);
+    if (ArrayBuffer.isView(given)) return take(given.byteLength);
     const value = hasToJson(given) && !(given instanceof Date) ? given.toJSON() : given;
     if (!isObject(value)) return take(typeof value === 'string' ? value.length : 1);
     if (parents.includes(value) || !take(1)) return false;
@@ -29,7 +26,7 @@ export function isOversized(content: unknown, limitBytes: number): boolean {
     } else {
       for (const key of Object.keys(value)) {
         const field = (value as Record<string, unknown>)[key];
-        if (!LEFT_OUT.has(typeof field) && !(take(key.length, 0) && visit(field))) return false;
+        if (field !== undefined && !(take(key.length, 0) && visit(field))) return false;
       }
     }
     parents.pop();

@@ -4,19 +4,17 @@
  * tree, so a hit can copy it without checks.
  */
 import { isObject } from '../../../core/arguments.ts';
-import { LEFT_OUT, unusableObject } from '../../kit/json-loss.ts';
+import { unusableObject } from '../../kit/json-loss.ts';
 
-/**
- * @param onInstance gets the name of each class whose instance will come back as something else
- * @throws Error that names the first part that has no such form
- */
-export function toRichJson(given: unknown, onInstance: (name: string) => void): unknown {
+/** @throws Error that names the first part that has no such form */
+export function toRichJson(given: unknown): unknown {
   const parents = new Set<object>();
   const convert = (value: unknown, path: string): unknown => {
     if (typeof value === 'bigint') return ['I', String(value)];
     if (typeof value === 'number' && !Number.isFinite(value)) return ['N', String(value)];
     if (value === undefined) return ['U'];
-    if (isLeftOut(value)) throw new Error(`${path} is a ${typeof value}`);
+    if (typeof value === 'function' || typeof value === 'symbol')
+      throw new Error(`${path} is a ${typeof value}`);
     if (!isObject(value)) return value;
     if (parents.has(value)) throw new Error(`${path} contains itself`);
     if (parents.add(value).size > DEPTH_MAX) throw new RangeError('too deep');
@@ -28,6 +26,8 @@ export function toRichJson(given: unknown, onInstance: (name: string) => void): 
     const name = Array.isArray(value) ? 'Array' : classOf(value);
     if (name === 'Date') return ['D', String(Number(value))];
     if (name === 'Uint8Array') return ['B', toBase64(value as Uint8Array)];
+    // Not a letter of its own: 0.8 would decode that as undefined, but reads this as a Uint8Array.
+    if (name === 'Buffer') return ['B', (value as NodeBuffer).toString('base64'), name];
     if (['Array', 'Map', 'Set'].includes(name) && Symbol.iterator in value)
       return [
         name[0],
@@ -35,11 +35,10 @@ export function toRichJson(given: unknown, onInstance: (name: string) => void): 
       ];
     const { toJSON } = value as { readonly toJSON?: unknown };
     const isBinary = name === 'ArrayBuffer' || ArrayBuffer.isView(value);
+    if (typeof toJSON === 'function' && !isBinary) return convert(toJSON.call(value), path);
     const why = isBinary ? `is an instance of ${name}` : unusableObject(value);
-    if (why !== undefined && typeof toJSON !== 'function') throw new Error(`${path} ${why}`);
-    if (name !== 'Object') onInstance(name);
-    if (typeof toJSON === 'function') return convert(toJSON.call(value), path);
-    const fields = Object.entries(value).filter(([, field]) => !isLeftOut(field));
+    if (why !== undefined) throw new Error(`${path} ${why}`);
+    const fields = Object.entries(value).filter(([, field]) => field !== undefined);
     return Object.fromEntries(
       fields.map(([key, field]) => [key, convert(field, `${path}.${key}`)]),
     );
@@ -60,7 +59,7 @@ export function fromRichJson(json: unknown): unknown {
     case 'A':
       return items;
     case 'B':
-      return fromBase64(items[0] as string);
+      return (items[1] === 'Buffer' ? toBuffer : fromBase64)(items[0] as string);
     case 'D':
       return new Date(Number(items[0]));
     case 'I':
@@ -82,8 +81,9 @@ export function classOf(value: object): string {
   return (Object.getPrototypeOf(value) as object | null)?.constructor?.name ?? 'Object';
 }
 
-function isLeftOut(field: unknown): boolean {
-  return LEFT_OUT.has(typeof field);
+/** Keeps the class. A Buffer's own `slice` would share its memory. */
+export function copyBytes(bytes: Uint8Array): Uint8Array {
+  return Uint8Array.prototype.slice.call(bytes);
 }
 
 function toBase64(bytes: Uint8Array): string {
@@ -100,6 +100,17 @@ function fromBase64(base64: string): Uint8Array {
   return new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
 }
 
+/** Copied, because a small Buffer would keep a whole block of Node.js's pool alive. */
+function toBuffer(base64: string): Uint8Array {
+  return copyBytes(Buffer.from(base64, 'base64'));
+}
+
+interface NodeBuffer {
+  toString(encoding: 'base64'): string;
+}
+
+/** Only a runtime that has Buffers writes them. */
+declare const Buffer: { from(text: string, encoding: 'base64'): Uint8Array };
 declare function btoa(text: string): string;
 declare function atob(base64: string): string;
 /** Stays far below the size of the stack. */

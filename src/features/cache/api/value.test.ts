@@ -5,7 +5,7 @@ import { caches } from '../../../../test/support/world-caches.ts';
 import { Entry } from '../store.ts';
 import { decode, encode, HotValues } from './value.ts';
 
-const encoded = (value: unknown) => encode('x', value, 2 ** 20, () => {})!;
+const encoded = (value: unknown) => encode('x', value, 2 ** 20)!;
 
 test('values beyond JSON come back as they were, also from a hit', () => {
   const values = [
@@ -13,6 +13,7 @@ test('values beyond JSON come back as they were, also from a hit', () => {
     fc.integer(),
     fc.constantFrom(null, NaN, Infinity, -Infinity),
     fc.uint8Array(),
+    fc.uint8Array().map((bytes) => Buffer.from(bytes)),
   ];
   fc.assert(
     fc.property(
@@ -37,12 +38,27 @@ test('a caller cannot change what a Map, a Set or bytes hold for the next one', 
 });
 
 test('JSON with dates keeps its released form', () => {
-  expect(encoded({ at: new Date(0), bytes: Buffer.of(1) })).toBe(
-    'D[{"at":"1970-01-01T00:00:00.000Z","bytes":{"type":"Buffer","data":[1]}},[0]]',
+  expect(encoded({ id: 'a', at: new Date(0) })).toBe(
+    'D[{"id":"a","at":"1970-01-01T00:00:00.000Z"},[1]]',
   );
 });
 
+test('each caller gets its own Buffer, which 0.8 reads as bytes', () => {
+  const row = () => ({ hash: Buffer.from('ab') });
+  expect(encoded(row())).toBe('R{"hash":["B","YWI=","Buffer"]}');
+  const [hot, entry] = [new HotValues(2 ** 30), new Entry(encoded(row()), [], 0, 0)];
+  (hot.read(entry) as ReturnType<typeof row>).hash.fill(0);
+  expect(hot.read(entry)).toStrictEqual(row());
+  expect(decode(encoded(row().hash))).toStrictEqual(row().hash);
+});
+
 test('a refusal names the part', () => {
+  class Order {
+    readonly id = 1;
+  }
+  expect(() => encoded({ orders: [new Order()] })).toThrow(
+    'value.orders[0] is an instance of Order',
+  );
   const cyclic = { id: 1n, friends: new Set<unknown>() };
   cyclic.friends.add(cyclic);
   expect(() => encoded(cyclic)).toThrow('value.friends[0] contains itself: use');
@@ -73,7 +89,7 @@ test('a serializer keeps a class, and shares nothing with a cache that has none'
   expect(warnings).toEqual([]);
 });
 
-test('node:v8 is a serializer that keeps Buffers', async () => {
+test('node:v8 is a serializer', async () => {
   const { a, b, settle, warnings } = await caches({ serializer: v8 });
   await settle(a.set('k', { avatar: Buffer.of(1) }));
   expect(await settle(b.get('k'))).toStrictEqual([{ avatar: Buffer.of(1) }]);

@@ -3,7 +3,7 @@
  *
  * | value           | form in the cache                                               |
  * | --------------- | --------------------------------------------------------------- |
- * | Uint8Array      | bytes                                                           |
+ * | Uint8Array      | bytes, unless it's a Buffer                                     |
  * | undefined       | empty text                                                      |
  * | JSON            | its text                                                        |
  * | JSON with dates | `D`, then the JSON of `[value, indexes]`: the strings with these |
@@ -18,31 +18,22 @@ import { plainCopy } from '../../kit/plain-copy.ts';
 import type { Value } from '../messages.ts';
 import { memoryOf, type Entry } from '../store.ts';
 import { isOversized } from './oversized.ts';
-import { classOf, fromRichJson, toRichJson } from './rich-json.ts';
+import { classOf, copyBytes, fromRichJson, toRichJson } from './rich-json.ts';
 
 /**
  * Returns undefined, without encoding, if the value clearly exceeds `limitBytes`.
  *
- * @param onInstance gets the name of each class whose instance will come back as something else
  * @throws UsageError VALUE_UNUSABLE
  */
-export function encode(
-  what: string,
-  content: unknown,
-  limitBytes: number,
-  onInstance: (name: string) => void,
-): Value | undefined {
+export function encode(what: string, content: unknown, limitBytes: number): Value | undefined {
   if (content === undefined) return '';
   try {
     if (isOversized(content, limitBytes)) return undefined;
-    if (content instanceof Uint8Array) {
-      if (content.constructor.name !== 'Uint8Array') onInstance(content.constructor.name);
-      return new Uint8Array(content);
-    }
+    if (content instanceof Uint8Array && classOf(content) === 'Uint8Array') return content.slice();
     const plain = plainCopy(content);
     if (plain !== undefined) return JSON.stringify(plain);
-    if (findJsonLoss(content) === undefined) return encodeWithDates(content, onInstance);
-    return RICH_MARK + JSON.stringify(toRichJson(content, onInstance));
+    if (findJsonLoss(content) === undefined) return encodeWithDates(content);
+    return RICH_MARK + JSON.stringify(toRichJson(content));
   } catch (error) {
     // V8 reports a full stack as a RangeError.
     const message = error instanceof Error ? error.message : 'toJSON threw';
@@ -54,15 +45,14 @@ export function encode(
   }
 }
 
-function encodeWithDates(content: unknown, onInstance: (name: string) => void): string {
+function encodeWithDates(content: unknown): string {
   const indexes: number[] = [];
   let strings = 0;
   function inspect(this: Record<string, unknown>, key: string, item: unknown): unknown {
+    if (typeof item !== 'string') return item;
     const given = this[key];
-    const name = isObject(given) && !Array.isArray(given) ? classOf(given) : 'Object';
-    if (name === 'Date' && typeof item === 'string') indexes.push(strings);
-    else if (name !== 'Object') onInstance(name);
-    if (typeof item === 'string') strings++;
+    if (isObject(given) && classOf(given) === 'Date') indexes.push(strings);
+    strings++;
     return item;
   }
   const json = JSON.stringify(content, inspect);
@@ -109,7 +99,7 @@ export class HotValues {
     if (entry.decoded !== undefined) return copyOf(entry.decoded);
     const value = decode(entry.value);
     const bytes = memoryOf('', entry);
-    if (value instanceof Uint8Array || bytes > this.#bytesMax) return value;
+    if (typeof entry.value !== 'string' || bytes > this.#bytesMax) return value;
     if (this.#bytes + bytes > this.#bytesMax && ++this.#skipped % SAMPLE > 0) return value;
     entry.decoded = value;
     this.#entries.push(entry);
@@ -129,7 +119,7 @@ function copyOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copyOf);
   if (value.constructor !== Object) {
     if (value instanceof Date) return new Date(value.getTime());
-    if (value instanceof Uint8Array) return value.slice();
+    if (value instanceof Uint8Array) return copyBytes(value);
     if (value instanceof Set) return new Set(Array.from(value, copyOf));
     if (value instanceof Map) return new Map(copyOf([...value]) as [unknown, unknown][]);
   }
