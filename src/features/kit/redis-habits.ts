@@ -25,7 +25,7 @@ export function matchesPattern(name: string, pattern: string): boolean {
 export function literalPrefix(
   node: Pick<NodeHandle, 'warnOfUse'>,
   what: string,
-  given: string,
+  given: unknown,
 ): string {
   const prefix = String(given).replace(/\*$/, '');
   if (/(^|[./:])\*./.test(prefix))

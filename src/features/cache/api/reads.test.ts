@@ -216,6 +216,16 @@ test('a TTL above a day is refused, unless a loader has computed it', async () =
   expect([await settle(b.get('k')), warnings]).toEqual([[1], []]);
 });
 
+test('a loader can set tags after a TTL of 0', async () => {
+  const { a, settle } = await caches();
+  const call = a.getOrLoad('k', ({ setOptions }) => {
+    setOptions({ ttlMs: 0 });
+    setOptions({ tags: ['t'] });
+    return 1;
+  });
+  expect(await settle(call)).toEqual([1]);
+});
+
 test('a number is a key, and half a character is not', async () => {
   const { a, b, settle } = await caches();
   await settle(a.set(7, 'seven'));
