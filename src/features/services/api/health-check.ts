@@ -20,9 +20,9 @@ export interface CheckOptions {
    * Health check. Return true if the instance is healthy; otherwise return false or throw. The
    * instance is listed after the first successful check. Default: always healthy.
    *
-   * A check also fails if it times out, or returns `undefined` or another falsy value, an error, a
+   * A check also fails if it times out, or returns `undefined`, null, 0, NaN, `''`, an error, a
    * function, a `node:http` request, or a response with status 300 or above. If it returns an
-   * array, every item must pass, or be null, 0 or an empty string.
+   * array, every item must pass, or be null, 0 or `''`.
    */
   readonly check?: ((context: { readonly signal: Signal }) => unknown) | undefined;
   /** Time from the start of one check to the next, in ms: at least 100. Default: 5,000. */
@@ -141,7 +141,9 @@ function runCheck(check: () => unknown, end: (failure: string | undefined) => vo
 function failureIn(result: unknown): string | undefined {
   if (result === undefined) return 'the check returned undefined: return `true` if it is healthy';
   if (typeof result === 'function') return 'the check returned a function: call it';
-  if (!result) return `the check returned ${result === '' ? 'an empty string' : String(result)}`;
+  if (Number.isNaN(result)) return 'the check returned NaN';
+  if (result === false || result === null || result === 0 || result === '')
+    return `the check returned ${JSON.stringify(result)}`;
   if (result instanceof Error) return failureText(result);
   // From Promise.all or events.once. Inside the reply of a database, empty values are normal.
   if (Array.isArray(result))
