@@ -6,16 +6,17 @@
  * | it joins                      | all of them; in a crowd on one machine, the oldest first   |
  * | it has joined, on one machine | the newest, which gossip would reach last                  |
  * | a source reports              | its share of those without a member, at most once a second |
- * | it is no fixed seed           | its share of pings to an alive seed, every second          |
+ * | it is no fixed seed           | if it's one of three sentries, an alive seed, every second |
  * | no fixed seed is alive        | its share of the seeds, every second                       |
  * | its map is unsettled          | the seeds that haven't answered, every second              |
  *
  * The shares add up to a few contacts per address, however large the cluster is.
  */
-import { Alarm, ROUNDING_MS, type Address } from '../../core/index.ts';
+import { Alarm, ROUNDING_MS, withoutStream, type Address } from '../../core/index.ts';
 import type { MembershipEnv, SeedDials } from '../contract/env.ts';
 import { Timer } from '../contract/timers.ts';
 import type { MemberList } from '../list/member-list.ts';
+import { isGuest } from '../members/guest.ts';
 import type { Candidates } from './candidates.ts';
 import type { Listing } from './listing.ts';
 import { TRIES_MAX, type Reconnector } from './reconnector.ts';
@@ -73,9 +74,10 @@ export class Contact implements SeedDials {
     const { phases, progress } = this.#view;
     const { downSeeds, liveSeed } = this.#candidates;
     if (progress.hasJoined && !phases.isLeaving) {
-      if (downSeeds.length > 0) this.#reconnector.contactShare(env, downSeeds, true);
-      // Random probes can miss a seed that reboots, for longer than it listens.
-      if (liveSeed !== undefined) this.#reconnector.pingShare(env, liveSeed);
+      const isSentry = this.#isSentry;
+      if (isSentry && liveSeed !== undefined) this.#reconnector.ping(env, liveSeed);
+      if (isSentry) this.#reconnector.contactSome(env, downSeeds, TRIES_MAX, true);
+      else if (downSeeds.length > 0) this.#reconnector.contactShare(env, downSeeds, true);
     }
     this.dialSoon(env);
   }
@@ -84,6 +86,22 @@ export class Contact implements SeedDials {
     if (!isDue(this.#dialedSilentMs, env.now)) return;
     this.#dialedSilentMs = env.now;
     this.#reconnector.contactSome(env, [...this.#candidates.silentSeeds], TRIES_MAX, true);
+  }
+
+  /**
+   * Random probes and shares can miss a restarted seed for longer than it listens. So the members
+   * with the lowest ids, apart from the seeds, always try.
+   */
+  get #isSentry(): boolean {
+    const { book, self } = this.#view;
+    const seeds = new Set(this.seeds.map(withoutStream));
+    let lower = 0;
+    for (const info of this.#view.liveMembers()) {
+      if (info.nodeId >= self.info.nodeId || isGuest(info)) continue;
+      if (!seeds.has(withoutStream(book.addressOf(info.peer))) && ++lower === SENTRIES)
+        return false;
+    }
+    return true;
   }
 
   get #listings(): Listing[] {
@@ -102,6 +120,8 @@ function isDue(lastMs: number, now: number): boolean {
 
 /** Half of the time for which a new cluster listens. */
 const INTERVAL_MS = 1000;
+/** Two may fail together with the seed. */
+const SENTRIES = 3;
 /** So many processes can all contact each other. */
 const FEW = 8;
 /** As many as a join asks at first. They are the most likely to be ready. */

@@ -67,8 +67,7 @@ export class Reconnector {
   }
 
   /** A new instance at its address says so, which leads to `handleReplacedInstance`. */
-  pingShare(env: MembershipEnv, { address, nodeId }: Member): void {
-    if (this.#tries(1, env.random.float()) === 0) return;
+  ping(env: MembershipEnv, { address, nodeId }: Member): void {
     const view = this.#view;
     env.send(view.book.peer(address, nodeId), { type: 'ping', seq: view.nextSeq(), updates: [] });
   }
