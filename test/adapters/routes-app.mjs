@@ -12,8 +12,8 @@ const cluster = await joinCluster({ name, bind: '127.0.0.1:0', seeds });
 process.on('SIGTERM', () => void cluster.leave());
 const { clusterRoutes } = await import(`hearsay/${name}`);
 const [all, health] = [
-  clusterRoutes(cluster, { metrics: true }),
-  clusterRoutes(cluster, { members: false }),
+  clusterRoutes(cluster, { members: true, metrics: true }),
+  clusterRoutes(cluster),
 ];
 const servers = {
   express: () => createServer(express().use(all).use('/public', health)),

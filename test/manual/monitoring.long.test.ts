@@ -16,20 +16,21 @@ const textOf = async (url: string) => (await fetch(url)).text();
 const statusOf = async (url: string) => (await fetch(url)).status;
 
 /** Starts a sample with an Express `app`, and adds a route that leaves the cluster. */
-async function serve(sample: Sample, before = ''): Promise<string> {
+async function serve(sample: Sample, before = '', env = {}): Promise<string> {
   const [port] = await freePorts(1);
   const after = `app.get('/leave', (_, response) => cluster.leave().then(() => response.end()));
     setImmediate(() => console.log('up'));`;
-  await sample.start({ before, after, env: { PORT: `${port}` } }).line(/^up$/);
+  await sample.start({ before, after, env: { ...env, PORT: `${port}` } }).line(/^up$/);
   return `http://127.0.0.1:${port}`;
 }
 
 describePage(GUIDE, {
   clusterRoutes: async (sample) => {
-    const url = await serve(sample);
+    const [port] = await freePorts(1);
+    const url = await serve(sample, '', { METRICS_PORT: `${port}` });
     expect(await statusOf(`${url}/v1/health/ready`)).toBe(200);
-    expect(JSON.parse(await textOf(`${url}/v1/members`))).toHaveLength(1);
-    const metrics = await textOf(`${url}/metrics`);
+    for (const path of ['/v1/members', '/metrics']) expect(await statusOf(url + path)).toBe(404);
+    const metrics = await textOf(`http://127.0.0.1:${port}/metrics`);
     for (const series of readFileSync(GUIDE, 'utf8').match(/hearsay_[^`]+/g)!) {
       expect(metrics).toContain(`\n${series} `);
     }

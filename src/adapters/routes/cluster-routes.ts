@@ -5,9 +5,9 @@ import { checkCluster } from '../check-cluster.ts';
 import { healthOf } from '../../cluster/health.ts';
 import { createMetrics, type MetricsOptions } from '../metrics/index.ts';
 
-/** Options for `clusterRoutes`. */
+/** Options for `clusterRoutes`. Their routes have no access control, so use a private port. */
 export interface ClusterRoutesOptions {
-  /** Set to false to omit `/v1/members`, which exposes addresses and tags. Default: true. */
+  /** Adds `/v1/members`, which lists names, addresses and tags. Default: false. */
   readonly members?: boolean | undefined;
   /** Adds `/metrics` for Prometheus. Pass true, or options for `createMetrics`. Default: false. */
   readonly metrics?: boolean | MetricsOptions | undefined;
@@ -32,7 +32,7 @@ export function routeHandlers(
 ): Map<string, Handler> {
   checkCluster('clusterRoutes', cluster);
   checkOptionNames('clusterRoutes', options, ['members', 'metrics']);
-  const { members = true, metrics = false } = options;
+  const { members = false, metrics = false } = options;
   if (typeof members !== 'boolean')
     throw badArgument('clusterRoutes: members', 'expected a boolean');
   const health = (isUp: boolean) => jsonReply(isUp ? 200 : 503, healthOf(cluster));

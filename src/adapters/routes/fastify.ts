@@ -3,7 +3,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { routeHandlers, type ClusterRoutesOptions } from './cluster-routes.ts';
 
 /**
- * Returns the routes `/v1/health/live`, `/v1/health/ready` and `/v1/members` for Fastify:
+ * Returns the routes `/v1/health/live` and `/v1/health/ready` for Fastify:
  * `app.register(clusterRoutes(cluster))`.
  *
  * @throws UsageError BAD_OPTION

@@ -11,7 +11,7 @@ type HonoMiddleware = (
 ) => Promise<Response | void>;
 
 /**
- * Returns the routes `/v1/health/live`, `/v1/health/ready` and `/v1/members` for Hono:
+ * Returns the routes `/v1/health/live` and `/v1/health/ready` for Hono:
  * `app.use(clusterRoutes(cluster))`.
  *
  * @throws UsageError BAD_OPTION
