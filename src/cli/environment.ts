@@ -15,7 +15,7 @@ export function cleanVariables(environment: NodeJS.ProcessEnv): void {
 }
 
 /**
- * Returns a warning for each `HEARSAY_…` variable without effect that resembles a setting. Others
+ * Describes each `HEARSAY_…` variable without effect that resembles a setting. Others
  * may belong to the commands of `--on`.
  *
  * @param settings variables of the agent, such as `HEARSAY_JOIN`, and flags without one: `--log`
@@ -26,7 +26,6 @@ export function ignoredVariables(
 ): string[] {
   const ignored = settingVariables(environment).filter((name) => !settings.includes(name));
   return ignored.flatMap((name) => {
-    if (name === 'HEARSAY_REFEREE') return `the variable ${name} has no effect on an agent`;
     const meant = nearestSetting(name, settings);
     return meant === undefined ? [] : [`the variable ${name} has no effect: use ${meant}`];
   });

@@ -21,9 +21,6 @@ test.for<[string, RegExp]>([
   ['--password one --password two', /^--password (?!.*(one|two))/],
   ['--nodes 10 --nodes 100', /^--nodes .*commas/],
   ['--set a=1 --set a=2', /^--set /],
-  ['--tag role=web --tag role=db', /once with --tag role=web, once with --tag role=db$/],
-  ['--tag role=web zone=a role=db query', /^ignoring --tag role=web: /],
-  ['--tag role=web,role=db,role=web', /^ignoring --tag role=db: /],
 ])('%s loses a value, and warns once', ([line, text]) => {
   expect(warnings(line)).toEqual([expect.stringMatching(text)]);
 });

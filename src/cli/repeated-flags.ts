@@ -1,6 +1,5 @@
 /** Finds values that a later flag replaces. The last one wins, but never silently. */
 import type { Command, Option } from 'commander';
-import { parseTagEntries } from '../core/setting-text.ts';
 
 // Commands load this file, and an import would evaluate every lazy export of the module.
 const { isDeepStrictEqual } = process.getBuiltinModule('node:util');
@@ -23,35 +22,9 @@ export function watchRepeatedFlags(command: Command): void {
   for (const subcommand of command.commands) watchRepeatedFlags(subcommand);
 }
 
-/** Leaves out the values of flags other than `--tag`, because they may be secrets. */
+/** Leaves out the values, because they may be secrets. */
 export function repeatedFlagWarnings(command: Command): string[] {
-  const flags = command.options.filter((option) => replaced.has(option)).map(replacedText);
-  // `hearsay query` also accepts the query's name after the tags.
-  const { tag = [] } = command.opts<{ tag?: readonly string[] }>();
-  const tags = tag.filter((text) => text.includes('='));
-  const isFilter = command.name() !== 'agent';
-  return [...flags, ...repeatedTagWarnings(tags, '--tag ', isFilter)];
-}
-
-/** @throws UsageError BAD_OPTION */
-export function repeatedTagWarnings(
-  texts: readonly string[],
-  prefix = '',
-  isFilter = false,
-): string[] {
-  const entries = parseTagEntries(texts);
-  return [...new Map(entries)].flatMap(([key, last]) => {
-    const lost = entries.filter(([other, value]) => other === key && value !== last);
-    if (lost.length === 0) return [];
-    const shown = (value: string): string => `${prefix}${key}=${value}`;
-    const ignored = [...new Set(lost.map(([, value]) => shown(value)))];
-    const runs = [...ignored, shown(last)].map((flag) => `once with ${flag}`).join(', ');
-    const advice = isFilter
-      ? `To select ${ignored.length === 1 ? 'both' : 'all of them'}, run the command ${runs}`
-      : 'To keep several, give each its own key';
-    const why = `a tag has one value, so only ${key}=${last} is used`;
-    return [`ignoring ${ignored.join(' and ')}: ${why}. ${advice}`];
-  });
+  return command.options.filter((option) => replaced.has(option)).map(replacedText);
 }
 
 function replacedText({ flags, long }: Option): string {

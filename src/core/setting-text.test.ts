@@ -26,6 +26,11 @@ test.each(['role', '=x', ' = x'])('the tag %j is refused everywhere in the same 
   }
 });
 
+test('a tag cannot have two values', () => {
+  expect(parseTags(['role=db', 'role=db'])).toEqual({ role: 'db' });
+  expect(() => parseTags(['role=web,role=db'])).toThrow(withCode('BAD_OPTION', /web or role=db/));
+});
+
 test('times have units', () => {
   const times = ['250', '250ms', '5s', '0.5 s', '2min', '2m', '1h', '1d', '1e3'];
   expect(times.map((text) => parseDuration(text))).toEqual([

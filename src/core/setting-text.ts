@@ -17,11 +17,15 @@ export function splitList(text: string): string[] {
  * @throws UsageError BAD_OPTION
  */
 export function parseTags(texts: readonly string[]): Record<string, string> {
-  return Object.fromEntries(parseTagEntries(texts));
+  const entries = parseTagEntries(texts);
+  const tags = Object.fromEntries(entries);
+  const [key, value] = entries.find(([key, value]) => tags[key] !== value) ?? [];
+  if (key === undefined) return tags;
+  const text = `a tag has one value: choose ${key}=${value} or ${key}=${tags[key]}`;
+  throw new UsageError('BAD_OPTION', text);
 }
 
-/** Like `parseTags`, but keeps every value of a repeated key. */
-export function parseTagEntries(texts: readonly string[]): (readonly [string, string])[] {
+function parseTagEntries(texts: readonly string[]): (readonly [string, string])[] {
   return texts
     .flatMap((text) => splitAt(text, /(?<!\\)[,\n](?=[^,\n]*=|\s*(?:[,\n]|$))/))
     .map((text) => {

@@ -138,7 +138,7 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
     given('log') ?? log ?? flags.log,
     given('logFormat') ?? logFormat ?? flags.logFormat,
   );
-  warnOfUnusedSources(logger, command, flags, file);
+  checkUnusedSources(logger, command, flags, file);
   return {
     ...others,
     ...definedOnly(fromFlags),
@@ -161,13 +161,18 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
   };
 }
 
-function warnOfUnusedSources(
+/** @throws UsageError BAD_OPTION for a misspelled variable */
+function checkUnusedSources(
   logger: StderrLog,
   command: Command,
   flags: AgentFlags,
   file: AgentConfig,
 ): void {
-  for (const text of ignoredVariables(process.env, settingsOf(command))) logger.warn(text);
+  const ignored = ignoredVariables(process.env, settingsOf(command));
+  if (ignored.length > 0) throw new UsageError('BAD_OPTION', ignored.join('; '));
+  // It may be meant for an application beside the agent.
+  if (process.env['HEARSAY_REFEREE'])
+    logger.warn('the variable HEARSAY_REFEREE has no effect on an agent');
   for (const text of repeatedFlagWarnings(command)) logger.warn(text);
   if (flags.config !== undefined && Object.keys(file).length === 0) {
     logger.warn(`${flags.config} sets no options: using the defaults`);

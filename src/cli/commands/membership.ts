@@ -7,7 +7,6 @@ import { counted } from '../text/quantities.ts';
 import { undeliveredText } from '../../cluster/events/log-event.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeError, writeLines } from '../output.ts';
-import { repeatedTagWarnings } from '../repeated-flags.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 
@@ -139,7 +138,6 @@ Examples:
     )
     .action(async (texts: string[], { remove = [], ...flags }: TagsFlags) => {
       const set = parseTags(texts);
-      for (const text of repeatedTagWarnings(texts)) writeError(text);
       const twice = remove.find((key) => Object.hasOwn(set, key));
       if (twice !== undefined) {
         throw new UsageError('BAD_OPTION', `--remove: cannot both set and remove ${twice}`);

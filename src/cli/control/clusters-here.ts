@@ -10,7 +10,7 @@ import type { Variables } from '../../live/discovery/plan.ts';
 import type { GuestRole } from '../../membership/members/guest.ts';
 
 /**
- * Says that a command uses an agent although this folder has an application in another cluster.
+ * Describes the choice if this folder has an application in another cluster than the agent.
  *
  * @param role as which the command could visit the application. Undefined if it needs an agent.
  */
@@ -29,11 +29,11 @@ export async function choiceText(
   const [{ name, cluster }, members] = await Promise.all([client.info(), client.members()]);
   const addresses = processes.flat().map(({ address }) => address);
   if (members.some(({ address }) => addresses.includes(address))) return undefined;
-  const advice = role === undefined ? 'this command needs an agent' : 'pass --app to use it';
-  return (
-    `using the agent ${JSON.stringify(name)} in the cluster ${cluster}, not the application in ` +
-    `this folder (cluster ${clusterNameOf(other)}): ${advice}; pass --name to hide this note`
-  );
+  const agent = `the agent ${JSON.stringify(name)} in the cluster ${cluster}`;
+  const application = `the application in this folder (cluster ${clusterNameOf(other)})`;
+  if (role !== undefined) return `pass --name to use ${agent}, or --app to use ${application}`;
+  const advice = 'this command needs an agent; pass --name to hide this note';
+  return `using ${agent}, not ${application}: ${advice}`;
 }
 
 /** True if an application runs in the working directory, or has run there. */

@@ -97,7 +97,7 @@ export async function withAgent<T>(
   checkPathLength(path);
   try {
     const client = await checkName(new ControlClient(path), flags);
-    if (!isSelected(flags)) await noteChoice(client, role);
+    if (!isSelected(flags)) await checkChoice(client, role);
     return await run(client);
   } catch (error) {
     if (!(error instanceof HearsayError) || error.code !== 'NO_AGENT')
@@ -112,11 +112,17 @@ function isSelected({ agent, socket, name }: ControlFlags): boolean {
   return (agent ?? socket ?? name) !== undefined;
 }
 
-/** The command itself reports an agent that does not answer. */
-async function noteChoice(client: HearsayClient, role: GuestRole | undefined): Promise<void> {
+/**
+ * The command itself reports an agent that does not answer.
+ *
+ * @throws UsageError BAD_OPTION if the command could also mean the application in this folder
+ */
+async function checkChoice(client: HearsayClient, role: GuestRole | undefined): Promise<void> {
   const { choiceText } = await import('./clusters-here.ts');
   const text = await choiceText(client, role).catch(() => undefined);
-  if (text !== undefined) writeError(text);
+  if (text === undefined) return;
+  if (role !== undefined) throw new UsageError('BAD_OPTION', text);
+  writeError(text);
 }
 
 /**
