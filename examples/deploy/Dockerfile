@@ -8,18 +8,17 @@ RUN apk add --no-cache tini
 COPY hearsay-*.tgz /tmp/
 RUN npm install --global /tmp/hearsay-*.tgz && npm cache clean --force && rm /tmp/hearsay-*.tgz
 
-# The only folder that the agent has to write. Platforms that choose a user id use group 0.
+# The node's data and control socket. Platforms that choose a user id use group 0.
 RUN mkdir -m 770 /data
 VOLUME /data
-# Compiled code, which speeds up restarts and commands. A volume stays writable with --read-only.
+# Compiled code, and the generated HTTP token. A volume stays writable with --read-only.
 RUN mkdir -m 770 /cache
 VOLUME /cache
 USER 1000:0
 
-# The HTTP API is for health checks, and has no token. With --network host, the whole host could
-# use it: set HEARSAY_HTTP to nothing, and pass --health-cmd, as docs/reference/deploy.md shows.
 ENV HEARSAY_BIND=0.0.0.0:7946 \
     HEARSAY_DATA_DIR=/data \
+    HEARSAY_HOME=/cache/home \
     HEARSAY_HTTP=127.0.0.1:8080 \
     HEARSAY_SOCKET=/data/agent.sock \
     XDG_CACHE_HOME=/cache/agent

@@ -91,7 +91,7 @@ spec:
             - { name: cache, mountPath: /cache }
             - { name: config, mountPath: /etc/hearsay }
       volumes:
-        - { name: cache, emptyDir: {} } # Compiled code, for faster restarts and commands.
+        - { name: cache, emptyDir: {} } # Compiled code, and the generated HTTP token.
         - name: config
           projected:
             sources:

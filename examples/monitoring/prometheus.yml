@@ -1,5 +1,6 @@
 # Collects the metrics of all nodes: prometheus --config.file=prometheus.yml
-# An agent needs `--http`, an application `clusterRoutes(cluster, { metrics: true })`.
+# An agent needs `--http`. An application needs `clusterRoutes(cluster, { metrics: true })` on a
+# private port.
 # Paths are relative to this file.
 
 global:
@@ -15,13 +16,14 @@ scrape_configs:
       - targets:
           - 127.0.0.1:8080
 
-    # Beyond this machine, agents require TLS and a token with the role `read`. `hearsay.token` has
-    # only the token, without `read:`.
+    # Agents require a token with the role `read`. This file has only the token, without `read:`.
+    authorization:
+      credentials_file: hearsay.token
+
+    # Beyond this machine, they also require TLS.
     # scheme: https
     # tls_config:
     #   ca_file: ca.pem
-    # authorization:
-    #   credentials_file: hearsay.token
 
     # In Kubernetes, use this instead of `static_configs`. It finds the pods of a headless service.
     # dns_sd_configs:

@@ -104,7 +104,7 @@ class GuideTerminals {
 
   constructor(folder) {
     this.#folder = folder;
-    this.#env = { ...process.env, XDG_RUNTIME_DIR: folder };
+    this.#env = { ...process.env, XDG_RUNTIME_DIR: folder, HEARSAY_HOME: join(folder, 'home') };
   }
 
   async run() {
@@ -160,7 +160,10 @@ class GuideTerminals {
   }
 
   #public(text) {
-    return text.replaceAll(this.#folder, '/run/user/1000');
+    return text
+      .replaceAll(this.#env.HEARSAY_HOME, '~/.local/state/hearsay')
+      .replaceAll(this.#folder, '/run/user/1000')
+      .replace(/dashboard http:\S+/, '$&/#token=…'); // As on a terminal.
   }
 }
 

@@ -32,6 +32,7 @@ import { socketPaths } from './control/socket-path.ts';
 import { ConfiguredServices } from './services/configured-services.ts';
 import { RegisteredServices } from './services/registered-services.ts';
 import { isGuest } from '../membership/members/guest.ts';
+import type { Credential } from '../live/user-credentials.ts';
 import { version } from '../live/version.ts';
 
 /** Node with a control socket, an HTTP API and a DNS server. They answer even while it joins. */
@@ -141,6 +142,11 @@ export class Agent {
   /** URL of the HTTP API; undefined without the option `http`. */
   get url(): string | undefined {
     return this.#http?.url;
+  }
+
+  /** Admin token of the HTTP API, unless the options have tokens or `insecure`. */
+  get generatedToken(): Credential | undefined {
+    return this.#httpSettings?.generatedToken;
   }
 
   /**

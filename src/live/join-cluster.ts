@@ -30,7 +30,7 @@ import { liveClusterOf } from './live-cluster.ts';
  * @throws UsageError NO_DISCOVERY, NO_PEER_NETWORK or NO_SECRET if it cannot find its replicas
  * @throws UsageError BAD_OPTION, BAD_SECRET, TAGS_TOO_LARGE or NOT_LOOPBACK if an option is invalid
  * @throws HearsayError PORT_IN_USE or ADDRESS_UNAVAILABLE if it can't listen on `bind`
- * @throws HearsayError FOLDER_UNUSABLE if it can't use the folder for discovery on one machine
+ * @throws HearsayError FOLDER_UNUSABLE if it can't use the folder for local discovery and secrets
  * @throws HearsayError DATA_DIR_TAKEN, DATA_DIR_FOREIGN or DATA_DIR_UNUSABLE if it can't use
  * `dataDir`
  * @throws HearsayError NAME_TAKEN if a live member has this name

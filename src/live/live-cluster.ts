@@ -61,6 +61,7 @@ import { isObserver } from '../membership/members/guest.ts';
 import { historyAnswers } from './history/history-answers.ts';
 import { MemberHistory } from './history/member-history.ts';
 import { expandHome } from './files/text-file.ts';
+import { userSecret } from './user-credentials.ts';
 
 /** Platform with real sockets, DNS and timers, and the {@link Cluster} that runs on it. */
 export class LiveCluster implements Platform {
@@ -106,7 +107,7 @@ export class LiveCluster implements Platform {
   constructor(given: NamedOptions, discovery?: Discovery, startsAlone?: Platform['startsAlone']) {
     this.#discovery = discovery;
     this.startsAlone = startsAlone;
-    const options = withSecretOfFile(checkOptions(given));
+    const options = withSecret(checkOptions(given));
     this.options = options;
     this.#binds = [options.bind].flat().map((text) => parseBind(text));
     this.#lastBinds = this.#binds;
@@ -432,10 +433,13 @@ export function liveClusterOf(what: string, cluster: Cluster): LiveCluster {
   throw new UsageError('BAD_OPTION', `${what}: pass the result of joinCluster on a real network`);
 }
 
-/** An agent gives both options, because it has read the file already. */
-function withSecretOfFile(options: CheckedOptions): CheckedOptions {
-  if (options.secretFile === undefined || options.secret !== undefined) return options;
-  return { ...options, secret: readSecretFile('secretFile', options.secretFile) };
+/** The user's secret doesn't become `secretFile`: a rotation would change it for other clusters. */
+function withSecret(options: CheckedOptions): CheckedOptions {
+  const { insecure, secret, secretFile } = options;
+  if (secret !== undefined) return options; // An agent has read its file already.
+  if (secretFile !== undefined)
+    return { ...options, secret: readSecretFile('secretFile', secretFile) };
+  return insecure ? options : { ...options, secret: userSecret().text };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The files in examples/monitoring, checked with the tools and the metrics of a real agent. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { GROUP_METRICS } from '../../src/adapters/metrics/metrics-group.ts';
@@ -45,7 +45,10 @@ function testRules(tests: readonly RuleTest[]): string {
 
 test('the configuration of Prometheus is valid', (context) => {
   skipWithout(context, 'promtool');
-  expect(promtool('check', 'config', join(examples, 'prometheus.yml'))).toBe('valid');
+  const { folder } = agents;
+  cpSync(examples, join(folder, 'examples'), { recursive: true });
+  writeFileSync(join(folder, 'examples', 'hearsay.token'), '');
+  expect(promtool('check', 'config', join(folder, 'examples', 'prometheus.yml'))).toBe('valid');
 });
 
 /** A series for each alert. */

@@ -147,12 +147,21 @@ test('the commands show the services of a config file as text, and aggregates', 
 test('Prometheus scrapes an instance while it is healthy', async (context) => {
   skipWithout(context, 'prometheus');
   const { port } = await serve((_, response) => response.end('jobs 1\n'));
-  const { agent } = await agents.start({ name: 'a', http: '0' });
+  const credentials = 'f'.repeat(32);
+  const { agent } = await agents.start({
+    name: 'a',
+    http: '0',
+    httpTokens: [`read:${credentials}`],
+  });
   let isUp = true;
   const tags = { 'app.io/版本': '2' };
   agent.cluster.services.offer('web', { port, tags, intervalMs: 100, check: () => isUp });
   agent.cluster.services.offer('other', { port });
-  const source = { url: `${agent.url}/v1/prometheus/targets?service=web`, refresh_interval: '1s' };
+  const source = {
+    url: `${agent.url}/v1/prometheus/targets?service=web`,
+    refresh_interval: '1s',
+    authorization: { credentials },
+  };
   const job = { job_name: 'web', scrape_interval: '1s', http_sd_configs: [source] };
   const api = await startPrometheus(agents.folder, { scrape_configs: [job] });
   const targets = async () => (await fetch(`${api}/targets`)).json();

@@ -128,6 +128,6 @@ test("a guest and an idle agent both report an application's obstacles", async (
   await expect
     .poll(asGuest, PATIENT)
     .toMatchObject({ ...blocked, unreachableSeeds: { addresses: [seed.address] } });
-  const { socket } = await program.agent('idle', ['--cluster', 'shop', '--join', address]);
+  const { socket } = await program.agent('idle', ['--join', address], { env });
   await expect.poll(() => new ControlClient(socket).status(), PATIENT).toMatchObject(blocked);
 });

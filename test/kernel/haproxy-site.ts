@@ -15,6 +15,7 @@ export class HaproxySite extends ProxySite {
 
   async addServer(host: number): Promise<void> {
     writeFileSync(this.path(host, 'server.py'), blockOf('haproxy', '# server.py'));
+    await this.run(host, ['sh', '-c', blockOf('haproxy', '> web.token')]).ended();
     await Promise.all([this.startAgent(host, commandsWith('--http')[0]), this.startServer(host)]);
   }
 

@@ -25,9 +25,11 @@ describePage(PAGE, {
     await namespace.sh('ip link set lo up');
     const commands = readFileSync(PAGE, 'utf8').match(/(?<=^|^\$ )(hearsay|node|curl) .*/gm)!;
     const env = { ...ownHomeEnv(home), XDG_RUNTIME_DIR: home, no_proxy: '*' };
+    let token = '';
     const type = (text: string) => {
       const [name = '', ...args] = commands
         .find((line) => line.includes(text))!
+        .replace('"$TOKEN"', token)
         .replaceAll("'", '')
         .replace('.mts', '.mjs')
         .split(' ');
@@ -37,6 +39,8 @@ describePage(PAGE, {
     };
     const a = type('agent --name a');
     await a.line(/is up at/);
+    const assignment = /^TOKEN=.*/m.exec(readFileSync(PAGE, 'utf8'))![0];
+    [token] = await namespace.start(['sh', '-c', `${assignment}; echo $TOKEN`], { env }).line(/.+/);
     const [b, c] = [type('agent --name b'), type('agent --name c')];
     for (const agent of [b, c]) await agent.line(/is up at/);
 

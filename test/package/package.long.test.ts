@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
+import { OPEN_HTTP } from '../support/open-http.ts';
 import { Program } from '../support/program.ts';
 import { OLDEST_TYPESCRIPT, PackageProject, PEERS } from './package-project.ts';
 import { testRuntime } from './runtime-suite.ts';
@@ -69,7 +70,7 @@ test.each(['sim --help', 'sim advise --nodes 5 --workers 2'])(
 );
 
 test('the agent serves its dashboard', async () => {
-  const { http } = await program.agent('a', ['--http', '127.0.0.1:0']);
+  const { http } = await program.agent('a', OPEN_HTTP);
   expect(await (await fetch(http!)).text()).toContain('<script');
 });
 

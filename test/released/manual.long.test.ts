@@ -16,6 +16,7 @@ import { drawSecret, drawSecretBeside, parseSecret } from '../../src/live/net/se
 import { Nodes } from '../live/security/nodes.ts';
 import { compileSamples, sampleFilesOf } from '../support/compile-samples.ts';
 import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
+import { OPEN_HTTP } from '../support/open-http.ts';
 import { Program } from '../support/program.ts';
 import { LAST_RELEASE } from './build.ts';
 import { parseCommands } from './manual/commands.ts';
@@ -182,7 +183,7 @@ test('its `tuning` options are accepted', async () => {
 });
 
 test('its HTTP routes and their query parameters exist', async () => {
-  const { http } = await now.agent('a', ['--http', '0']);
+  const { http } = await now.agent('a', OPEN_HTTP);
   const { paths } = (await (await fetch(`${http}/v1/openapi.json`)).json()) as {
     paths: Record<string, Record<string, { parameters?: { name: string }[] }>>;
   };

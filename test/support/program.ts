@@ -3,10 +3,12 @@
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { afterEach, beforeAll } from 'vitest';
+import { userSecret } from '../../src/live/user-credentials.ts';
 import { BUILD_MS_MAX, ensureBuilt, root } from './ensure-built.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -23,6 +25,10 @@ export class Program {
    */
   constructor(build?: () => string) {
     beforeAll(() => {
+      // Its agents can then join the nodes of this process.
+      const credentials = join(this.folder, 'home', 'credentials');
+      mkdirSync(credentials, { recursive: true, mode: 0o700 });
+      copyFileSync(userSecret().file, join(credentials, 'secret'));
       if (build === undefined) ensureBuilt();
       else this.#main = build();
     }, BUILD_MS_MAX);
@@ -56,6 +62,7 @@ export class Program {
       members: number;
       /** Null without the flag `--http`. */
       http: string | null;
+      tokenFile: string | null;
     };
     return { name, child, ended, ...ready };
   }

@@ -45,10 +45,11 @@ async function englishIn(page: Page): Promise<string[]> {
 
 test('after a kill, each Chinese page has content, no error and no English', async (context) => {
   const demo = program.spawn(['demo', '--nodes', '3', '--port', '0', '--loss', '0.001']);
-  const [url] = /http:\S+/.exec(await firstLine(demo))!;
+  const [link, url, token] = /(http:\S+)\/#token=(\S+)/.exec(await firstLine(demo))!;
+  const headers = { authorization: `Bearer ${token}` };
   const body = JSON.stringify({ action: 'kill', node: 'fir' });
-  expect((await fetch(`${url}/v1/demo`, { method: 'POST', body })).status).toBe(200);
-  const page = await browser.open(context, url, { locale: 'zh-CN' });
+  expect((await fetch(`${url}/v1/demo`, { method: 'POST', headers, body })).status).toBe(200);
+  const page = await browser.open(context, link, { locale: 'zh-CN' });
   await page.locator('.health a[href$="/fir"]').waitFor();
   await page.getByText('1 把被持有，1 个请求在排队').waitFor();
   expect(await accessibilityProblems(page)).toEqual([]);
@@ -66,8 +67,8 @@ test('after a partition, the page of each member names it as the only cause', as
   let output = '';
   demo.stdout.on('data', (text) => (output += text));
   while (!output.includes('know each other again')) await once(demo.stdout, 'data');
-  const [url] = /http:\S+/.exec(output)!;
-  const page = await browser.open(context, url);
+  const [link, url] = /(http:\S+)\/#token=\S+/.exec(output)!;
+  const page = await browser.open(context, link);
   for (const name of ['ash', 'elm', 'fir', 'oak', 'yew']) {
     await page.goto(`${url}/#/members/${name}`);
     await page.getByText(`listed ${name} as dead`).waitFor();

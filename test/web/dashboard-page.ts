@@ -4,6 +4,7 @@ import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { onTestFinished } from 'vitest';
 import type { Locator, Page } from 'playwright-core';
+import { OPEN_HTTP } from '../support/open-http.ts';
 import type { Program } from '../support/program.ts';
 
 interface ServingAgent {
@@ -20,7 +21,7 @@ export function agentStarter(
     const agents: ServingAgent[] = [];
     for (const name of names) {
       const seeds = agents.slice(0, 1).flatMap(({ address }) => ['--join', address]);
-      const given = ['--http', '0', '--preset', 'local', ...seeds, ...flags];
+      const given = [...OPEN_HTTP, '--preset', 'local', ...seeds, ...flags];
       const { address, child, http } = await program.agent(name, given);
       agents.push({ address, http: http!, kill: (signal = 'SIGKILL') => child.kill(signal) });
     }

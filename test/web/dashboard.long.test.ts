@@ -1,8 +1,10 @@
 /** The dashboard in a real browser, with real agents. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Agent } from '../../src/agent/agent.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
+import { OPEN_HTTP } from '../support/open-http.ts';
 import { firstLine, Program } from '../support/program.ts';
 import { agentStarter, member, startRelay } from './dashboard-page.ts';
 import { printable } from '../../src/core/printable.ts';
@@ -155,7 +157,7 @@ test('the page says that its agent is gone, and connects again', async (context)
   await page.getByText('The agent is not responding.').waitFor();
   expect(await page.locator('.ok').count()).toBe(0);
   await member(page, /^a alive/).waitFor(); // The last report stays.
-  await program.agent('b', ['--http', new URL(a!.http).port]);
+  await program.agent('b', ['--http', new URL(a!.http).port, '--insecure']);
   await member(page, /^b alive/).waitFor();
   expect(await page.getByText('The agent is not responding.').count()).toBe(0);
 });
@@ -190,7 +192,7 @@ test('an agent without a cluster says so, and joins one from the page', async (c
     await b.cluster.leave();
     await b.ended();
   });
-  const page = await browser.open(context, b.url!);
+  const page = await browser.open(context, `${b.url}/#token=${b.generatedToken!.text}`);
   await page.getByText('This agent is not in a cluster yet.').waitFor();
   await page.getByRole('link', { name: 'Settings' }).click();
   await page.getByLabel('Member address').fill(a!.address);
@@ -258,6 +260,15 @@ test('changes of the map are shown on request', async (context) => {
   await page.getByText('b changed map key x').waitFor();
 });
 
+test('the link signs in, also in a tab that shows the page already', async (context) => {
+  const { http, tokenFile } = await program.agent('a', ['--http', '0']);
+  const page = await browser.open(context, http!);
+  await page.getByRole('heading', { name: 'Sign in' }).waitFor();
+  await page.goto(`${http}/#token=${readFileSync(tokenFile!, 'utf8').trim()}`);
+  await member(page, /^a alive/).waitFor();
+  expect(page.url()).not.toContain('token');
+});
+
 test('a token decides what the page shows', async (context) => {
   const [read, admin] = ['read-token-for-tests', 'admin-token-for-tests'];
   const env = { HEARSAY_HTTP_TOKENS: `read:${read},admin:${admin}` };
@@ -309,7 +320,7 @@ test('an agent that joins after a failure shows the timelines of the others', as
   const page = await browser.open(context, a!.http);
   b!.kill();
   await member(page, /^b dead/).waitFor();
-  const late = await program.agent('late', ['--http', '0', '--join', a!.address]);
+  const late = await program.agent('late', [...OPEN_HTTP, '--join', a!.address]);
   await page.goto(`${late.http}/#/members/b`);
   await page.getByText('Ask an agent that has been running longer.').waitFor();
   await page.locator('.timeline-bar .dead').first().waitFor();

@@ -39,6 +39,13 @@ test('the page shows packets and tables, takes a fault, and follows the file', a
   await page.getByRole('heading', { name: 'hearsay playground' }).waitFor();
 });
 
+test('only the printed link runs the file', async () => {
+  save(example('replicas.mjs'));
+  const child = program.spawn(['playground', '--design', 'agent.mjs'], { cwd });
+  const [url] = /http:[^#\s]+/.exec(await firstLine(child))!;
+  for (const path of ['own/run', 'own/file']) expect((await fetch(url + path)).status).toBe(401);
+});
+
 test('a finding of the search is told, and a cure is seen', async (context) => {
   save(example('exercises/3-spare.mjs'));
   const { out } = program.run(['sim', 'search', '--design', 'agent.mjs'], { cwd });

@@ -1,19 +1,20 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { textsOf } from '../shared/language.ts';
-import { signIn } from './agent/live-cluster.ts';
+import { signIn } from '../shared/token.ts';
 import { Problem } from './problem.tsx';
 
 const TEXTS = {
   en: {
     title: 'Sign in',
-    about: 'This agent requires a token. You can find one in the file passed to --http-token-file.',
+    about:
+      'Open the link that hearsay printed when it started, or enter a token from its token file.',
     token: 'Token',
     enter: 'Sign in',
   },
   zh: {
     title: '登录',
-    about: '该代理需要令牌。管理员的令牌在 --http-token-file 指定的文件中。',
+    about: '请打开 hearsay 启动时输出的链接，或输入其令牌文件中的令牌。',
     token: '令牌',
     enter: '登录',
   },

@@ -73,7 +73,7 @@ function servePages(app: Hono<HttpEnv>): void {
  *
  * @param names further host names of this agent, for example of a proxy
  */
-export function foreignHost({ headers }: Request, names: readonly string[]): string | undefined {
+function foreignHost({ headers }: Request, names: readonly string[]): string | undefined {
   const host = headers.get('host') ?? '';
   const name = hostName(host);
   if (name === 'localhost' || isIP(name) !== 0 || names.includes(name)) return undefined;
@@ -81,7 +81,7 @@ export function foreignHost({ headers }: Request, names: readonly string[]): str
 }
 
 /** The same for the website that has sent a request through a browser. */
-export function foreignOrigin({ headers }: Request, names: readonly string[]): string | undefined {
+function foreignOrigin({ headers }: Request, names: readonly string[]): string | undefined {
   const host = headers.get('host') ?? '';
   const origin = headers.get('origin');
   const from = origin?.replace(/^https?:\/\//, '') ?? '';

@@ -22,7 +22,7 @@ test('a port alone is for this machine', () => {
   }
 });
 
-test('other machines need tokens and a certificate, or the option insecure', () => {
+test('other machines need a certificate, or the option insecure', () => {
   const http = '10.0.0.4:8443';
   const [httpCert, httpKey] = [import.meta.filename, import.meta.filename]; // Not read as PEM here.
   const httpTokens = [`read:${TOKEN}`];
@@ -33,8 +33,8 @@ test('other machines need tokens and a certificate, or the option insecure', () 
   expect(warning({ http })).toMatch(/^anyone on the network has admin access/);
   expect(warning({ http, httpTokens })).toMatch(/^HTTP API tokens are sent unencrypted/);
   expect([warning(options), warning({ http: '0' })]).toEqual([undefined, undefined]);
-  expect(refusal({ http })).toMatch(/^http: .*10\.0\.0\.4: .*`httpTokens`/);
-  expect(refusal({ ...options, httpTokens: undefined })).toMatch(/^http: other machines/);
+  expect(refusal({ http })).toMatch(/^http: .*10\.0\.0\.4: .*`httpCert`/);
+  expect(httpSettings({ ...options, httpTokens: undefined })?.tokens.roleOf(null)).toBe('none');
   expect(refusal({ http, httpTokens })).toMatch(/^http: other machines/);
   expect(refusal({ http, httpCert })).toMatch(/^httpCert: .*`httpKey`/);
   expect(refusal({ ...options, httpCert: '/none' })).toMatch(/^httpCert: \/none cannot be read/);

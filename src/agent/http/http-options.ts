@@ -2,6 +2,7 @@ import { readOption } from '../../live/files/text-file.ts';
 import { UsageError, isLoopback } from '../../core/index.ts';
 import { parseListenAddress, type ListenAddress } from '../options/listen-address.ts';
 import { Tokens } from './tokens.ts';
+import { userToken, type Credential } from '../../live/user-credentials.ts';
 import { contentOf } from '../../live/identity/pem-file.ts';
 
 /** Options of an agent for its HTTP API. */
@@ -13,7 +14,10 @@ export interface HttpOptions {
   readonly http?: string | undefined;
   /** Further host names of this agent, for example of a proxy. */
   readonly httpHosts?: readonly string[] | undefined;
-  /** Roles and their bearer tokens: `read:…`, `write:…` or `admin:…`. Default: none is needed. */
+  /**
+   * Roles and their bearer tokens: `read:…`, `write:…` or `admin:…`. Default: the user's generated
+   * admin token. With `insecure`, none is needed.
+   */
   readonly httpTokens?: readonly string[] | undefined;
   /** The TLS certificate and its key, as PEM files or text. */
   readonly httpCert?: string | undefined;
@@ -22,19 +26,24 @@ export interface HttpOptions {
   readonly allowImpairments?: boolean | undefined;
 }
 
-/** Checked options of an HTTP server. */
-export interface HttpSettings extends ListenAddress {
+export interface ServerSettings extends ListenAddress {
   readonly hosts: readonly string[];
-  readonly tokens: Tokens;
   /** Undefined without TLS. */
-  readonly tls: { readonly cert: string; readonly key: string } | undefined;
+  readonly tls?: { readonly cert: string; readonly key: string } | undefined;
+}
+
+/** Checked options of the HTTP API. */
+export interface HttpSettings extends ServerSettings {
+  readonly tokens: Tokens;
+  /** Undefined with `httpTokens` or `insecure`. */
+  readonly generatedToken: Credential | undefined;
   readonly mayImpair: boolean;
 }
 
 /**
  * Returns undefined without the option `http`.
  *
- * @throws UsageError BAD_OPTION or NOT_LOOPBACK
+ * @throws HearsayError BAD_OPTION, NOT_LOOPBACK or FOLDER_UNUSABLE
  */
 export function httpSettings(
   options: HttpOptions & { readonly insecure?: boolean | undefined },
@@ -45,8 +54,8 @@ export function httpSettings(
     return undefined;
   }
   const address = parseListenAddress('http', http, 8080);
-  const tokens = new Tokens(httpTokens ?? []);
-  if (httpTokens !== undefined && tokens.size === 0) {
+  const given = new Tokens(httpTokens ?? []);
+  if (httpTokens !== undefined && given.size === 0) {
     throw new UsageError(
       'BAD_OPTION',
       'httpTokens: the list is empty: add a token or omit the option',
@@ -65,16 +74,18 @@ export function httpSettings(
           cert: readOption('httpCert', httpCert, contentOf),
           key: readOption('httpKey', httpKey, contentOf),
         };
-  const isProtected = tokens.size > 0 && tls !== undefined;
-  if (!isProtected && insecure !== true && !isLoopback(address.host)) {
+  if (tls === undefined && insecure !== true && !isLoopback(address.host)) {
     throw new UsageError(
       'NOT_LOOPBACK',
-      `http: other machines can reach ${address.host}: set \`httpTokens\`, \`httpCert\` and ` +
-        '`httpKey`, use 127.0.0.1, or set `insecure` if you trust the whole network',
+      `http: other machines can reach ${address.host}: set \`httpCert\` and \`httpKey\`, ` +
+        'use 127.0.0.1, or set `insecure` if you trust the whole network',
     );
   }
+  const generatedToken = given.size > 0 || insecure === true ? undefined : userToken();
+  const tokens = generatedToken ? new Tokens([`admin:${generatedToken.text}`]) : given;
   const hosts = httpHosts.map((host) => host.toLowerCase());
-  return { ...address, hosts, tokens, tls, mayImpair: options.allowImpairments === true };
+  const mayImpair = options.allowImpairments === true;
+  return { ...address, hosts, tokens, generatedToken, tls, mayImpair };
 }
 
 /** @throws UsageError BAD_OPTION if an option has no effect without `http` */

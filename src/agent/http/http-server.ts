@@ -6,7 +6,7 @@ import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import { loadHttp, requestListener, type FetchCallback } from '../api/load-http.ts';
 import { listenError } from '../options/listen-address.ts';
-import type { HttpSettings } from './http-options.ts';
+import type { ServerSettings } from './http-options.ts';
 import { CertificateChain } from '../../live/net/certificate-chain.ts';
 
 /** Listens for HTTP or HTTPS requests at an IP address. */
@@ -17,7 +17,7 @@ export class HttpServer {
   readonly #server: Server;
 
   /** @throws HearsayError PORT_IN_USE, ADDRESS_UNAVAILABLE, or BAD_OPTION for the certificate */
-  static async open(settings: HttpSettings, fetch: FetchCallback): Promise<HttpServer> {
+  static async open(settings: ServerSettings, fetch: FetchCallback): Promise<HttpServer> {
     const { host, port } = settings;
     const server = createServer(settings, fetch);
     server.maxConnections = CONNECTIONS_MAX;
@@ -30,7 +30,7 @@ export class HttpServer {
     return new HttpServer(server, settings);
   }
 
-  private constructor(server: Server, { host, hosts, tls }: HttpSettings) {
+  private constructor(server: Server, { host, hosts, tls }: ServerSettings) {
     const ip = reachableIp(host);
     const name = hosts[0] ?? (isIPv6(ip) ? `[${ip}]` : ip);
     const { port } = server.address() as AddressInfo;
@@ -40,7 +40,7 @@ export class HttpServer {
   }
 
   /** Uses a checked certificate for new connections. */
-  renewCertificate({ tls }: HttpSettings): void {
+  renewCertificate({ tls }: ServerSettings): void {
     if (tls === undefined || !('setSecureContext' in this.#server)) return;
     (this.#server as TlsServer).setSecureContext(tls);
     this.expiresMs = new CertificateChain(tls.cert).expiresMs;
@@ -62,7 +62,7 @@ export async function closeServer(server: Server): Promise<void> {
 }
 
 /** @throws UsageError BAD_OPTION */
-function createServer(settings: HttpSettings, fetch: FetchCallback): Server {
+function createServer(settings: ServerSettings, fetch: FetchCallback): Server {
   const { tls } = settings;
   const listener = requestListener(fetch);
   if (tls === undefined) return loadHttp().createServer(TIMEOUTS, listener);
@@ -71,7 +71,7 @@ function createServer(settings: HttpSettings, fetch: FetchCallback): Server {
 }
 
 /** @throws UsageError BAD_OPTION if the certificate is damaged or has another key */
-export function checkCertificate({ tls }: HttpSettings): void {
+export function checkCertificate({ tls }: ServerSettings): void {
   if (tls === undefined) return;
   try {
     checkedSecureContext(tls);

@@ -31,7 +31,7 @@ export class Tokens {
    * @param authorization header of the request
    */
   roleOf(authorization: string | null): TokenRole | undefined {
-    if (this.size === 0) return 'admin'; // Without tokens, the address is the only protection.
+    if (this.size === 0) return 'admin'; // Only with `insecure`.
     if (authorization === null) return 'none';
     const hash = hashOf(authorization.replace(/^Bearer +/i, ''));
     const matches = this.#roles.filter((known) => timingSafeEqual(known.hash, hash));

@@ -78,6 +78,8 @@ export class Reloader {
     if (changed.includes('tags')) cluster.setTags({ ...tags, ...this.#keptZone(tags) });
     const isRenewed = !isDeepStrictEqual(http.settings()?.tls, settings?.tls);
     if (isRenewed) changed.push('httpCert');
+    if (http.settings()?.generatedToken?.text !== settings?.generatedToken?.text)
+      changed.push('httpTokens');
     if (settings !== undefined) http.use(settings);
     useServices();
     this.#options = options;

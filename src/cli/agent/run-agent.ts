@@ -65,16 +65,24 @@ async function startAgent(
   if (leaving.signal.aborted) leave();
   const info = agent.info();
   const { name, address, cluster, members } = info;
+  const tokenFile = agent.generatedToken?.file ?? null;
   new LineWriter(process.stdout).write(
     flags.json === true
-      ? `${JSON.stringify({ type: 'ready', socket: agent.socket, ...info })}\n`
+      ? `${JSON.stringify({ type: 'ready', socket: agent.socket, tokenFile, ...info })}\n`
       : `hearsay: "${printable(name)}" is up at ${address}, ${counted(members, 'member')} in ` +
           `cluster "${printable(cluster)}"; control socket ${agent.socket}` +
-          (agent.url === undefined ? '' : `; dashboard ${agent.url}`) +
-          `${info.dns ? `; DNS ${info.dns.address}` : ''}\n`,
+          (info.dns ? `; DNS ${info.dns.address}` : '') +
+          `${dashboardText(agent)}\n`,
   );
   notifySystemd(options.logger);
   return agent;
+}
+
+/** Only a terminal gets the token, because other users can often read a log. */
+function dashboardText({ generatedToken: token, url }: Agent): string {
+  if (url === undefined) return '';
+  if (token === undefined) return `; dashboard ${url}`;
+  return `; token file ${token.file}; dashboard ${url}${isatty(1) ? `/#token=${token.text}` : ''}`;
 }
 
 const JOINING_TEXT =

@@ -91,7 +91,10 @@ const OPTIONS: readonly Option[] = [
     '--http-host <name...>',
     "additional host names for the HTTP API, such as a proxy's",
   ),
-  variableOption('--http-token-file <path>', 'file with one role and token per line'),
+  variableOption(
+    '--http-token-file <path>',
+    'file with one role and token per line (default: a generated admin token)',
+  ),
   variableOption('--http-cert <path>', 'TLS certificate for the HTTP API, in PEM format'),
   variableOption('--http-key <path>', 'private key for --http-cert'),
   new Option('--allow-impairments', 'let HTTP clients simulate network faults on this node'),
@@ -102,12 +105,12 @@ const OPTIONS: readonly Option[] = [
   variableOption('--serve-dns-domain <domain>', 'domain to use instead of hearsay, such as consul'),
   variableOption(
     '--secret <base64...>',
-    'encryption keys; the first encrypts, and any can decrypt',
+    'encryption keys; the first encrypts, and any can decrypt (default: generated, for loopback)',
   ),
   variableOption('--secret-file <path>', 'file with one key per line'),
   new Option(
     '--insecure',
-    'allow unencrypted traffic; with --http, anyone on the network has admin access',
+    'generate no secret or token: anyone who can reach the agent controls it',
   ),
   variableOption('--tls-cert <path>', 'X.509 certificate for TLS between nodes'),
   variableOption('--tls-key <path>', 'private key for --tls-cert'),

@@ -1,6 +1,7 @@
 /** The commands `tags` and `evict` of the compiled program. */
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
+import { OPEN_HTTP } from '../../../test/support/open-http.ts';
 import { Program } from '../../../test/support/program.ts';
 
 const program = new Program();
@@ -43,28 +44,24 @@ test('tags shows, sets and removes tags, and other agents see the change', async
   expect(run(['tags', 'x=1', '--name', 'nobody'])).toMatchObject({ code: 3, out: '' });
 });
 
-test('the last value of a repeated tag or flag wins, with a warning', async () => {
+test('a tag with two values is refused, and a repeated flag warns', async () => {
   const twice = ['--tag', 'role=web', '--tag', 'role=db'];
-  const a = await program.agent('a', [...twice, '--log-format', 'json']);
-  const error = expect.stringMatching(/^hearsay: ignoring (--tag )?role=web.*\n$/);
-  const listed = run(['members', '--name', 'a', '--json', ...twice]);
-  expect(listed).toMatchObject({ code: 0, error });
-  expect(JSON.parse(listed.out)).toMatchObject([{ name: 'a', tags: { role: 'db' } }]);
-  for (const command of [['query', 'info'], ['services']]) {
-    expect(run([...command, '--name', 'a', ...twice])).toMatchObject({ code: 0, error });
+  const a = await program.agent('a', ['--log-format', 'text', '--log-format', 'json']);
+  const refused = { code: 2, error: expect.stringContaining('role=web or role=db') };
+  for (const command of [['agent'], ['members'], ['query', 'info'], ['services']]) {
+    expect(run([...command, '--name', 'a', ...twice])).toMatchObject(refused);
   }
-  const tags = run(['tags', 'role=web', 'role=db', '--name', 'a']);
-  expect(tags).toEqual({ code: 0, out: 'role=db\n', error });
+  expect(run(['tags', 'role=web', 'role=db', '--name', 'a'])).toMatchObject(refused);
   expect(run(['leave', '--name', 'nobody', '--name', 'a'])).toMatchObject({
     code: 0,
     error: expect.stringMatching(/^hearsay: --name .*\n$/),
   });
   const log = (await text(a.child.stderr)).trim().split('\n');
-  expect(JSON.stringify(log.map((line) => JSON.parse(line) as unknown))).toContain('role=web');
+  expect(JSON.stringify(log.map((line) => JSON.parse(line) as unknown))).toContain('--log-format');
 });
 
 test.for(['socket', 'HTTP'])('evict takes several names, by %s', async (way) => {
-  const a = await program.agent('a', ['--http', '0']);
+  const a = await program.agent('a', OPEN_HTTP);
   const others = await Promise.all(
     ['b', 'c', 'd', 'e'].map(async (name) => program.agent(name, ['--join', a.address])),
   );

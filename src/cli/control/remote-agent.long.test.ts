@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createCertificate } from '../../../test/systems/live/certificate.ts';
+import { OPEN_HTTP } from '../../../test/support/open-http.ts';
 import { Program } from '../../../test/support/program.ts';
 import { skipWithout } from '../../../test/support/required-tool.ts';
 
@@ -35,7 +36,7 @@ test('--agent with a token and the authority of the certificate', async (context
   expect(program.run(args, { env: { HEARSAY_TOKEN: TOKEN } }).error).toMatch(
     /the write role, but the token has the read role/,
   );
-  const { http: open } = (await program.agent('b', ['--http', '0'])) as unknown as { http: string };
+  const { http: open } = (await program.agent('b', OPEN_HTTP)) as unknown as { http: string };
   const wrong = program.run(['info', '--agent', open.replace('http:', 'https:')]);
   expect(wrong.error).toMatch(/TLS.* http:\/\/\n$/);
   expect(program.run(['info', '--agent', 'a:1']).error).toMatch(
@@ -44,7 +45,7 @@ test('--agent with a token and the authority of the certificate', async (context
 });
 
 test('a command never acts on another agent than the selected one', async () => {
-  const a = await program.agent('a', ['--http', '0']);
+  const a = await program.agent('a', OPEN_HTTP);
   const remote = { HEARSAY_AGENT: a.http! };
   const b = await program.agent('b', ['--on', 'url=echo "[$HEARSAY_AGENT]"'], { env: remote });
   for (const [env, ...flags] of [

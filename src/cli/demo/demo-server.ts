@@ -20,10 +20,15 @@ import type { DemoNode } from './demo-cluster.ts';
 import type { DemoControls } from './demo-controls.ts';
 import { connectTo } from '../../live/disk/local-socket.ts';
 
-/** Listens on loopback only. Prefers always the same port, so that an open page works again. */
-export async function openDemoServer(controls: DemoControls, wanted?: number): Promise<HttpServer> {
+/** Listens on loopback only. Prefers the same port each time, so that it can be forwarded. */
+export async function openDemoServer(
+  controls: DemoControls,
+  token: string,
+  wanted?: number,
+): Promise<HttpServer> {
+  const httpTokens = [`admin:${token}`];
   const open = async (port: number): Promise<HttpServer> => {
-    const settings = httpSettings({ http: String(port), allowImpairments: true })!;
+    const settings = httpSettings({ http: String(port), httpTokens, allowImpairments: true })!;
     return HttpServer.open(
       settings,
       httpApp({ api: demoApi(controls), settings: () => settings }).fetch,
@@ -35,6 +40,10 @@ export async function openDemoServer(controls: DemoControls, wanted?: number): P
 function demoApi(controls: DemoControls): Hono<ApiEnv> {
   const api = new (loadHono().Hono)<ApiEnv>();
   api.onError((error) => errorResponse(error));
+  api.use(async ({ env }, next) => {
+    if (env.caller.role === 'admin') return next();
+    return errorResponse(new HearsayError('NO_ACCESS', 'open the link that the demo printed'), 401);
+  });
   api.get('/v1/access', (context) => {
     const access: Access & { isDemo: true } = { role: 'admin', mayImpair: true, isDemo: true };
     return context.json(access);

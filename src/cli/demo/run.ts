@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { drawToken } from '../../live/user-credentials.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { Screen } from '../text/screen.ts';
 import type { Language } from '../text/language.ts';
@@ -67,9 +68,10 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   try {
     screen?.open();
     if (!options.once) {
-      const { url } = await openDemoServer(new DemoControls(script, texts.event), options.port);
-      script.url = url;
-      if (!onScreen) stdout.write(`${texts.dashboard(url)}\n`);
+      const [controls, token] = [new DemoControls(script, texts.event), drawToken()];
+      const { url } = await openDemoServer(controls, token, options.port);
+      script.url = `${url}/#token=${token}`;
+      if (!onScreen) stdout.write(`${texts.dashboard(script.url)}\n`);
     }
     await script.play();
     if (!options.json) epilogue = (await options.epilogue?.(options.language)) ?? '';

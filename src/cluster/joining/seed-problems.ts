@@ -82,7 +82,9 @@ function clusterHint(cluster: string): string {
 }
 
 const HINTS: Readonly<Record<Exclude<Refusal, 'WRONG_CLUSTER'>, string>> = {
-  WRONG_KEY: "check that the `secret` option is set, and matches the seeds' keys",
+  WRONG_KEY:
+    "check that the `secret` option is set, and matches the seeds' keys (a generated secret is " +
+    'only for one user), or set `insecure` if the seeds have none',
   IDENTITY_REFUSED: 'check the `identity` option and the clock, both here and on the seeds',
   STREAM_BLOCKED: "open the seeds' TCP port as well, or allow more time if a node is overloaded",
   TLS_SUSPECTED: COMPARE_TLS,

@@ -136,7 +136,8 @@ export interface JoinClusterOptions {
   /**
    * Shared secret that encrypts all traffic: 32 random bytes in base64, from `hearsay keygen`. If
    * you pass several, the first is used to encrypt and all are tried for decryption. `none` means
-   * no encryption. A node that listens on a non-loopback address needs a secret, or `insecure`.
+   * no encryption. Default: a generated secret that only this user on this machine can read, so a
+   * node that listens on a non-loopback address needs this option, or `insecure`.
    */
   readonly secret?: string | readonly string[] | undefined;
   /** File with one secret per line, as an alternative to `secret`. `rotateKeys` rewrites it. */
@@ -146,10 +147,13 @@ export interface JoinClusterOptions {
   /** Gives this node its own signing key, and a role that limits what it may do. Default: none. */
   readonly identity?: IdentityOptions | undefined;
   /**
-   * Compresses large transfers to members that also enable it. Requires `secret`. Default: false.
+   * Compresses large transfers to members that also enable it. Needs encryption. Default: false.
    */
   readonly compress?: boolean | undefined;
-  /** Allows a non-loopback `bind` address without a `secret`. Default: false. */
+  /**
+   * Lets a node without `secret` run unencrypted, so anyone who can reach it can join. Discovery on
+   * one machine always encrypts. Default: false.
+   */
   readonly insecure?: boolean | undefined;
 }
 

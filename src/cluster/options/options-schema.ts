@@ -71,7 +71,7 @@ export function checkOptions(given: NamedOptions): CheckedOptions {
         '`secret`, bind to 127.0.0.1, or set `insecure` if you trust the whole network',
     );
   }
-  if (options.compress && (secret ?? secretFile) === undefined) {
+  if (options.compress && insecure && (secret ?? secretFile) === undefined) {
     throw new UsageError('BAD_OPTION', 'compress: requires encrypted connections: set `secret`');
   }
   return options;

@@ -180,29 +180,28 @@ test('`hearsay lock` excludes an application that starts later with its NODE_ENV
   await app.line(/^holds/);
 });
 
-test('beside an agent, commands say so, and --app chooses the application', async () => {
+test('beside an agent, commands need a choice, and --app chooses the application', async () => {
   await program.agent('other');
   expect(run(['members']).error).toBe('');
   expect(run(['members', '--app']).code).toBe(3);
   const app = start();
   const [, name] = await app.line(/^joined (\S+)/);
   await app.line(/^holds/);
-  const plain = run(['members', '--json']);
-  expect(JSON.parse(plain.out)).toMatchObject([{ name: 'other' }]);
-  expect(plain.error).toMatch(/"other".*shop-production.*--app/);
-  expect(run(['map', 'set', 'k', '1']).error).toMatch(/"other".*shop-production/);
+  const error = expect.stringMatching(/--name.*"other".*--app.*shop-production/);
+  expect(run(['map', 'set', 'k', '1'])).toMatchObject({ code: 2, error });
+  expect(run(['tags'])).toMatchObject({ code: 0, error: expect.stringContaining('"other"') });
   expect(run(['members', '--name', 'other']).error).toBe('');
   const chosen = run(['members', '--app', '--json'], { HEARSAY_NAME: 'other' });
   expect(JSON.parse(chosen.out)).toMatchObject([{ name }]);
   expect(run(['lock', 'work', '--app', '--if-available', '--', 'true']).code).toBe(13);
   expect(run(['members', '--app', '--name', 'other']).code).toBe(2);
   await app.kill();
-  expect(run(['lock', 'work', '--', 'true']).error).toContain('--app');
+  expect(run(['lock', 'work', '--', 'true'])).toMatchObject({ code: 2, error });
   expect(run(['members']).error).toBe('');
 });
 
 test('with HEARSAY_JOIN, commands show an application, but no agents', async () => {
-  const agent = await program.agent('agent-1', ['--socket', join(cwd, 's')]);
+  const agent = await program.agent('agent-1', ['--socket', join(cwd, 's')], { env: shell });
   const variables = { HEARSAY_JOIN: agent.address, HEARSAY_CLUSTER: 'default' };
   expect(run(['info'], variables).code).toBe(3);
   const [, name] = await start({ ...variables, HEARSAY_BIND: '127.0.0.1:0' }).line(/^joined (\S+)/);

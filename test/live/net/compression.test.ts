@@ -13,7 +13,7 @@ test.each([true, false])('a large message arrives whole (both compress: %s)', as
   expect(a.counters().host!.streamBytesOut < 2 * text.length).toBe(compress);
 });
 
-test('compression without a secret is refused', async () => {
-  const joined = joinForTest({ name: 'a', bind: '127.0.0.1:0', compress: true });
+test('compression without encryption is refused', async () => {
+  const joined = joinForTest({ name: 'a', bind: '127.0.0.1:0', compress: true, insecure: true });
   await expect(joined).rejects.toThrow(withCode('BAD_OPTION', 'secret'));
 });

@@ -77,7 +77,7 @@ export class Crowd {
 
   /** Flags for `hearsay agent`. */
   get agentFlags(): string[] {
-    return ['--cluster', CLUSTER, '--join', this.seed];
+    return ['--cluster', CLUSTER, '--join', this.seed, '--insecure'];
   }
 
   where(tags: Tags): CrowdMember[] {

@@ -7,6 +7,7 @@ import type { Disconnected } from '../../../src/agent/client/agent-connection.ts
 import type { HearsayError } from '../../../src/core/index.ts';
 import type { NamedHistoryEntry } from '../../../src/cluster/events/history-entry.ts';
 import { textsOf } from '../../shared/language.ts';
+import { token } from '../../shared/token.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';
 import { addSample, hasChart } from './samples.ts';
@@ -22,15 +23,6 @@ export type Connection =
 
 type ClosedEvent = Extract<AgentEvent, { readonly type: 'closed' }>;
 
-/** Kept until the browser tab is closed. */
-const TOKEN = 'token';
-// `hearsay dashboard` prints an address with its token. A fragment is not sent to any server.
-const [, linkedToken] = /^#token=(.+)$/.exec(location.hash) ?? [];
-if (linkedToken !== undefined) {
-  sessionStorage.setItem(TOKEN, linkedToken);
-  globalThis.history.replaceState(null, '', location.pathname + location.search);
-}
-const token = sessionStorage.getItem(TOKEN) ?? undefined;
 export const hasToken = token !== undefined;
 export const client = new HearsayClient({ token });
 export const connection = signal<Connection>({ state: 'connecting' });
@@ -61,13 +53,6 @@ export function ownName(): string {
 export function showData(isShown: boolean): void {
   showsData.value = isShown;
   stream.abort();
-}
-
-/** Stores the token and starts the page again. Without a token, signs out. */
-export function signIn(token?: string): void {
-  if (token === undefined) sessionStorage.removeItem(TOKEN);
-  else sessionStorage.setItem(TOKEN, token);
-  location.reload();
 }
 
 /** Follows the agent until the page is closed, and connects again after each interruption. */

@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { HearsayError, type ErrorCode } from '../../../src/core/index.ts';
 import { textsOf } from '../../shared/language.ts';
+import { tokenHeaders } from '../../shared/token.ts';
 import { members } from '../agent/live-cluster.ts';
 import { useAction } from '../agent/use-action.ts';
 import { useAnswer } from '../agent/use-answer.ts';
@@ -93,8 +94,8 @@ function DemoButton(props: {
 }
 
 async function askDemo(command?: object): Promise<DemoAnswer> {
-  const request = { method: 'POST', body: JSON.stringify(command) };
-  const response = await fetch('./v1/demo', command === undefined ? {} : request);
+  const post = command && { method: 'POST', body: JSON.stringify(command) };
+  const response = await fetch('./v1/demo', { ...post, headers: tokenHeaders });
   const answer = (await response.json()) as DemoAnswer & { code: ErrorCode; detail: string };
   if (!response.ok) throw new HearsayError(answer.code, answer.detail);
   return answer;

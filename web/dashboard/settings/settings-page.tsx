@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { textsOf } from '../../shared/language.ts';
-import { access, hasToken, signIn } from '../agent/live-cluster.ts';
+import { signIn } from '../../shared/token.ts';
+import { access, hasToken } from '../agent/live-cluster.ts';
 import { ClusterPanel } from './cluster-panel.tsx';
 import { FaultsPanel } from './faults-panel.tsx';
 import { KeysPanel } from './keys-panel.tsx';
@@ -10,7 +11,7 @@ import { TagsPanel } from './tags-panel.tsx';
 /** Shows what the token allows. */
 export function SettingsPage(): JSX.Element {
   const texts = textsOf(SETTINGS_TEXTS);
-  const { role, mayImpair } = access.value;
+  const { isDemo, role, mayImpair } = access.value;
   const isAdmin = role === 'admin';
   return (
     <main tabIndex={-1}>
@@ -18,7 +19,7 @@ export function SettingsPage(): JSX.Element {
       {isAdmin && <ClusterPanel />}
       {isAdmin && <KeysPanel />}
       {isAdmin && mayImpair && <FaultsPanel />}
-      {hasToken && (
+      {hasToken && !isDemo && (
         <section class="panel">
           <h2>{texts.session}</h2>
           <div class="row">

@@ -3,6 +3,7 @@ import { batch, computed, signal } from '@preact/signals';
 import type { OwnRecording } from '../../../src/lab/own/own-recording.ts';
 import type { PageChoice } from '../../../src/lab/own/shown-scenario.ts';
 import { Views } from '../../../src/lab/own/views.ts';
+import { tokenHeaders } from '../../shared/token.ts';
 import { Player } from '../player.ts';
 import { storyOf, type Sentence } from '../../../src/lab/own/story.ts';
 
@@ -113,7 +114,7 @@ function showFinding(run: OwnRecording): void {
 }
 
 async function get<T>(path: string, abort: AbortSignal | null = null): Promise<T | undefined> {
-  return fetch(path, { signal: abort })
+  return fetch(path, { signal: abort, headers: tokenHeaders })
     .then(async (response) => (response.ok ? ((await response.json()) as T) : undefined))
     .catch(() => undefined);
 }

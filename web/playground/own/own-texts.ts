@@ -4,7 +4,7 @@ const en = {
   lessons: 'Lessons',
   running: 'Running your file…',
   saved: 'Save the file to rerun it.',
-  lost: 'The playground is not responding. Start `hearsay playground --design FILE` again.',
+  lost: 'The playground is not responding. Run `hearsay playground --design FILE` for a new link.',
   full: (seconds: number) =>
     `This run is too large to show packets, states and logs after ${seconds} s.`,
   nodes: 'Nodes',
@@ -89,7 +89,7 @@ const zh: typeof en = {
   lessons: '课程',
   running: '正在运行文件……',
   saved: '保存文件后会自动重新运行。',
-  lost: '演练场没有响应。请重新执行 `hearsay playground --design FILE`。',
+  lost: '演练场没有响应。请重新执行 `hearsay playground --design FILE`，并打开它输出的链接。',
   full: (seconds) => `数据量太大，第 ${seconds} 秒之后的数据包、状态和日志不再显示。`,
   nodes: '节点数',
   fixedNodes: (count) => `节点数：${count}`,

@@ -1,7 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { expectQuery } from '../../../agent/client/status/minimums.ts';
 import { adoptLatest } from '../../../agent/membership/witnesses.ts';
 import { liveClusterOf } from '../../../live/live-cluster.ts';
+import { drawToken } from '../../../live/user-credentials.ts';
 import { findApplication, noApplicationError } from '../../control/find-application.ts';
 import { visitApplication } from '../../control/visit-application.ts';
 import { writeLines } from '../../output.ts';
@@ -10,7 +10,7 @@ import { writeLines } from '../../output.ts';
 export async function serveDashboard(http: string, expect: readonly string[]): Promise<void> {
   const application = await findApplication('observer');
   if (application === undefined) throw noApplicationError();
-  const token = randomBytes(TOKEN_BYTES).toString('base64url');
+  const token = drawToken();
   const query = expect.length === 0 ? '' : `?${expectQuery(expect).toString()}`;
   await visitApplication(
     application,
@@ -25,6 +25,3 @@ export async function serveDashboard(http: string, expect: readonly string[]): P
     { http, httpTokens: [`read:${token}`] },
   );
 }
-
-/** As strong as the secret of the cluster. */
-const TOKEN_BYTES = 32;

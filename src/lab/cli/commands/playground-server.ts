@@ -2,25 +2,33 @@
 import { spawn } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { httpSettings } from '../../../agent/http/http-options.ts';
 import { HttpServer } from '../../../agent/http/http-server.ts';
+import { Tokens } from '../../../agent/http/tokens.ts';
 import { PAGES_FOLDER, WebPages } from '../../../agent/http/web-pages.ts';
 import { HearsayError, UsageError } from '../../../core/index.ts';
+import { drawToken } from '../../../live/user-credentials.ts';
 
-/** Serves the page until the process is stopped, and prints its address. */
+/**
+ * Serves the page until the process is stopped, and prints its address.
+ *
+ * @param own runs a user's file, so it needs the token in that address
+ */
 export async function servePlayground(
   port: number,
   isOpened: boolean,
   own?: (request: Request) => Promise<Response>,
 ): Promise<void> {
   const pages = new WebPages('playground');
-  const settings = httpSettings({ http: `127.0.0.1:${port}` })!;
-  const server = await HttpServer.open(settings, async (request) => {
+  const token = drawToken();
+  const tokens = new Tokens([`admin:${token}`]);
+  const server = await HttpServer.open({ host: '127.0.0.1', port, hosts: [] }, async (request) => {
     const path = new URL(request.url).pathname.slice(1);
-    if (own && path.startsWith('own/')) return own(request);
-    return pages.respond(request, own && path === '' ? 'own.html' : path);
+    if (!own || !path.startsWith('own/'))
+      return pages.respond(request, own && path === '' ? 'own.html' : path);
+    if (tokens.roleOf(request.headers.get('authorization')) === 'admin') return own(request);
+    return Response.json({ error: 'open the link that the playground printed' }, { status: 401 });
   });
-  const url = `${server.url}/`;
+  const url = `${server.url}/${own ? `#token=${token}` : ''}`;
   process.stdout.write(`The playground is at ${url} (press Ctrl-C to stop).\n`);
   if (isOpened) openBrowser(url);
 }

@@ -95,8 +95,8 @@ function report(event: object): void {
 }
 
 /** Joins two other nodes once, because a first join takes much longer to compile than to run. */
-async function compileJoin({ secret, socket = '' }: AgentOptions): Promise<void> {
-  const shared = { bind: '127.0.0.1:0', cluster: `compile ${process.pid}`, secret };
+async function compileJoin({ secretFile, socket = '' }: AgentOptions): Promise<void> {
+  const shared = { bind: '127.0.0.1:0', cluster: `compile ${process.pid}`, secretFile };
   const seed = await joinCluster({ ...shared, name: 'seed' });
   const seeds = [seed.self.address];
   const node = await joinCluster({ ...shared, name: 'node', seeds, dataDir: `${socket}-compile` });

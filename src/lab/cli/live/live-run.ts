@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createFile } from '../../../live/disk/disk.ts';
 import { closeSockets, openSockets } from '../../../live/net/sockets.ts';
 import { drawSecret } from '../../../live/net/secret.ts';
 import type { Address } from '../../../core/index.ts';
@@ -96,7 +97,9 @@ class LiveRun implements ObservedRun {
         this.#eventMs = undefined;
       },
     };
-    const secret = drawSecret();
+    // In a file, because other users can read the arguments of a process.
+    const secretFile = `${folder}/secret`;
+    createFile(secretFile, Buffer.from(drawSecret()));
     this.hosts = nodes.map((node, index) => {
       const { name, seeds, tags, ...tuning } = givenConfig(scenario, nodes[0]!, node);
       const { cluster } = node;
@@ -106,7 +109,7 @@ class LiveRun implements ObservedRun {
         cluster,
         bind,
         seeds: seeds.map(realAddress),
-        secret,
+        secretFile,
         tags: tags as Tags | undefined,
         tuning,
         retry: true,

@@ -62,6 +62,7 @@ process.on('message', (order: Order) => {
 });
 
 socket.on('message', (bytes, sender) => {
+  if (sender.address !== HOST) return; // At another address, any user can take a node's port.
   const [from] = [...ports].find(([, port]) => port === sender.port) ?? [];
   if (from !== undefined) handle(() => node?.receive({ from, json: bytes.toString() }));
 });

@@ -1,7 +1,6 @@
 /** What the playground's server adds for a user's file. The page gets recordings, never code. */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { foreignHost, foreignOrigin } from '../../../agent/http/http-app.ts';
 import type { PageChoice } from '../../own/shown-scenario.ts';
 import { fileOf } from '../options/design-path.ts';
 import { checkedUrl } from './load-file.ts';
@@ -15,8 +14,6 @@ export function ownRoutes(task: Omit<PageTask, 'choice'>): (request: Request) =>
   /** One run at a time, so the limit of memory holds. */
   let queue: Promise<string | undefined> = Promise.resolve('');
   return async (request) => {
-    const refusal = foreignHost(request, []) ?? foreignOrigin(request, []);
-    if (refusal !== undefined) return Response.json({ error: refusal }, { status: 403 });
     const { pathname, searchParams } = new URL(request.url);
     if (pathname !== '/own/run') {
       const savedMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;

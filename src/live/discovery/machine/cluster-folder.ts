@@ -9,13 +9,12 @@
  * | `HASH.app`             | an application that has run here, so that commands find it       |
  */
 import fs from 'node:fs';
-import { homedir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { HearsayError } from '../../../core/index.ts';
 import { parseSwitch } from '../../../core/setting-text.ts';
-import { isPrivateFolder, makeFolder, renameFile } from '../../disk/disk.ts';
-import { ownerText, refusalText } from '../../disk/access.ts';
-import { expandHome } from '../../files/text-file.ts';
+import { makeFolder, renameFile } from '../../disk/disk.ts';
+import { refusalText } from '../../disk/access.ts';
+import { createOnce, homeOf, makePrivateFolder } from '../../disk/home-folder.ts';
 import type { Application } from '../application.ts';
 import type { Variables } from '../plan.ts';
 import { loadCrypto } from '../../net/load-crypto.ts';
@@ -51,7 +50,7 @@ export class ClusterFolder {
   /** @throws HearsayError FOLDER_UNUSABLE */
   constructor(known: KnownCluster, variables: Variables) {
     this.known = known;
-    const home = homeOf(variables);
+    const home = checkedHome(variables);
     try {
       makeFolder(home);
       this.path = join(fs.realpathSync(home), folderNameOf(known));
@@ -71,9 +70,7 @@ export class ClusterFolder {
    */
   create(secrets: () => readonly string[]): void {
     try {
-      makeFolder(this.path);
-      if (!isPrivateFolder(this.path))
-        throw new Error(ownerText(this.path, this.path) ?? 'it must have mode 700');
+      makePrivateFolder(this.path);
       if (!fs.existsSync(this.secretFile)) createOnce(this.secretFile, secrets().join('\n'));
     } catch (error) {
       throw unusableError(this.path, error);
@@ -107,12 +104,12 @@ export function isApartSet(variables: Variables): boolean {
 
 /** Returns the clusters of this user, the one with the latest start first. */
 export function knownClusters(variables: Variables): FoundCluster[] {
-  return readNotes(pathsIn(homeOf(variables)).flatMap(pathsIn));
+  return readNotes(pathsIn(checkedHome(variables)).flatMap(pathsIn));
 }
 
 /** Returns only clusters that have the file of a process, because there can be many others. */
 export function usedClusters(variables: Variables): FoundCluster[] {
-  const folders = pathsIn(homeOf(variables)).map(pathsIn);
+  const folders = pathsIn(checkedHome(variables)).map(pathsIn);
   return readNotes(folders.filter((paths) => paths.some((path) => path.endsWith('.json'))).flat());
 }
 
@@ -144,27 +141,12 @@ export function unusableError(path: string, why: unknown): HearsayError {
   );
 }
 
-/** XDG_STATE_HOME and TMPDIR do not count, because services and shells differ in them. */
-function homeOf(variables: Variables): string {
-  const given = variables['HEARSAY_HOME']?.trim();
+/** @throws HearsayError FOLDER_UNUSABLE */
+function checkedHome(variables: Variables): string {
   try {
-    return given ? resolve(expandHome(given)) : join(homedir(), '.local', 'state', 'hearsay');
+    return homeOf(variables);
   } catch (error) {
     throw unusableError('the home folder', error);
-  }
-}
-
-/** The first of several processes wins, and no process reads half a file. */
-function createOnce(path: string, text: string): void {
-  const temporary = `${path}.${loadCrypto().randomUUID()}`;
-  try {
-    // The flag `s` waits for the disk, and is allowed under `node --permission`.
-    fs.writeFileSync(temporary, `${text}\n`, { flag: 'as', mode: 0o600 });
-    fs.linkSync(temporary, path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-  } finally {
-    fs.rmSync(temporary, { force: true });
   }
 }
 
