@@ -66,7 +66,12 @@ test('a handler cannot have a reserved name', async () => {
 
 test('a query refuses a filter that is not a set of tags', async () => {
   const { a } = await pair();
-  for (const where of [{ tags: { role: 'db' } }, { role: undefined }, 'db', null] as never[])
+  for (const where of [
+    { tags: { role: 'db' }, zone: 'a' },
+    { role: undefined },
+    'db',
+    null,
+  ] as never[])
     expect(() => a.query('q', 1, { where })).toThrow(withCode('BAD_OPTION', "{ role: 'db' }"));
 });
 

@@ -15,12 +15,12 @@ test('without a logger, the process warns of wrong use and errors of listeners',
   const { cluster, emitWarning } = await nodeWithoutLogger();
   cluster.on('map-changed', () => Promise.reject(new Error('bug in map')));
   cluster.topic('t').on(() => Promise.reject(new Error('bug in topic')));
-  cluster.map.get(1 as never);
+  void [...cluster.map.keys('a/*/b')];
   await cluster.topic('t').publish(1);
   await cluster.map.set('k', 1);
   await vi.waitFor(() =>
     expect(emitWarning.mock.calls).toEqual(
-      ['keys cannot be numbers', 'bug in topic', 'bug in map'].map((text) => [
+      ['only a wildcard at the end', 'bug in topic', 'bug in map'].map((text) => [
         expect.stringContaining(text),
         'HearsayWarning',
       ]),

@@ -38,7 +38,6 @@ type Kind =
  * changelog's top section must contain `step`. Empty this table after a release.
  */
 const BREAKS: readonly (readonly [kind: Kind, item: string, step: string])[] = [
-  ['sample', 'docs/guide/queries/2.ts(5,*', 'In `query`, replace `where: { tags'],
   ['import', 'hearsay/core', 'hearsay/core'],
   ['import', 'hearsay/net', 'hearsay/net'],
   ['import', 'hearsay/designs/*', 'hearsay/designs'],

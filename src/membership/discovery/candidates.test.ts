@@ -42,7 +42,7 @@ function listForty(accepts: boolean) {
   return { isolated, table, names };
 }
 
-test('a seed that closes connections but answers a packet stays unanswered until it refuses', () => {
+test('a seed that closes connections but answers a packet counts as silent', () => {
   const world = new IsolatedNode().start();
   const [seed] = SEEDS;
   const table = report(world, { addresses: [seed!] });

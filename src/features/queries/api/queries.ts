@@ -1,5 +1,5 @@
 /** Sends queries and runs the handlers for received ones. */
-import { checkOptionNames } from '../../../core/arguments.ts';
+import { checkOptionNames, isObject } from '../../../core/arguments.ts';
 import { HearsayError, UsageError } from '../../../core/index.ts';
 import { checkQueryName } from '../sent-queries.ts';
 import type { QueryCounts, QueryEvent } from '../env.ts';
@@ -17,8 +17,11 @@ import { onAbort, signalOf, type SubscribeOptions } from '../../../membership/ap
 
 /** Options for `cluster.query`. */
 export interface QueryOptions {
-  /** Queries only members that have all these tags (at most 512 bytes). Default: all members. */
-  readonly where?: Tags | undefined;
+  /**
+   * Queries only members that have all these tags (at most 512 bytes), such as `{ role: 'db' }` or
+   * `{ tags: { role: 'db' } }`. Default: all members.
+   */
+  readonly where?: Tags | { readonly tags: Tags } | undefined;
   /** Queries only the live members with these names. Default: all members. */
   readonly names?: readonly string[] | undefined;
   /** How long to wait for answers: 1 to 600,000 ms. Later answers are ignored. Default: 5,000. */
@@ -89,7 +92,7 @@ export class QueriesApi {
       name,
       payload: encodePayload('query', payload, LIMIT),
       deadlineMs: timeoutMs,
-      ...(where !== undefined && { where }),
+      ...(where !== undefined && { where: tagsOf(where) }),
       ...(names !== undefined && { names }),
       ...(limit !== undefined && { answersMax: limit }),
     };
@@ -156,3 +159,9 @@ interface OpenQuery {
 
 const TIMEOUT_MS = 5000;
 const LIMIT = { bytesMax: PAYLOAD_BYTES_MAX, code: 'QUERY_TOO_LARGE', of: 'query' } as const;
+
+/** A tag's value is a string, so the two forms can't be confused. */
+function tagsOf(where: Tags | { readonly tags: Tags }): Tags {
+  const isNested = isObject(where) && isObject(where.tags) && Object.keys(where).length === 1;
+  return (isNested ? where.tags : where) as Tags;
+}
