@@ -6,8 +6,8 @@ import { StepProcess } from '../../test/support/step-process.ts';
 import type { RealProgram } from '../../test/systems/live/program-process.ts';
 import { cpuMsOf } from '../support/process-costs.ts';
 import { profile } from '../support/steps.ts';
-import type { PeerOptions, PeerSteps } from './load-peer.ts';
-import type { SystemName } from './systems/client.ts';
+import type { PeerSteps } from './load-peer.ts';
+import type { ClientOptions, SystemName } from './systems/client.ts';
 import { packageFolderOf, startServer, SYSTEMS } from './systems/systems.ts';
 import { CALLED, USERS, WINDOWS, type Pause, type Work } from './works.ts';
 
@@ -44,7 +44,7 @@ export class LoadCluster {
     const secret = randomBytes(32).toString('base64');
     const common = { system, work, processes, secret, folder: packageFolderOf(system) };
     const startPeer = (address: string | undefined): void => {
-      const options: PeerOptions = { ...common, address, index: this.#peers.length };
+      const options: ClientOptions = { ...common, address, index: this.#peers.length };
       this.#peers.push(new StepProcess(join(import.meta.dirname, 'load-peer.js'), options));
     };
     startPeer(server?.address);

@@ -6,11 +6,7 @@ import { nowMs, PROFILE_STEPS, serve } from '../support/steps.ts';
 import { Deliveries, type Faults } from './deliveries.ts';
 import { Progress } from './progress.ts';
 import type { Client, ClientOptions, Message, Receiver, Send } from './systems/client.ts';
-import { KEYS, WINDOWS, type Pause, type Work } from './works.ts';
-
-export interface PeerOptions extends ClientOptions {
-  readonly work: Work;
-}
+import { KEYS, WINDOWS, type Pause } from './works.ts';
 
 export type PeerSteps = typeof steps;
 
@@ -28,7 +24,7 @@ const ENVELOPE_BYTES = 36;
 const TURNS_PER_WINDOW = 32;
 
 process.on('disconnect', () => process.exit());
-const options = JSON.parse(process.argv[2]!) as PeerOptions;
+const options = JSON.parse(process.argv[2]!) as ClientOptions;
 const { work, index, processes } = options;
 const client: Client = await (
   await CLIENTS[options.system as keyof typeof CLIENTS]()

@@ -13,6 +13,8 @@ export interface Work {
   readonly pauseMs?: number;
   /** Messages in a round of young processes. Without it, warm processes send for a time. */
   readonly burst?: number;
+  /** What the sender of a write awaits. Default: every 256th confirmation. */
+  readonly awaits?: 'each' | 'none';
   /** True if the figure is the CPU time for a message. */
   readonly isCpu?: boolean;
   /** Goal for the figure of hearsay, divided by that of Redis. */
@@ -39,6 +41,20 @@ export const WORKS = {
     goal: 2,
   },
   writes: { title: 'replicated writes', kind: 'writes', bytes: 200, goal: 1 },
+  'writes-in-turn': {
+    title: 'writes, sequential',
+    kind: 'writes',
+    bytes: 200,
+    awaits: 'each',
+    goal: 0.5,
+  },
+  'unconfirmed-writes': {
+    title: 'writes, unconfirmed',
+    kind: 'writes',
+    bytes: 200,
+    awaits: 'none',
+    goal: 1,
+  },
   emits: { title: 'socket.io emits', kind: 'emits', bytes: 200, goal: 1.2 },
   'event-delay': { title: 'event latency', kind: 'events', bytes: 200, pauseMs: 2, goal: 1.1 },
   'write-delay': { title: 'write latency', kind: 'writes', bytes: 200, pauseMs: 10, goal: 1.5 },

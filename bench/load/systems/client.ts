@@ -33,6 +33,7 @@ export type Send = (message: Message) => Promise<unknown> | undefined;
 
 export interface ClientOptions {
   readonly system: SystemName;
+  readonly work: Work;
   readonly index: number;
   readonly processes: number;
   /** Address of the broker or of a seed. The first member has none. */

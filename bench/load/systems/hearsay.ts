@@ -5,7 +5,7 @@ import type * as Library from '../../../src/entries/hearsay.ts';
 import type * as SocketIo from '../../../src/entries/socket.io.ts';
 import { until } from '../../../test/systems/live/program-process.ts';
 import { CALLED, heardBy, KEYS, TOPICS } from '../works.ts';
-import type { Client, ClientOptions, Message } from './client.ts';
+import { PIPELINE_MESSAGES, type Client, type ClientOptions, type Message } from './client.ts';
 
 export async function connect(options: ClientOptions): Promise<Client> {
   const { index, processes, address, secret, folder } = options;
@@ -46,7 +46,13 @@ export async function connect(options: ClientOptions): Promise<Client> {
     async writes({ receive }) {
       cluster.on('map-changed', ({ value }) => receive(value as unknown as Message));
       await allJoined();
-      return (message) => cluster.map.set(`key/${message.number % KEYS}`, message);
+      const { awaits } = options.work;
+      // The last release confirms nothing by default, and is slower with any option.
+      const given = awaits === 'none' && options.system === 'hearsay' ? { replicas: 0 } : undefined;
+      return (message) => {
+        const written = cluster.map.set(`key/${message.number % KEYS}`, message, given);
+        return awaits || (message.number + 1) % PIPELINE_MESSAGES === 0 ? written : undefined;
+      };
     },
     async socketAdapter() {
       return (load('hearsay/socket.io') as typeof SocketIo).createAdapter(cluster);

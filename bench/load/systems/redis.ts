@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { CALLED, heardBy, KEYS, TOPICS } from '../works.ts';
 import { PIPELINE_MESSAGES, type Client, type ClientOptions, type Message } from './client.ts';
 
-export async function connect({ address, index }: ClientOptions): Promise<Client> {
+export async function connect({ address, index, work }: ClientOptions): Promise<Client> {
   const commands = new Redis(`redis://${address}`, { enableAutoPipelining: true });
   const subscriber = new Redis(`redis://${address}`);
 
@@ -54,6 +54,7 @@ export async function connect({ address, index }: ClientOptions): Promise<Client
       return (message) => {
         const json = JSON.stringify(message);
         void commands.set(`key/${message.number % KEYS}`, json);
+        if (work.awaits === 'each') return commands.publish('load', json);
         return publish(json, message.number);
       };
     },
