@@ -119,6 +119,7 @@ const EXIT_CODE_BY_ERROR: Readonly<Record<ErrorCode, number>> = {
   MESSAGES_MISSED: ExitCode.Failed,
   MAP_UNAVAILABLE: ExitCode.Failed,
   WRITE_TIMEOUT: ExitCode.Failed,
+  WRITE_UNCONFIRMED: ExitCode.Failed,
   NO_MAJORITY: ExitCode.Failed,
 };
 

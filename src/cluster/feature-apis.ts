@@ -10,6 +10,8 @@ import { LiveMembers } from '../membership/api/live-members.ts';
 import { Members } from '../membership/api/members.ts';
 import { QueriesApi } from '../features/queries/api/queries.ts';
 import { RunOnceApi } from '../features/run-once/api.ts';
+import { HoldContext } from '../features/kit/hold-context.ts';
+import { LockedMap } from '../features/state/api/locked-map.ts';
 import { SharedMap } from '../features/state/api/shared-map.ts';
 import { OwnState } from '../features/state/api/state.ts';
 import { PublishQueue } from '../features/topics/api/publish-queue.ts';
@@ -72,8 +74,11 @@ export class FeatureApis {
     this.send = new SendApi(direct, this.receive);
     this.ownerHistory = new OwnerHistory(node);
     this.caches = new Caches(cluster, new FeatureHandle(node, cacheFeature));
-    this.lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node);
-    this.locks = new LocksApi(this.lockNode);
+    this.state = new FeatureHandle(node, stateFeature);
+    const holds = new HoldContext(platform);
+    const locked = new LockedMap(this.state, holds);
+    this.lockNode = new LockNode(new FeatureHandle(node, locksFeature), platform, node, locked);
+    this.locks = new LocksApi(this.lockNode, holds);
 
     const jobs = new LeaderJobs(this.lockNode);
     this.runOnce = new RunOnceApi(new FeatureHandle(node, runOnceFeature), jobs, () =>
@@ -86,10 +91,9 @@ export class FeatureApis {
       () => node.last?.live ?? 0,
       this.live,
     );
-    this.state = new FeatureHandle(node, stateFeature);
-    const waits = new WriteWaits(this.state);
+    const waits = new WriteWaits(this.state, locked);
     this.ownState = new OwnState(this.state, waits);
-    this.map = new SharedMap(this.state, waits, () => this.locks.enclosing);
+    this.map = new SharedMap(this.state, waits, locked);
     this.everywhere = new Everywhere(this.state, this.live);
     const offers = new Offers(node, this.ownState, () => platform.now());
     this.arrival = new Arrival(node, this.lockNode, offers, options);

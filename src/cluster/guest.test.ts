@@ -61,9 +61,9 @@ test.each(['event', 'entry', 'large value'])(
     await world.run(3000);
     world.pause('a');
     const value = 'x'.repeat(kind === 'large value' ? 500_000 : 1);
-    await world.until(
-      kind === 'event' ? guest.topic('mail').publish(value) : guest.map.set('key', value),
-    );
+    const sent: Promise<unknown> =
+      kind === 'event' ? guest.topic('mail').publish(value) : guest.map.set('key', value);
+    await expect(world.until(sent)).rejects.toMatchObject({ code: 'WRITE_UNCONFIRMED' });
     const { undelivered } = await world.until(guest.leave());
     expect(undelivered).toMatchObject(kind === 'event' ? { events: 1 } : { map: ['key'] });
   },

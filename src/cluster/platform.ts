@@ -66,6 +66,8 @@ export interface Platform extends LockPlatform {
   readonly hasSavedData?: boolean;
   /** Resolves when all saved records are on disk. Undefined without a data directory. */
   readonly syncDisk?: (() => Promise<void>) | undefined;
+  /** Resolves when the records so far would survive the process. Undefined without `dataDir`. */
+  flushDisk?(): Promise<void> | undefined;
   /** Answers queries with a reserved name, such as `hearsay:keys`. */
   readonly builtInAnswers?: BuiltInAnswers;
   /** The same for messages. */

@@ -214,6 +214,10 @@ export class LiveCluster implements Platform {
     return this.dataDir?.sync.bind(this.dataDir);
   }
 
+  flushDisk(): Promise<void> | undefined {
+    return this.dataDir?.written();
+  }
+
   async open(options: NodeInstanceOptions): Promise<HearsayHost> {
     this.credentials.load();
     if (this.#host !== undefined) this.#readSecretFileAgain();

@@ -101,21 +101,19 @@ test('two nodes hold more locks than a packet has room for', async () => {
   expect(held).toBe(200);
 });
 
-test('a key of the map that is read and then written under a lock gives one warning', async () => {
-  const logger = { ...SILENT, warn: vi.fn<() => void>() };
-  const node = await joinForTest({ cluster: randomUUID(), oneMachine: true, logger });
-  const count = async (): Promise<void> => {
-    const before = node.map.get<number>('n') ?? 0;
-    await setTimeout(1);
-    await node.map.set('n', before + 1);
+test('nodes that count in the map under a lock lose no update', async () => {
+  const options = { cluster: randomUUID(), oneMachine: true, logger: SILENT };
+  const nodes = [
+    await joinForTest(options),
+    await joinForTest(options),
+    await joinForTest(options),
+  ];
+  const count = async (node: (typeof nodes)[0]): Promise<void> => {
+    for (let i = 0; i < 100; i++)
+      await node.lock('n', () => void node.map.set('n', (node.map.get<number>('n') ?? 0) + 1));
   };
-  const beside = setTimeout(20).then(count);
-  await node.lock('x', () => beside);
-  await node.lock('x', () => node.map.set('other', node.map.has('n')));
-  await node.lock('x', () => node.map.set('n', 5));
-  expect(logger.warn).not.toHaveBeenCalled();
-  for (const name of ['x', 'y']) await node.lock(name, count);
-  expect(logger.warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('the key "n"'));
+  await Promise.all(nodes.map(count));
+  expect(await nodes[0]!.lock('n', () => nodes[0]!.map.get('n'))).toBe(300);
 });
 
 test('code from Redlock, which takes the lease for a signal, notices an abort', async () => {

@@ -5,7 +5,7 @@ import { describePage } from './samples.ts';
 
 describePage('docs/guide/scripts.md', {
   'announce.mts': async (sample) => {
-    await sample.start().line(/this guest has finished, but/);
+    await sample.start().line(/this guest has no member to keep the write/);
     const server = sample.start({
       code: `cluster.on('member-joined', () => console.log('joined'));
         cluster.topic('deploys').on(({ value }) => console.log(value));

@@ -31,10 +31,12 @@ describePage('docs/guide/state.md', {
     const one = await runSample(sample);
     expect(await evaluate(one, "['ada', 'bob'].map(isOnline)")).toEqual([true, false]);
   },
-  replicas: async (sample) => {
+  seats: async (sample) => {
     const other = await runSample(sample, { code: '' });
-    await sample.start({ after: "process.kill(process.pid, 'SIGKILL');" }).ended();
-    expect(await evaluate(other, "cluster.map.get('limits/uploads')")).toBe(100);
+    const buy = async () =>
+      sample.start({ after: "process.kill(process.pid, 'SIGKILL');" }).ended();
+    await Promise.all([buy(), buy()]);
+    expect(await evaluate(other, "cluster.map.get('seats')")).toBe(3);
   },
 });
 

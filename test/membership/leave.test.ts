@@ -77,7 +77,7 @@ test('if nobody can be reached, it does not wait for the whole timeout', async (
 
 async function startPair(): Promise<{ world: World; a: Cluster; b: Cluster }> {
   const { world, nodes } = await worldCluster(['a', 'b']);
-  await writeEverything(nodes.a);
+  await world.until(writeEverything(nodes.a));
   await world.run(30_000);
   expect(nodes.b.map.get('version')).toBe('v2');
   return { world, ...nodes };

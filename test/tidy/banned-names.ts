@@ -31,6 +31,7 @@ export function bannedNames(sources: readonly Source[]): Problem[] {
     walk(source.program, (node, parent, field) => {
       let what = bannedName(node, parent, field, declared);
       if (folder === 'sim/testing' && what === 'setImmediate') what = undefined;
+      if (source.path === 'src/sim/testing/async-context.ts' && what === 'globalThis') return;
       if (kind !== 'pure' && what === 'Date' && isDateValue(parent)) what = undefined;
       if (kind === 'pure') what ??= asynchrony(node, parent, field) ?? inexact(node);
       if (what !== undefined) problems.push(problemAt(source, node, `${folder} uses ${what}`));

@@ -98,7 +98,7 @@ const LAB_SUBLAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = 
 
 /** The folders of the largest features, lowest first. Each has a README that explains them. */
 const FEATURE_LAYERS: Readonly<Record<string, string>> = {
-  state: 'reconcile entries wire table map large-values store sync mail replicas . api',
+  state: 'reconcile entries wire table map large-values store sync mail locked replicas . api',
   topics: 'events wire trace origins overlay store sending start repair . api',
   locks: 'contract lists leader node caller upgrade voters referee . api',
 };

@@ -74,9 +74,8 @@ export class UpdateSender {
 
   /** Returns false if the map has refused the update. */
   async #write(cluster: Cluster, update: TagUpdate, replicas = 0): Promise<boolean> {
-    const options = replicas > 0 ? { replicas, timeoutMs: CONFIRM_MS } : undefined;
     try {
-      await cluster.map.set(keyOf(update.hash), update, options);
+      await cluster.map.set(keyOf(update.hash), update, { replicas, timeoutMs: CONFIRM_MS });
     } catch (error) {
       if (error instanceof HearsayError && error.code === 'WRITE_TIMEOUT') return true;
       this.#handleFailure(this.#unwritten, [update], error);

@@ -7,7 +7,7 @@ import type { EverywhereChange, MemberValue } from '../../features/state/api/eve
 import type { WatchOptions } from '../../features/state/api/key-value-view.ts';
 import type { SharedMap } from '../../features/state/api/shared-map.ts';
 import type { MemberState, OwnState } from '../../features/state/api/state.ts';
-import type { WriteOptions } from '../../features/state/api/write-waits.ts';
+import type { WriteOptions } from '../../features/state/api/write-options.ts';
 import type { Member } from '../../membership/api/member.ts';
 
 /** `cluster.map` with the keys and values that the contract declares under `map`. */

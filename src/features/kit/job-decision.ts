@@ -20,6 +20,6 @@ export type JobDecision =
 
 export interface JobDecider {
   decide(job: JobRun): Promise<JobDecision>;
-  /** Lets `leave()` wait for the function of a job. */
-  track?(running: Promise<unknown>): Promise<unknown>;
+  /** Runs the function of a job with the writes of earlier jobs, and lets `leave()` wait for it. */
+  run?(key: string, run: () => Promise<void>): Promise<void>;
 }

@@ -36,6 +36,13 @@ export interface DataDirOptions {
   readonly onBlocked: (blocked: boolean, why: string) => void;
 }
 
+interface Wait {
+  /** Number of pending records before it. */
+  before: number;
+  readonly resolve: () => void;
+  readonly reject: (error: Error) => void;
+}
+
 export class DataDir {
   /** Absolute path. */
   readonly path: string;
@@ -51,8 +58,10 @@ export class DataDir {
   #task: Promise<void> | undefined;
   /** Fires if the task makes no progress. */
   #stallTimer: StallTimer | undefined;
-  /** Calls of `sync`, each with the number of pending records before it. */
-  #syncs: { before: number; resolve: () => void; reject: (error: Error) => void }[] = [];
+  /** Calls of `sync` and of `written`. */
+  #syncs: Wait[] = [];
+  readonly #writes: Wait[] = [];
+  #written: Promise<void> | undefined;
   #isClosed = false;
   #isBlocked = false;
   /** Number of failed writes. */
@@ -140,13 +149,15 @@ export class DataDir {
 
   /** Resolves when all records so far are on disk. Rejects with DATA_DIR_UNUSABLE. */
   async sync(): Promise<void> {
-    if (this.#isBlocked || this.#isClosed) {
-      throw unusableError(this.path, new Error('it is not accepting writes'));
-    }
-    return new Promise((resolve, reject) => {
-      this.#syncs.push({ before: this.#pending.length, resolve, reject });
-      this.#flush();
-    });
+    return this.#wait(this.#syncs);
+  }
+
+  /** The same once they are in the file, where a kill can't reach them. A loop shares one write. */
+  written(): Promise<void> {
+    return (this.#written ??= Promise.resolve().then(async () => {
+      this.#written = undefined;
+      return this.#wait(this.#writes);
+    }));
   }
 
   /** Writes the pending records, unless the disk does not answer, and releases the lock. */
@@ -163,6 +174,16 @@ export class DataDir {
     this.#stallTimer?.cancel();
     this.#log.close();
     await this.#lock.release();
+  }
+
+  async #wait(waits: Wait[]): Promise<void> {
+    if (this.#isBlocked || this.#isClosed) {
+      throw unusableError(this.path, new Error('it is not accepting writes'));
+    }
+    return new Promise((resolve, reject) => {
+      waits.push({ before: this.#pending.length, resolve, reject });
+      this.#flush();
+    });
   }
 
   #addPending(record: LogRecord): void {
@@ -217,7 +238,9 @@ export class DataDir {
     const end = this.#pending.findIndex(isMissing);
     const written = end < 0 ? this.#pending : this.#pending.slice(0, end);
     if (written.length > 0) this.#log.append(written.map((item) => this.#encodePending(item)));
-    for (const sync of this.#syncs) sync.before = Math.max(0, sync.before - written.length);
+    for (const wait of [...this.#syncs, ...this.#writes])
+      wait.before = Math.max(0, wait.before - written.length);
+    while (this.#writes[0]?.before === 0) this.#writes.shift()!.resolve();
     this.#pending = end < 0 ? [] : this.#pending.slice(end);
     if (end < 0) this.#pendingBytes = 0;
     const [next] = this.#pending;
@@ -294,7 +317,8 @@ export class DataDir {
     this.#pending = [];
     this.#pendingBytes = 0;
     this.#failures++;
-    for (const { reject } of this.#syncs.splice(0)) reject(unusableError(this.path, error));
+    for (const { reject } of [...this.#syncs.splice(0), ...this.#writes.splice(0)])
+      reject(unusableError(this.path, error));
     if (!this.#isBlocked) this.#options.onBlocked(true, unusableError(this.path, error).message);
     this.#isBlocked = true;
     this.#timer ??= setTimeout(() => this.#flush(), RETRY_MS).unref();

@@ -8,6 +8,7 @@ import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
 import { type Address, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
 import type { Source } from '../../cluster/discovery/source.ts';
 import type { PortState } from '../transport/port-state.ts';
+import { createSimulatedContext, detach } from './async-context.ts';
 import type { Machine } from './machine.ts';
 import type { NormalizedOptions } from './node-options.ts';
 import { Registry, SeedList } from './process-lists.ts';
@@ -85,6 +86,9 @@ export class SimulatedPlatform implements Platform {
     const connectMsMax = this.#options.config.probeTimeoutMs / 2;
     return watchSimulatedPort(this.#run, () => this.#portState(address), connectMsMax, report);
   };
+
+  readonly createContext = createSimulatedContext;
+  readonly detach = detach;
 
   wrapPromise<T>(promise: Promise<T>): Promise<T> {
     return this.#run.promise(promise);

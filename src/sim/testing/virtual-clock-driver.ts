@@ -108,7 +108,8 @@ export class VirtualClockDriver {
 function timeStandsStillError(): HearsayError {
   const text =
     'a promise from a simulated world was awaited, but the world is not running: ' +
-    'use `await world.until(promise)`, or call `await world.run(ms)` first';
+    'use `await world.until(promise)`, as in `await world.until(cluster.map.set(key, value))`, ' +
+    'or call `await world.run(ms)` first';
   return new HearsayError('TIME_STANDS_STILL', text);
 }
 

@@ -34,8 +34,20 @@ export class LeaderJobs implements JobDecider {
     return { result: 'no-majority', why: result === 'left' ? undefined : why };
   }
 
-  track(running: Promise<unknown>): Promise<unknown> {
-    return this.#node.track(running);
+  run(key: string, run: () => Promise<void>): Promise<void> {
+    return this.#node.track(this.#runCovered(key, run));
+  }
+
+  async #runCovered(key: string, run: () => Promise<void>): Promise<void> {
+    const { cover } = this.#node;
+    const label = JSON.stringify(key);
+    const hold = { names: [], id: undefined, label, mayStartBehind: true, catchUpId: undefined };
+    try {
+      await new Promise<void>((start) => cover.catchUp(hold, undefined, start));
+      await cover.run(hold, run);
+    } finally {
+      cover.cancel(hold);
+    }
   }
 
   #undecidedText(): string {

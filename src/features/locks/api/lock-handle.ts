@@ -5,8 +5,8 @@ import type { Lease } from './lock-queue.ts';
 /** A lock from `cluster.acquire`. Its lease is renewed until `release()`. */
 export interface LockHandle extends Lease, AsyncDisposable {
   /**
-   * Releases the lock. Rejects with LOCK_LOST if it was held longer than `holdMsMax` or an explicit
-   * `leaseMs` expired, and with LOCK_RELEASED if called twice. `await using` releases the lock only
+   * Releases the lock. Rejects with LOCK_LOST if it was held longer than `holdMsMax` or its lease
+   * has expired, and with LOCK_RELEASED if called twice. `await using` releases the lock only
    * if you haven't already.
    */
   release(): Promise<void>;

@@ -16,8 +16,7 @@ export interface LockOptions {
    * Raise it only for work that blocks the event loop for more than 7 s, or that must survive a
    * referee outage. If the holder crashes, the lock can stay held for this long.
    *
-   * If you set this option and the lease expires while the function is running, the call rejects
-   * with LOCK_LOST. If you don't set it, you only get a warning.
+   * If the lease expires while the function is running, the call rejects with LOCK_LOST.
    */
   readonly leaseMs?: number | undefined;
   /**

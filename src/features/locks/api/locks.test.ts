@@ -64,7 +64,7 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
       return new Promise((end) => lease.signal.addEventListener('abort', () => end()));
     };
     await settle(nodes.a.lock('first', () => {}));
-    void nodes.b.lock('x', hold);
+    nodes.b.lock('x', hold).catch(() => {});
     nodes.b.singleton('s', hold);
     await world.until(() => leases.length === 2);
     for (const name of ['a', 'c']) world.wallJump(name, 60_000);
@@ -152,8 +152,8 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     ).toBe('both');
   });
 
-  test('a long lease outlasts a pause, and the default one gives a warning', async () => {
-    const { nodes, settle, sleep, warnings, world } = await lockCluster(decider);
+  test('a long lease outlasts a pause, and the default one is lost', async () => {
+    const { nodes, settle, sleep, world } = await lockCluster(decider);
     const order: string[] = [];
     const work = (name: string) => async () => void (await sleep(name[0]!, 1000), order.push(name));
     const calls = [
@@ -165,11 +165,8 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     calls.push(nodes.b.lock('long', work('b long')), nodes.b.lock('x', work('b x')));
     await world.run(25_000);
     world.resume('a');
-    expect(await settle(...calls)).toEqual(Array(4).fill(undefined));
+    expect(await settle(...calls)).toEqual([undefined, 'LOCK_LOST', undefined, undefined]);
     expect(order).toEqual(['b x', 'a long', 'a x', 'b long']);
-    expect(warnings.filter((text) => text.includes('set `leaseMs`'))).toEqual([
-      expect.stringContaining('"x"'),
-    ]);
   });
 
   test('locks that are lost together are each named, up to a limit', async () => {
@@ -182,7 +179,7 @@ describe.each(['voters', 'referee'] as const)('with %s', (decider) => {
     await world.run(25_000);
     world.resume('a');
     await settle(...calls);
-    expect(new Set(warnings.filter((text) => text.includes('set `leaseMs`'))).size).toBe(10);
+    expect(new Set(warnings.filter((text) => text.includes('not be renewed'))).size).toBe(10);
     expect(warnings.filter((text) => text.includes('more locks'))).toHaveLength(1);
   });
 

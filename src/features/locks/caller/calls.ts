@@ -5,6 +5,7 @@
  * counts as a pause, and shortens the leases. A leader ignores it, so that it frees no lock early.
  */
 import { coverageMark } from '../../../core/index.ts';
+import type { GrantedWrites } from '../../kit/lock-cover.ts';
 import type { LockEnv } from '../contract/env.ts';
 import {
   ABORT_MARGIN_MS,
@@ -126,7 +127,13 @@ export class Calls {
   }
 
   /** Starts a lease. Returns false if it would be over at once. Call `checkLeases` before. */
-  grant(env: LockEnv, lock: OpenLock, token: number, renewal: Renewal): boolean {
+  grant(
+    env: LockEnv,
+    lock: OpenLock,
+    token: number,
+    renewal: Renewal,
+    writes?: GrantedWrites,
+  ): boolean {
     const { id, leaseMs } = lock;
     const untilMs = this.#endOf(leaseMs, renewal);
     const { validUntilMs } = this;
@@ -141,7 +148,7 @@ export class Calls {
     lock.grantedMs = env.now;
     this.held++;
     if (leaseMs < lock.wishedMs) env.emit({ type: 'lock-shortened', id });
-    env.emit({ type: 'lock-granted', id, token });
+    env.emit({ type: 'lock-granted', id, token, writes });
     return true;
   }
 

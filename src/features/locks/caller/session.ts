@@ -29,6 +29,8 @@ export class Session {
   waitsUntilMs = -Infinity;
   /** True if the leader has said that it leads no longer. */
   hasEnded = false;
+  /** See `Reply`. Undefined before the first one. */
+  coversMap: boolean | undefined;
   readonly #calls: Calls;
   /** Calls whose grant was of no use. They ask again at a later tick. */
   readonly #postponed = new Set<OpenLock>();
@@ -64,7 +66,8 @@ export class Session {
     }
     const { term, number: session } = this.terms;
     const parcel = this.exchange.pack(isTick || isLeaving);
-    return { type: 'lock-request', term, session, sentMs: wholeMs(now), isLeaving, parcel };
+    const sentMs = wholeMs(now);
+    return { type: 'lock-request', term, session, sentMs, isLeaving, coversMap: true, parcel };
   }
 
   /** Number of locks that have arrived of a list that is not complete yet. */
@@ -78,6 +81,7 @@ export class Session {
     if (results === undefined) return undefined;
     const { sentMs, coveredMs = -Infinity, waitMs } = reply;
     this.repliedMs = env.now;
+    this.coversMap = reply.coversMap === true;
     this.coveredMs = Math.max(this.coveredMs, coveredMs);
     const wasWaiting = this.waitsUntilMs > env.now;
     this.waitsUntilMs = waitMs > 0 ? env.now + waitMs : -Infinity;
@@ -100,11 +104,14 @@ export class Session {
     if (lock?.lease && result.type === 'again') env.emit({ type: 'lock-contested', id: lock.id });
     if (lock?.token !== 0) return;
     switch (result.type) {
-      case 'granted':
-        if (calls.grant(env, lock, result.token, { sentMs: result.sentMs, coveredMs })) return;
+      case 'granted': {
+        const { position = 0, sentMs, token } = result;
+        const writes = this.coversMap ? { term: this.terms.term, position } : undefined;
+        if (calls.grant(env, lock, token, { sentMs, coveredMs }, writes)) return;
         this.exchange.push({ type: 'release', call: lock.id });
         this.#postponed.add(lock);
         return;
+      }
       case 'again':
         this.#postponed.add(lock);
         return;

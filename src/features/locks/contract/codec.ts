@@ -7,12 +7,14 @@
  * | lock-request | session, sentMs, isLeaving 1, parcel of changes                                |
  * | lock-reply   | mandate 1, session, sentMs, coveredMs + 1 or 0, waitMs, parcel of results      |
  * | lock-notice  | mandate 1 (2: none), session                                                   |
- * | parcel       | first, ack, wantsAck 1, items, each after its type 1                           |
+ * | parcel       | first, ack, flags 1, items, each after its type 1                              |
  * | acquire      | call, names, leaseMs, ifAvailable 1, waitedMs, token                           |
  * | job          | call, key, dueMs                                                               |
- * | granted      | call, token, sentMs                                                            |
+ * | granted      | call, token, sentMs, and with `coversMap` the position                         |
  * | listed       | name, holder, token, waiters                                                   |
  * | other items  | call, and dueMs or ms, if they have them                                       |
+ *
+ * The flags are 1 for `wantsAck` and 2 for `coversMap`. 0.8 takes either for `wantsAck`.
  */
 import { readListUpTo } from '../../../core/index.ts';
 import type { Reader, Writer } from '../../../core/index.ts';
@@ -35,11 +37,11 @@ export const callCodec = extendedCodec<CallMessage>({
     to.u48(message.sentMs);
     if (message.type === 'lock-request') {
       to.u8(Number(message.isLeaving));
-      return writeParcel(to, message.parcel, writeChange);
+      return writeParcel(to, message, writeChange);
     }
     to.u48((message.coveredMs ?? -1) + 1);
     to.varint(message.waitMs);
-    writeParcel(to, message.parcel, writeResult);
+    writeParcel(to, message, (_, result) => writeResult(to, result, message.coversMap));
   },
   read(type, from) {
     const term = readTerm(from);
@@ -50,16 +52,16 @@ export const callCodec = extendedCodec<CallMessage>({
       const session = from.varint();
       const sentMs = from.u48();
       const isLeaving = from.u8() > 0;
-      return { type, term, session, sentMs, isLeaving, parcel: readParcel(from, readChange) };
+      return { type, term, session, sentMs, isLeaving, ...readParcel(from, readChange) };
     }
     const mandate = readChoice(from, MANDATES);
     const session = from.varint();
     const sentMs = from.u48();
     const covered = from.u48();
     const waitMs = from.varint();
-    const parcel = readParcel(from, readResult);
+    const rest = readParcel(from, readResult);
     const coveredMs = covered === 0 ? undefined : covered - 1;
-    return { type, term, mandate, session, sentMs, coveredMs, waitMs, parcel };
+    return { type, term, mandate, session, sentMs, coveredMs, waitMs, ...rest };
   },
 });
 
@@ -77,18 +79,27 @@ export function resultBytes(result: Result): number {
   return ITEM_BYTES + 3 * result.lock.name.length + 8 * result.lock.waiters.length;
 }
 
-function writeParcel<T>(to: Writer, parcel: Parcel<T>, write: (to: Writer, item: T) => void): void {
+interface Flagged<T> {
+  readonly parcel: Parcel<T>;
+  readonly coversMap?: boolean;
+}
+
+function writeParcel<T>(to: Writer, of: Flagged<T>, write: (to: Writer, item: T) => void): void {
+  const { coversMap, parcel } = of;
   to.varint(parcel.first);
   to.varint(parcel.ack);
-  to.u8(Number(parcel.wantsAck));
+  to.u8(Number(parcel.wantsAck) | (coversMap ? COVERS_MAP : 0));
   writeList(to, parcel.items, (item) => write(to, item));
 }
 
-function readParcel<T>(from: Reader, read: (from: Reader) => T): Parcel<T> {
+function readParcel<T>(from: Reader, read: (from: Reader, coversMap: boolean) => T): Flagged<T> {
   const first = from.varint();
   const ack = from.varint();
-  const wantsAck = from.u8() > 0;
-  return { first, ack, wantsAck, items: readListUpTo(ITEMS_MAX, from, read) };
+  const flags = from.u8();
+  const coversMap = (flags & COVERS_MAP) > 0;
+  const items = readListUpTo(ITEMS_MAX, from, () => read(from, coversMap));
+  const parcel = { first, ack, wantsAck: (flags & 1) > 0, items };
+  return coversMap ? { parcel, coversMap } : { parcel };
 }
 
 function writeChange(to: Writer, change: Change): void {
@@ -121,28 +132,33 @@ function readChange(from: Reader): Change {
   return { type, call, names, leaseMs, ifAvailable, waitedMs, token: readToken(from) };
 }
 
-function writeResult(to: Writer, result: Result): void {
+function writeResult(to: Writer, result: Result, coversMap = false): void {
   to.u8(RESULTS.indexOf(result.type));
   if (result.type === 'listed') return writeReportedLock(to, result.lock);
   if (result.type !== 'list-ended') to.varint(result.call);
   if (result.type === 'granted') {
     to.f64(result.token);
     to.u48(result.sentMs);
+    if (coversMap) to.u48(result.position ?? 0);
   } else if ('dueMs' in result) to.u48(result.dueMs);
   else if ('ms' in result) to.u48(result.ms);
 }
 
-function readResult(from: Reader): Result {
+function readResult(from: Reader, coversMap: boolean): Result {
   const type = readChoice(from, RESULTS);
   if (type === 'list-ended') return { type };
   if (type === 'listed') return { type, lock: readReportedLock(from) };
   const call = from.varint();
-  if (type === 'granted') return { type, call, token: readToken(from), sentMs: from.u48() };
+  if (type === 'granted') {
+    const [token, sentMs] = [readToken(from), from.u48()];
+    return { type, call, token, sentMs, ...(coversMap && { position: from.u48() }) };
+  }
   if (type === 'busy' || type === 'full' || type === 'again') return { type, call };
   if (type === 'reserved') return { type, call, ms: from.u48() };
   return { type, call, dueMs: from.u48() };
 }
 
+const COVERS_MAP = 2;
 const ANY_MANDATE = [...MANDATES, undefined];
 const CHANGES = ['acquire', 'release', 'job', 'reported', 'list'] as const;
 const RESULTS = [

@@ -32,6 +32,8 @@ export interface Request {
   /** Steady clock of the sender, which replies repeat. */
   readonly sentMs: number;
   readonly isLeaving: boolean;
+  /** Says that the sender understands `Reply.coversMap`. 0.8 never sets it. */
+  readonly coversMap?: boolean;
   readonly parcel: Parcel<Change>;
 }
 
@@ -75,12 +77,21 @@ export interface Reply {
   readonly coveredMs: number | undefined;
   /** Time for which a process that has not reported may hold any lock. */
   readonly waitMs: number;
+  /** Says that the leader logs writes to the map, and that its grants have a `position`. */
+  readonly coversMap?: boolean;
   readonly parcel: Parcel<Result>;
 }
 
 export type Result =
   /** The grant is void if its lease, counted from `sentMs`, has ended before it arrives. */
-  | { readonly type: 'granted'; readonly call: number; readonly token: number; sentMs: number }
+  | {
+      readonly type: 'granted';
+      readonly call: number;
+      readonly token: number;
+      readonly sentMs: number;
+      /** See `GrantedWrites`. */
+      readonly position?: number;
+    }
   | { readonly type: Refusal; readonly call: number }
   /** The call waits this long for the lease of a process that has not reported to the leader. */
   | { readonly type: 'reserved'; readonly call: number; readonly ms: number }

@@ -42,6 +42,8 @@ export class Caller implements Owner {
   calledMs = -Infinity;
   hasReported = false;
   isWatched = false;
+  /** See `Request`. */
+  coversMap = false;
   isLeaving = false;
   /** True from a report of membership until the next request. */
   hasFailed = false;

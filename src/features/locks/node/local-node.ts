@@ -1,5 +1,5 @@
 /** What a node's roles as caller, leader and voter share: its leadership, timers and messages. */
-import { ROUNDING_MS, type Peer } from '../../../core/index.ts';
+import { ROUNDING_MS, type NodeId, type Peer } from '../../../core/index.ts';
 import type { Use } from '../../channel/protocol.ts';
 import { untilBeat } from '../../../membership/contract/beat.ts';
 import { callCodec } from '../contract/codec.ts';
@@ -14,6 +14,8 @@ export class LocalNode extends Leadership {
   /** Time at which this node may drop out of the lists of other processes. */
   listedUntilMs = -Infinity;
   isLeaving = false;
+  /** See `LeaderOptions`. Set by whoever joins the features. */
+  positionFor = (_holder: NodeId, _names: readonly string[]): number => 0;
   /** Messages to this node itself. It handles them at the end of the handler. */
   readonly inbox: LockMessage[] = [];
   /** Times of the timers that have not fired, earliest first. */

@@ -291,6 +291,7 @@ export class Keeper {
         ledger,
         isRunning: (nodeId) => node.list.isRunning?.(nodeId),
         liveRoutes: () => node.liveRoutes(),
+        positionFor: node.positionFor,
         timeMs: (current) => this.#clock.timeMs(current),
       },
       now,

@@ -4,7 +4,8 @@ import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
 import { checkOneKey } from '../../kit/redis-habits.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
-import type { WriteOptions, WriteWaits } from './write-waits.ts';
+import type { WriteOptions } from './write-options.ts';
+import type { Write, WriteWaits } from './write-waits.ts';
 import { fromHeld, type StateChange } from './changes.ts';
 
 /**
@@ -64,12 +65,16 @@ export class OwnState extends MemberState {
    */
   set(key: string, content: Content | object, options: WriteOptions): Promise<void>;
   set(key: string, content: Content | object, options?: WriteOptions): void | Promise<void> {
-    if (options !== undefined) {
-      return this.#waits.write('state.set', key, options, () => this.set(key, content));
-    }
-    checkText('state.set: key', key);
-    const value = toValue(`state.set ${key}`, content);
-    return this.#handle.command('state.set', (state, env) => state.set(env, key, value));
+    const prepare = (): Write => {
+      checkText('state.set: key', key);
+      const value = toValue(`state.set ${key}`, content);
+      return (state, env) => {
+        state.set(env, key, value);
+        return true;
+      };
+    };
+    if (options !== undefined) return this.#waits.write('state.set', key, options, prepare);
+    this.#handle.command('state.set', prepare());
   }
 
   /**
@@ -84,12 +89,19 @@ export class OwnState extends MemberState {
    */
   delete(key: string, options: WriteOptions): Promise<boolean>;
   delete(key: string, options?: WriteOptions): boolean | Promise<boolean> {
+    let hasExisted = false;
+    const prepare = (): Write => {
+      checkText('state.delete: key', key);
+      return (state, env) => {
+        hasExisted = state.delete(env, key);
+        return true;
+      };
+    };
     // `keys.forEach` passes an index.
-    if (typeof options === 'object') {
-      return this.#waits.write('state.delete', key, options, () => this.delete(key));
-    }
-    checkText('state.delete: key', key);
+    if (typeof options === 'object')
+      return this.#waits.write('state.delete', key, options, prepare, () => hasExisted);
     checkOneKey('state.delete', arguments);
-    return this.#handle.command('state.delete', (state, env) => state.delete(env, key));
+    this.#handle.command('state.delete', prepare());
+    return hasExisted;
   }
 }

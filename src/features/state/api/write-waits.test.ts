@@ -1,51 +1,102 @@
-import { describe, expect, test } from 'vitest';
-import { worldCluster } from '../../../../test/support/world-cluster.ts';
-import type { SharedMap } from './shared-map.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { lockCluster, worldCluster } from '../../../../test/support/world-cluster.ts';
+import { World, type Cluster } from '../../../entries/testing.ts';
 
-test('the time limit of a write includes the wait for the map', async () => {
-  const { nodes, world, settle } = await worldCluster(['a', 'b']);
-  world.loss(1);
-  void nodes.a.leave().catch(() => {});
+/** Counts the rejections that nobody has handled. */
+function countUnhandled(): () => Promise<number> {
+  let count = 0;
+  const listener = () => void count++;
+  process.on('unhandledRejection', listener);
+  onTestFinished(() => void process.off('unhandledRejection', listener));
+  return () => new Promise((resolve) => setImmediate(() => resolve(count)));
+}
+
+/** `a` has the default limits, and `b` these. */
+async function pairWith(tuning: object) {
+  const world = new World();
+  const nodes: Record<string, Cluster> = {};
+  for (const name of ['a', 'b']) {
+    world.start(name, async ({ joinCluster }) => {
+      nodes[name] = await joinCluster(name === 'b' ? { tuning } : {});
+    });
+  }
   await world.run(5000);
-  void nodes.a.join().catch(() => {});
-  await world.run(10);
-  expect(await settle(nodes.a.map.set('k', 1, { timeoutMs: 500 }))).toEqual(['WRITE_TIMEOUT']);
+  return { world, a: nodes['a']! };
+}
+
+test.for([3, 40])('among %i, another member has a write when it resolves', async (count) => {
+  const names = Array.from({ length: count }, (_, i) => `n${i}`);
+  const { nodes, world } = await worldCluster(names);
+  const [writer, ...others] = names.map((name) => nodes[name]!);
+  world.loss(0.3);
+  for (const [key, length] of [
+    ['small', 1],
+    ['mailed', 2000],
+    ['fetched', 100_000],
+  ] as const) {
+    const copies = writer!.map
+      .set(key, 'x'.repeat(length))
+      .then(() => others.filter(({ map }) => map.has(key)).length);
+    expect(await world.until(copies)).toBeGreaterThan(0);
+  }
 });
 
-describe.each(['state', 'map'] as const)('%s', (kind) => {
-  test('other members have a write when it resolves, also with loss', async () => {
-    const { nodes, world } = await worldCluster(['a', 'b', 'c']);
-    const copies = () =>
-      [nodes.b, nodes.c].map((node) => (kind === 'map' ? node.map : node.stateOf('a')).get('k'));
-    const options = { replicas: 2, timeoutMs: 60_000 };
-    world.loss(0.1);
-    for (const value of ['small', 'x'.repeat(100_000), 'y'.repeat(100_000)]) {
-      await world.until((nodes.a[kind] as SharedMap).set('k', value, options));
-      expect(copies()).toEqual([value, value]);
-    }
-    await world.until<unknown>((nodes.a[kind] as SharedMap).delete('k', options));
-    expect(copies()).toEqual([undefined, undefined]);
-  });
+test('a write waits for its only peer until that is declared dead', async () => {
+  const { nodes, settle, world } = await worldCluster(['a', 'b']);
+  world.pause('b');
+  const size = nodes.a.map.set('k', 1).then(() => nodes.a.members.size);
+  const prompt = nodes.a.map.set('p', 1, { replicas: 0 }).then(() => nodes.a.members.size);
+  expect(await settle(size, prompt)).toEqual([1, 2]);
+});
 
-  test('a write stays after its timeout, and a wrong option writes nothing', async () => {
-    const { nodes, world, settle } = await worldCluster(['a', 'b']);
-    const data = nodes.a[kind] as SharedMap;
-    for (const options of [{ durable: true }, { replicas: -1 }, { replica: 1 } as never]) {
-      expect(await settle(data.set('k', 1, options))).toEqual(['BAD_OPTION']);
-    }
-    expect(data.has('k')).toBe(false);
-    await expect(world.until(data.set('k', 1, { replicas: 2 }))).rejects.toMatchObject({
-      code: 'WRITE_TIMEOUT',
-      message: expect.stringContaining('only 1 of 2'),
-    });
-    expect(data.get('k')).toBe(1);
+test.for([
+  [{ mapEntriesMax: 0 }, 'x'],
+  [{ valuesBytesMax: 1000 }, 'x'.repeat(100_000)],
+] as const)('a full peer says so: %o', async ([tuning, value]) => {
+  const { a, world } = await pairWith(tuning);
+  await expect(world.until(a.map.set('k', value), 5000)).rejects.toMatchObject({
+    code: 'WRITE_UNCONFIRMED',
+    message: expect.stringMatching(/no room.*may still spread/),
   });
+});
 
-  test.each([1, 2, 3])('a durable write survives a crash, seed %i', async (seed) => {
-    const { nodes, world } = await worldCluster(['a'], { dataDir: '/data' }, { seed });
-    await world.until((nodes.a[kind] as SharedMap).set('k', 1, { durable: true }));
-    world.restart('a');
-    await world.run(5000);
-    expect((nodes.a[kind] as SharedMap).get('k')).toBe(1);
+test('failed writes that nobody awaits are logged once, and not thrown', async () => {
+  const { a, world } = await pairWith({ mapEntriesMax: 0 });
+  const unhandled = countUnhandled();
+  for (let i = 0; i < 20; i++) void a.map.set(`k${i}`, i);
+  await world.run(5000);
+  expect(await unhandled()).toBe(0);
+  expect(world.log.filter(({ text }) => text.includes('members have no room'))).toHaveLength(1);
+});
+
+test('a write that is open when the node stops says that it may be lost', async () => {
+  const { nodes, world } = await lockCluster('voters', { leaveTimeoutMs: 200 }, ['a', 'b']);
+  world.pause('b');
+  const written = nodes.a.map.set('k', 1).catch((error: Error) => error);
+  await world.until(nodes.a.leave());
+  expect(await written).toMatchObject({
+    code: 'NOT_RUNNING',
+    message: expect.stringContaining('may be lost'),
   });
+});
+
+test("a guest's event is on a member when `publish` resolves", async () => {
+  const world = new World();
+  const received: unknown[] = [];
+  let seen: unknown[] | undefined;
+  world.start('server', async ({ joinCluster }) => {
+    const topic = (await joinCluster()).topic('t');
+    topic.on((notice) => notice.type === 'event' && received.push(notice.value));
+  });
+  await world.run(5000);
+  world.start('script', async ({ joinCluster }) => {
+    const topic = (await joinCluster({ guest: true })).topic('t');
+    world.loss(0.3);
+    for (const value of [1, 2, 3]) await topic.publish(value);
+    world.crash('script');
+    seen = received;
+  });
+  await world.until(() => seen !== undefined);
+  await world.run(5000);
+  expect(seen).toEqual([1, 2, 3]);
 });

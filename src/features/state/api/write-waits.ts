@@ -1,153 +1,180 @@
-/** Waits until a write to the state or the map is on other members, or on disk. */
-import { HearsayError, stoppedError } from '../../../core/index.ts';
-import { withCaller } from '../../../membership/api/node-handle.ts';
-import {
-  badArgument,
-  checkCount,
-  checkOptionNames,
-  checkTimeout,
-} from '../../../core/arguments.ts';
+/** Waits until a write to the state or the map is on other members, and on disk. */
+import { ReportLimit } from '../../../core/index.ts';
+import { noteUnconfirmedWrite, withCaller } from '../../../membership/api/node-handle.ts';
+import { CONFIRM_MS } from '../../kit/keepers.ts';
+import type { StateFeature } from '../protocol.ts';
+import type { StateEnv } from '../wire/env.ts';
 import type { StateHandle } from './key-value-view.ts';
+import type { LockedMap } from './locked-map.ts';
+import { isLate, OpenWrite, untilApplied, writeError, type WriteProblem } from './open-write.ts';
+import { checkWriteOptions, type WriteMethod, type WriteOptions } from './write-options.ts';
 
-/** Options that make `set` and `delete` on the state or map wait until the write is stored. */
-export interface WriteOptions {
-  /** Waits until this many other members have the value, or a newer one, in memory. Default: 0. */
-  readonly replicas?: number | undefined;
-  /**
-   * Waits until the value is on this node's disk. Requires `dataDir`. If the disk fails, the call
-   * rejects with DATA_DIR_UNUSABLE. Default: false.
-   */
-  readonly durable?: boolean | undefined;
-  /**
-   * How long to wait before rejecting with WRITE_TIMEOUT: 1 to 600,000 ms. A timeout doesn't undo
-   * the write. Default: 5,000.
-   */
-  readonly timeoutMs?: number | undefined;
-}
-
-/** Method of `cluster.state` or `cluster.map`. */
-export type WriteMethod = `${'state' | 'map'}.${'set' | 'delete'}`;
-
-interface WaitingWrite {
-  readonly handleReplicas: (replicas: number) => void;
-  readonly handleEnd: () => void;
-}
-
-interface Progress {
-  /** False while a write to the map waits for the first sync. */
-  isApplied: boolean;
-  replicas: number;
-  /** Ends the requests for confirmation. */
-  stop: (() => void) | undefined;
-}
+/** Changes the key. Returns false if the write is queued until the map is loaded. */
+export type Write = (state: StateFeature, env: StateEnv) => boolean;
 
 export class WriteWaits {
   readonly #handle: StateHandle;
-  readonly #waiting = new Map<number, WaitingWrite>();
+  readonly #locked: LockedMap;
+  readonly #open = new Map<number, OpenWrite>();
+  readonly #warnings = new ReportLimit(WARNING_MS);
+  #stopSweeps: (() => void) | undefined;
+  #lastId = 0;
 
-  constructor(handle: StateHandle) {
+  constructor(handle: StateHandle, locked: LockedMap) {
     this.#handle = handle;
-    handle.events.on('write-confirmed', ({ id, replicas }) => {
-      this.#waiting.get(id)?.handleReplicas(replicas);
+    this.#locked = locked;
+    handle.events.on('writes-confirmed', ({ ids }) => {
+      for (const id of ids) this.#pass(id);
     });
+    handle.events.on('write-failed', ({ id, why }) => this.#fail(id, why));
     handle.events.on('instance-ended', () => {
-      for (const { handleEnd } of this.#waiting.values()) handleEnd();
+      for (const id of this.#open.keys()) this.#fail(id, 'stopped');
+      this.#stopSweeps?.();
+      this.#stopSweeps = undefined;
     });
   }
 
-  /** Checks the options, calls `write` at once, and waits. */
-  write<R>(
+  /**
+   * Checks the options, writes at once, and waits.
+   *
+   * @param prepare checks the other arguments
+   */
+  write<R = void>(
     what: WriteMethod,
     key: string,
-    options: WriteOptions,
-    write: () => R | Promise<R>,
+    options: WriteOptions | undefined,
+    prepare: () => Write,
+    result?: () => R,
   ): Promise<R> {
-    const written = this.#write(what, key, options, write).then(async (result) => {
-      await this.#handle.node.platform.yieldIfBusy?.();
-      return result;
-    });
-    return this.#handle.node.wrapPromise(withCaller(written));
+    // Only these options show that the program awaits the write. They also repay a stack trace.
+    const isAwaited = Boolean(options?.replicas || options?.durable);
+    const handleError = (failure: Error): never => {
+      if (isLate(failure) && !isAwaited) {
+        written.catch(() => {});
+        this.#warn(failure);
+      }
+      throw failure;
+    };
+    const ended = this.#write(what, key, options, prepare).then(result, handleError);
+    const written: Promise<R> = this.#handle.node.wrapPromise(
+      isAwaited ? withCaller(ended) : ended,
+    );
+    return written;
   }
 
-  async #write<R>(
+  async #write(
     what: WriteMethod,
     key: string,
-    options: WriteOptions,
-    write: () => R | Promise<R>,
-  ): Promise<R> {
-    const { replicas, durable, timeoutMs } = this.#check(what, options);
-    const { platform } = this.#handle.node;
-    const progress: Progress = { isApplied: false, replicas: 0, stop: undefined };
-    let stopTimer = (): void => {};
-    const expired = new Promise<never>((_resolve, reject) => {
-      stopTimer = platform.after(timeoutMs, () => {
-        const text = `${missingText(progress, replicas)} within ${timeoutMs} ms`;
-        reject(
-          new HearsayError(
-            'WRITE_TIMEOUT',
-            `${what} ${key}: ${text}; the write will still be replicated`,
-          ),
-        );
-      });
-    });
+    options: WriteOptions | undefined,
+    prepare: () => Write,
+  ): Promise<void> {
+    const [handle, { node }] = [this.#handle, this.#handle];
+    if (options !== undefined) checkWriteOptions(what, options, !!node.platform.syncDisk);
+    const write = prepare();
+    const type = what.startsWith('map') ? 'map' : 'state';
+    if (type === 'map' && this.#locked.hasExpired(what)) throw writeError(what, key, 'expired');
+    const locks = type === 'map' ? this.#locked.held : undefined;
+    const { durable, replicas = type === 'map' ? undefined : 0, timeoutMs } = options ?? {};
+    const isPrompt = replicas === 0 && durable !== true;
+    if (isPrompt && type === 'map') noteUnconfirmedWrite(node);
+    if ((isPrompt && locks === undefined) || this.#open.size >= OPEN_MAX) {
+      if (!handle.command(what, write)) await untilApplied(handle, what, key);
+      if (!isPrompt) throw writeError(what, key, 'crowded');
+    } else {
+      const isUsual = replicas === undefined || isPrompt;
+      const goal = { id: ++this.#lastId, type, key, replicas, locks } as const;
+      const limitMs = timeoutMs ?? (isUsual ? CONFIRM_MS : TIMEOUT_MS);
+      const open = new OpenWrite(what, goal, durable === true, node.platform.now(), limitMs);
+      this.#start(open, write);
+      // The release of a lock still waits for it.
+      if (isPrompt && !open.isQueued) open.ended.catch((error: Error) => this.#warn(error));
+      else await open.ended;
+    }
+    return node.platform.yieldIfBusy?.();
+  }
+
+  #start(open: OpenWrite, write: Write): void {
+    const [handle, { goal, limitMs, what }] = [this.#handle, open];
+    const { platform } = handle.node;
+    this.#open.set(goal.id, open);
     try {
-      const result = await Promise.race([write(), expired]);
-      progress.isApplied = true;
-      const replicated = this.#replicate(what, key, replicas, progress);
-      const saved = durable ? platform.syncDisk?.() : undefined;
-      await Promise.race([Promise.all([replicated, saved]), expired]);
-      return result;
-    } finally {
-      stopTimer();
-      progress.stop?.();
-    }
-  }
-
-  #replicate(what: WriteMethod, key: string, wanted: number, progress: Progress): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (wanted === 0) return resolve();
-      const { replicaWaits } = this.#handle.feature!;
-      const type = what.startsWith('map') ? 'map' : 'state';
-      const id = this.#handle.command(what, (_, env) => replicaWaits.start(env, type, key, wanted));
-      if (id === undefined) return resolve();
-      this.#waiting.set(id, {
-        handleReplicas: (count) => {
-          progress.replicas = count;
-          if (count >= wanted) resolve();
-        },
-        handleEnd: () => reject(stoppedError(what)),
-      });
-      progress.stop = () => {
-        this.#waiting.delete(id);
-        replicaWaits.cancel(id);
-      };
-    });
-  }
-
-  #check(
-    what: string,
-    options: WriteOptions,
-  ): { replicas: number; durable: boolean; timeoutMs: number } {
-    checkOptionNames(what, options, ['replicas', 'durable', 'timeoutMs']);
-    const { replicas = 0, durable = false, timeoutMs = TIMEOUT_MS } = options;
-    checkCount(`${what}: replicas`, replicas, 0);
-    checkTimeout(what, timeoutMs);
-    if (typeof durable !== 'boolean')
-      throw badArgument(`${what}: durable`, 'expected true or false');
-    if (durable && this.#handle.node.platform.syncDisk === undefined) {
-      throw badArgument(
-        `${what}: durable`,
-        'this node does not persist data: pass a dataDir to joinCluster',
+      open.isQueued = !handle.command(what, (state, env) =>
+        state.replicaWaits.start(env, goal, () => write(state, env)),
       );
+    } catch (error) {
+      this.#open.delete(goal.id);
+      throw error;
     }
-    return { replicas, durable, timeoutMs };
+    if (limitMs === CONFIRM_MS) this.#stopSweeps ??= platform.after(SWEEP_MS, () => this.#sweep());
+    else open.stopTimer = platform.after(limitMs, () => this.#fail(goal.id, 'timeout'));
+    if (goal.locks !== undefined) this.#locked.track(open.ended);
+    if (open.isQueued) this.#startWhenApplied(open);
+    else this.#save(open);
+  }
+
+  #startWhenApplied(open: OpenWrite): void {
+    const [handle, { goal, what }] = [this.#handle, open];
+    const start = (): void => {
+      if (!this.#open.has(goal.id)) return;
+      open.isQueued = false;
+      handle.later({ whileLeaving: true })((state, env) => state.replicaWaits.start(env, goal));
+      this.#save(open);
+    };
+    untilApplied(handle, what, goal.key).then(start, (error: Error) => this.#fail(goal.id, error));
+  }
+
+  #save(open: OpenWrite): void {
+    const { platform } = this.#handle.node;
+    const { id } = open.goal;
+    const saved = open.isDurable ? platform.syncDisk!() : platform.flushDisk?.();
+    if (saved === undefined) return this.#pass(id);
+    // Without `durable`, a copy on another member makes up for a disk that fails.
+    const isFatal = (): boolean => open.isDurable || this.#handle.feature!.replicaWaits.isAlone;
+    saved.then(
+      () => this.#pass(id),
+      (error: Error) => (isFatal() ? this.#fail(id, open.diskError(error)) : this.#pass(id)),
+    );
+  }
+
+  /** Either the members or the disk have the write. */
+  #pass(id: number): void {
+    const open = this.#open.get(id);
+    if (open === undefined || --open.partsLeft > 0) return;
+    this.#open.delete(id);
+    open.end();
+  }
+
+  #fail(id: number, why: WriteProblem | 'timeout' | Error): void {
+    const open = this.#open.get(id);
+    if (open === undefined) return;
+    this.#open.delete(id);
+    const confirmed = this.#handle.feature!.replicaWaits.cancel(id);
+    if (why === 'timeout') open.end(open.timeoutError(confirmed));
+    else open.end(typeof why === 'string' ? writeError(open.what, open.goal.key, why) : why);
+  }
+
+  /** Writes with the usual limit share a timer, because their own would cost more than the rest. */
+  #sweep(): void {
+    const { platform } = this.#handle.node;
+    const now = platform.now();
+    for (const [id, { limitMs, startMs }] of this.#open) {
+      if (now - startMs < CONFIRM_MS) break;
+      if (limitMs === CONFIRM_MS) this.#fail(id, 'timeout');
+    }
+    this.#stopSweeps =
+      this.#open.size > 0 ? platform.after(SWEEP_MS, () => this.#sweep()) : undefined;
+  }
+
+  #warn({ message }: Error): void {
+    const { node } = this.#handle;
+    const count = this.#warnings.add(node.platform.now());
+    if (count > 0) node.warn(message + (count > 1 ? ` (and ${count - 1} earlier writes)` : ''));
   }
 }
 
-function missingText({ isApplied, replicas }: Progress, wanted: number): string {
-  if (!isApplied) return 'this node did not load the map';
-  if (replicas < wanted) return `only ${replicas} of ${wanted} other members confirmed`;
-  return 'the disk write did not complete';
-}
-
+/** With `replicas`, or for the state. */
 const TIMEOUT_MS = 5000;
+const SWEEP_MS = 1000;
+/** Twice the keys of a full map. Each takes about a kilobyte. */
+const OPEN_MAX = 131_072;
+const WARNING_MS = 10_000;

@@ -66,6 +66,12 @@ export class AvailableValues {
     return this.#pending.all();
   }
 
+  /** True if there is no room for the large value of this entry. */
+  isRefused(entry: Entry): boolean {
+    const reference = referenceOf(entry);
+    return reference !== undefined && this.largeValues.fetcher.isRefused(reference);
+  }
+
   /** Shows an entry restored from a log, without an event. */
   restoreEntry(env: StateEnv, row: EntryRow): void {
     if (!this.#showNewest(env, row, undefined, undefined)) return;

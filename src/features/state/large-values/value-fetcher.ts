@@ -75,6 +75,11 @@ export class ValueFetcher {
     return this.#missing.get(reference)?.isRefused === false && !this.fetchOf(reference);
   }
 
+  /** True if there was no room for this value. */
+  isRefused(reference: ContentReference): boolean {
+    return this.#missing.get(reference)?.isRefused === true;
+  }
+
   /** True if a chunk has arrived within the last 3 s, or a reply is owed and not overdue. */
   get isExpecting(): boolean {
     const isAwaited = (fetch: ContentFetch): boolean =>

@@ -128,18 +128,31 @@ test('a paused member holds nothing up, and gets only the newest values', () => 
   expect(changes).toBeLessThan(5000);
 });
 
+type Writer = Parameters<typeof write>[0];
+let lastWaitId = 0;
+
+function writeAndWait(writer: Writer, key: string, replicas: number, length = 10): void {
+  const goal = { id: ++lastWaitId, type: 'map', key, replicas, locks: undefined } as const;
+  const value = { kind: 'bytes', bytes: new Uint8Array(length).fill(lastWaitId) } as const;
+  writer.call(({ data }, env) =>
+    data.replicaWaits.start(env, goal, () => data.mapSet(env, key, value)),
+  );
+}
+
+function countConfirmed(writer: Writer): () => number {
+  let count = 0;
+  writer.on((event) => void (count += event.type === 'writes-confirmed' ? event.ids.length : 0));
+  return () => count;
+}
+
 test.each([true, false])('requests take the outbox or have a window, TCP: %s', (hasTcp) => {
   const { world, writer } = hasTcp ? warmCluster(3, 5) : clusterWithoutTcp(3, 5);
   const counts = countMessages(world);
-  let confirmed = 0;
-  writer.on((event) => void (confirmed += Number(event.type === 'write-confirmed')));
-  for (let i = 0; i < 2000; i++) {
-    write(writer, `k${i}`);
-    writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', `k${i}`, 2));
-  }
+  const confirmed = countConfirmed(writer);
+  for (let i = 0; i < 2000; i++) writeAndWait(writer, `k${i}`, 2);
   world.run(0.5);
   expect(counts.get('replica-request')).toBe(hasTcp ? undefined : 2 * 64);
-  expect(world.runUntil(() => confirmed === 4000, 5000)).toBe(true);
+  expect(world.runUntil(() => confirmed() === 2000, 5000)).toBe(true);
   expect(counts.get('replica-request') ?? 0).toBeLessThan(8000);
 });
 
@@ -153,21 +166,19 @@ test.each([513, 60_001, 65_536, 65_537])('only values above 64 kB are fetched: %
 
 test.each([4, 33])('a value of 2 kB is confirmed in the first round, members: %i', (count) => {
   const { world, writer } = warmCluster(count, 7, { gossipIntervalMs: 1000 });
-  const confirmed = countEvents(writer, 'write-confirmed');
-  write(writer, 'k', 2000);
-  writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', 'k', 2));
-  expect(world.runUntil(() => confirmed() === 2, 400)).toBe(true);
+  const confirmed = countConfirmed(writer);
+  writeAndWait(writer, 'k', 2, 2000);
+  expect(world.runUntil(() => confirmed() === 1, 400)).toBe(true);
   expect(holders(world, 'k')).toBeGreaterThan(2);
 });
 
 test('writes that nobody confirms do not delay a new one', () => {
   const { world, writer } = clusterWithoutTcp(3, 8);
   world.apply({ type: 'pause', node: 'n2' });
-  const start = (wanted: number) =>
-    writer.call(({ data }, env) => data.replicaWaits.start(env, 'map', 'first', wanted));
+  const start = (wanted: number) => writeAndWait(writer, 'first', wanted);
   for (let i = 0; i < 500; i++) start(2);
   world.run(1010);
-  const confirmed = countEvents(writer, 'write-confirmed');
+  const confirmed = countConfirmed(writer);
   start(1);
   world.run(50);
   expect(confirmed()).toBe(1);

@@ -31,7 +31,7 @@ import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import { mailedLengthOf } from '../entries/value.ts';
 import { wholeOf } from '../entries/content.ts';
 import type { MailMessage, ParcelItem, StateParcel } from '../wire/mail-messages.ts';
-import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
+import { isCurrentWrite, mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
 import type { OutboxItem, Request } from './outbox.ts';
 import { DETECTION_MS, RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
 
@@ -51,10 +51,14 @@ interface Receiver {
   isReported: boolean;
 }
 
-/** A message, and the position in the outbox after it. */
+/** The items of one message, and the position in the outbox after them. */
 interface Page {
-  readonly mail: StateParcel | undefined;
+  readonly items: readonly OutboxItem[];
   readonly end: number;
+  /** The groups of members that its items ask to confirm. */
+  readonly groups: readonly (readonly Peer[])[];
+  /** Receivers in the same groups share a parcel. */
+  readonly parcels: Map<string, StateParcel | undefined>;
 }
 
 export class EntryMail {
@@ -74,6 +78,8 @@ export class EntryMail {
   #trust: Trust = 'none';
   /** When receivers last got mail that they have not gossiped. */
   #sentForAllMs = -Infinity;
+  /** The request that travels with the write that is being made. */
+  #next: (Request & { readonly key: string }) | undefined;
   #unsentBytes = 0;
   /** Number of writes since the last timer `MailTurn`. */
   #turnWrites = 0;
@@ -105,18 +111,36 @@ export class EntryMail {
    */
   send(env: StateEnv, row: EntryRow): boolean {
     if (!this.#isInUse) return false;
-    this.#add(env, row, undefined);
+    const request = this.#next?.key === row.entry.key ? this.#next : undefined;
+    if (request !== undefined) this.#next = undefined;
+    this.#add(env, row, request);
     if (!this.#isEnoughFor(++this.#turnWrites) || this.#hasMembersChanged) return false;
     this.#noteMailed(env, this.#replica.ownNodeId, row);
     return true;
   }
 
-  /** Asks members to confirm a row after its write. Returns the members that get no parcels. */
-  request(env: StateEnv, row: EntryRow, waitId: number, asked: readonly Peer[]): readonly Peer[] {
-    if (!this.#isInUse || this.#outboxOf(row).size >= OUTBOX_ITEMS_MAX) return asked;
-    const peers = asked.filter((peer) => this.#receivers.get(peer)?.trust === 'open');
-    if (peers.length > 0) this.#add(env, row, { waitId, peers, startMs: env.now });
-    return asked.filter((peer) => !peers.includes(peer));
+  /**
+   * Makes a write, and asks members to confirm it. Returns those that get no parcels, or undefined
+   * if `write` has returned false.
+   */
+  request(
+    env: StateEnv,
+    { id: waitId, key }: { readonly id: number; readonly key: string },
+    asked: readonly Peer[],
+    write: () => boolean,
+  ): readonly Peer[] | undefined {
+    const isOpen = (peer: Peer): boolean => this.#receivers.get(peer)?.trust === 'open';
+    const peers = asked.every(isOpen) ? asked : asked.filter(isOpen);
+    const hasRoom = this.#outboxes.every(({ size }) => size < OUTBOX_ITEMS_MAX);
+    this.#next = peers.length > 0 && hasRoom ? { waitId, key, peers, startMs: env.now } : undefined;
+    const isPlanned = this.#next !== undefined;
+    try {
+      if (!write()) return undefined;
+      const isMailed = isPlanned && this.#next === undefined;
+      return isMailed ? asked.filter((peer) => !peers.includes(peer)) : asked;
+    } finally {
+      this.#next = undefined;
+    }
   }
 
   /** Sends all writes for which the channels have room. */
@@ -289,38 +313,39 @@ export class EntryMail {
   }
 
   #sendPages(env: StateEnv, index: number, outbox: Outbox): void {
-    // Receivers at the same position share a parcel, unless it asks only some of them to confirm.
-    const shared = new Map<number, Page>();
+    const pages = new Map<number, Page>();
     for (const { peer, isNear, positions } of this.#receivers.values()) {
       if (!isNear) continue;
       while (positions[index]! < outbox.end && this.#channels.statusOf(peer).hasRoom) {
         const position = positions[index]!;
         if (position < outbox.lostEnd) this.#antiEntropy.syncWith(env, peer, false);
-        let page = shared.get(position);
-        if (page?.mail === undefined) {
-          const { items, end } = outbox.pageAt(position);
-          const own = items.filter(({ request }) => request?.peers.includes(peer) ?? true);
-          page = { mail: own.length > 0 ? this.#parcelOf(env, own) : undefined, end };
-          if (items.every(({ request }) => request === undefined)) shared.set(position, page);
-        }
-        positions[index] = page.end;
-        if (page.mail?.isForAll === true) this.#sentForAllMs = env.now;
-        if (page.mail !== undefined) this.#channels.send(env, peer, page.mail);
+        if (!pages.has(position)) pages.set(position, pageAt(outbox, position));
+        const { end, groups, items, parcels } = pages.get(position)!;
+        const variant = groups.map((peers) => Number(peers.includes(peer))).join('');
+        if (!parcels.has(variant)) parcels.set(variant, this.#parcelFor(env, peer, items));
+        const mail = parcels.get(variant);
+        positions[index] = end;
+        if (mail?.isForAll === true) this.#sentForAllMs = env.now;
+        if (mail !== undefined) this.#channels.send(env, peer, mail);
       }
     }
   }
 
-  #parcelOf({ now }: StateEnv, outgoing: OutboxItem[]): StateParcel {
-    const items = outgoing.map((item) => this.#parcelItemOf(item, now));
+  #parcelFor({ now }: StateEnv, peer: Peer, page: readonly OutboxItem[]): StateParcel | undefined {
+    const items: ParcelItem[] = [];
+    for (const item of page) {
+      const waitId = item.request?.peers.includes(peer) === true ? item.request.waitId : 0;
+      if (waitId > 0 || isCurrentWrite(item)) items.push(this.#parcelItemOf(item, waitId, now));
+    }
+    if (items.length === 0) return undefined;
     return { type: 'data-parcel', isForAll: this.#isEnoughFor(items.length), items };
   }
 
-  #parcelItemOf({ row, change, request }: OutboxItem, now: number): ParcelItem {
+  #parcelItemOf({ row }: OutboxItem, waitId: number, now: number): ParcelItem {
     const entry = entryWithAge(row, now);
-    const followsValue = request !== undefined && change === row.change;
-    const isCarried = !followsValue && mailedLengthOf(entry.value) > 0;
+    const isCarried = mailedLengthOf(entry.value) > 0;
     const content = isCarried ? this.#replica.visible.largeContentOf(entry) : undefined;
-    return { entry, waitId: request?.waitId ?? 0, bytes: content && wholeOf(content) };
+    return { entry, waitId, bytes: content && wholeOf(content) };
   }
 
   #isBehind({ positions }: Receiver): boolean {
@@ -363,6 +388,13 @@ export class EntryMail {
     for (const row of rows) this.#replica.broadcast.enqueue(env, row);
     this.#antiEntropy.syncNow(env);
   }
+}
+
+function pageAt(outbox: Outbox, position: number): Page {
+  const { end, items } = outbox.pageAt(position);
+  const groups = new Set<readonly Peer[]>();
+  for (const { request } of items) if (request !== undefined) groups.add(request.peers);
+  return { end, items, groups: [...groups], parcels: new Map() };
 }
 
 /**

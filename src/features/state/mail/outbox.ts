@@ -11,7 +11,6 @@ export interface OutboxItem {
   readonly row: EntryRow;
   /** The row has another number once the entry is replaced or removed. */
   readonly change: number;
-  /** Undefined for the write itself. */
   readonly request: Request | undefined;
 }
 
@@ -68,7 +67,7 @@ export class Outbox {
       if (isCurrent(first) && addedMs >= timeMs && this.size <= OUTBOX_ITEMS_MAX) return;
       this.#items.shift();
       this.#start++;
-      if (isCurrent(first) && first.request === undefined) this.lostEnd = this.#start;
+      if (isCurrentWrite(first)) this.lostEnd = this.#start;
     }
   }
 }
@@ -76,6 +75,11 @@ export class Outbox {
 /** Maximum size of a row in a page. */
 export function mailBytesOf({ bytes, entry }: EntryRow): number {
   return bytes + mailedLengthOf(entry.value) + ITEM_BYTES_MAX;
+}
+
+/** True if all members need it. */
+export function isCurrentWrite({ change, row }: OutboxItem): boolean {
+  return row.change === change;
 }
 
 function isCurrent({ row, change, request }: OutboxItem): boolean {

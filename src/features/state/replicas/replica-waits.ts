@@ -1,199 +1,255 @@
 /**
  * Asks other members to confirm written entries, until enough of them have done so.
  *
- * A request follows its write through the outbox. It is posted to members that get no parcels, and
- * again in each round. A write that waits long also looks for a relay.
+ * A request travels with its write through the outbox. It is posted to members that get no parcels,
+ * and again in each round. A write that waits long also looks for a relay. A write under a lock is
+ * posted to the lock leader and the witnesses instead.
  */
-import { isGuest } from '../../../membership/members/guest.ts';
-import { compareEntries, type Entry } from '../entries/entry.ts';
 import { Alarm, type NodeId, type Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
-import { type StateEnv, Timer } from '../wire/env.ts';
-import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import { isGuest } from '../../../membership/members/guest.ts';
 import type { Channels, Use } from '../../channel/protocol.ts';
+import { Keepers } from '../../kit/keepers.ts';
+import type { Entry } from '../entries/entry.ts';
+import { LockedWait, type HeldLocks, type LockedParts } from '../locked/locked-wait.ts';
 import type { EntryMail } from '../mail/entry-mail.ts';
-import type { StateParcel } from '../wire/mail-messages.ts';
-import type { ReplicaRequest } from '../wire/replica-messages.ts';
-import type { EntryRow } from '../table/entry-table.ts';
 import type { StateReplica } from '../store/state-replica.ts';
+import type { EntryRow } from '../table/entry-table.ts';
+import { type StateEnv, Timer, type WriteFailure } from '../wire/env.ts';
+import type { LockedAck } from '../wire/locked-messages.ts';
+import type { ReplicaRefusal } from '../wire/replica-messages.ts';
 
-interface ReplicaWait {
+/** What a write to a key of own state or of the map waits for. */
+export interface WriteGoal {
+  /** Names it in events. */
   readonly id: number;
   readonly type: Entry['type'];
   readonly key: string;
-  readonly wanted: number;
+  /** Number of other members. Undefined for one, as long as there is one. */
+  readonly replicas: number | undefined;
+  readonly locks: HeldLocks | undefined;
+}
+
+export interface WaitParts extends LockedParts {
+  readonly channels: Channels;
+  readonly replica: StateReplica;
+  readonly mail: EntryMail;
+}
+
+interface ReplicaWait {
+  readonly goal: WriteGoal;
   readonly startMs: number;
+  readonly locked: LockedWait | undefined;
+  isMailed: boolean;
   /** Names of members. */
-  readonly confirmed: Set<string>;
+  readonly confirmed: string[];
+  refusals: Map<NodeId, ReplicaRefusal['why']> | undefined;
   /** Part of `#load` that its requests take, until the first reply or the next round. */
   load: number;
 }
 
 export class ReplicaWaits {
-  readonly #view: FeatureView;
-  readonly #channels: Channels;
-  readonly #replica: StateReplica;
-  readonly #mail: EntryMail;
+  readonly #parts: WaitParts;
+  readonly #keepers: Keepers;
   /** In the order of their last request, so that each one gets its turn. */
   readonly #waits = new Map<number, ReplicaWait>();
   /** The waits that have still to post their requests in this round. */
   readonly #due = new Fifo<ReplicaWait>();
-  /** Requests of other members that wait for a value. */
-  readonly #kept = new Fifo<{ writer: NodeId; id: number; entry: Entry }>();
   readonly #rounds = new Alarm(Timer.ReplicaRetry);
   /** Posted requests without a reply, as a share of what the network takes at once. */
   #load = 0;
-  #lastId = 0;
+  /** Time of the last confirmation. */
+  #receiptMs = -Infinity;
 
-  constructor(view: FeatureView, channels: Channels, replica: StateReplica, mail: EntryMail) {
-    this.#view = view;
-    this.#channels = channels;
-    this.#replica = replica;
-    this.#mail = mail;
+  constructor(parts: WaitParts) {
+    this.#parts = parts;
+    this.#keepers = new Keepers(parts.view);
   }
 
   /**
-   * Waits for the current entry of a key of own state or of the map. Returns the id in the events
-   * `write-confirmed`, or undefined if there is no entry.
+   * Waits for the current entry of a key. `writes-confirmed` or `write-failed` follows.
+   *
+   * @param write creates that entry. If it returns false, so does this, and nothing is awaited.
    */
-  start(env: StateEnv, type: Entry['type'], key: string, wanted: number): number | undefined {
-    const id = ++this.#lastId;
-    const wait = { id, type, key, wanted, startMs: env.now, confirmed: new Set<string>(), load: 0 };
-    const row = this.#rowOf(wait);
-    if (row === undefined) return undefined;
-    this.#waits.set(id, wait);
-    const others = this.#mail.request(env, row, id, this.#pickPeers(env, wait));
-    if (this.#load < 1) this.#post(env, wait, others);
-    else if (others.length > 0) this.#due.push(wait);
-    this.#rounds.set(env, this.#view.config.gossipIntervalMs / 2);
-    return id;
+  start(env: StateEnv, goal: WriteGoal, write = (): boolean => true): boolean {
+    const locked = goal.locks && new LockedWait(this.#parts, goal.locks, env.now);
+    const wait: ReplicaWait = {
+      goal,
+      startMs: env.now,
+      locked,
+      isMailed: false,
+      confirmed: [],
+      refusals: undefined,
+      load: 0,
+    };
+    const asked = locked ? [] : this.#keepersFor(env, wait, true);
+    const others = this.#parts.mail.request(env, goal, asked, write);
+    if (others === undefined) return false;
+    wait.isMailed = others.length < asked.length;
+    this.#waits.set(goal.id, wait);
+    if (asked.length === 0 && this.#endAll(env, [wait])) return true;
+    if (this.#load < 1) this.#post(env, wait, locked ? undefined : others);
+    else if (locked || others.length > 0) this.#due.push(wait);
+    this.#rounds.set(env, this.#roundMs);
+    return true;
   }
 
-  cancel(id: number): void {
+  /** True if no other member keeps copies. */
+  get isAlone(): boolean {
+    return this.#keepers.isEmpty;
+  }
+
+  /** Returns the number of members that have confirmed, or undefined if nothing is awaited. */
+  cancel(id: number): number | undefined {
+    const wait = this.#waits.get(id);
     this.#waits.delete(id);
+    return wait?.confirmed.length;
   }
 
   /** Starts a round. */
   handleRetry(env: StateEnv): void {
-    this.#rounds.handleTimer(env.now);
+    if (!this.#rounds.handleTimer(env.now)) return;
     this.#due.clear();
     this.#load = 0;
+    this.#endAll(env, this.#waits.values());
+    // Channels lose nothing, so mail that is only slow isn't repeated.
+    const isFlowing = env.now - this.#receiptMs < this.#roundMs;
     for (const wait of this.#waits.values()) {
+      const patienceMs = !wait.isMailed ? 0 : isFlowing ? OVERDUE_MS : this.#roundMs / 2;
       wait.load = 0;
-      this.#due.push(wait);
+      if (env.now - wait.startMs >= patienceMs) this.#due.push(wait);
     }
+    if (this.#due.length > 0) this.#keepers.replaceUsual();
     this.#postDue(env);
-    if (this.#waits.size > 0) this.#rounds.set(env, this.#view.config.gossipIntervalMs / 2);
+    if (this.#waits.size > 0) this.#rounds.set(env, this.#roundMs);
   }
 
-  /** Call after the entry was applied. */
-  handleRequest(env: StateEnv, from: Peer, { id, entry }: ReplicaRequest): void {
-    if (!this.#holds(entry)) return this.#keepRequest(from, id, entry);
-    this.#channels.post(env, from, { type: 'replica-ack', id }, this.#useOf(from, 0));
+  /** The last other member may be gone. */
+  handleMemberChange(env: StateEnv): void {
+    if (this.#waits.size > 0 && this.isAlone) this.#endAll(env, this.#waits.values());
   }
 
-  /** Confirms the entries whose values have been fetched since their request. */
-  handleFetched(env: StateEnv): void {
-    for (const { writer, id, entry } of this.#kept.clear()) {
-      const info = this.#replica.owners.infoOf(writer);
-      if (info?.nodeId === writer)
-        this.handleRequest(env, info.peer, { type: 'replica-request', id, entry });
-    }
-  }
-
-  /** Call after the entries were applied. */
-  handleParcel(env: StateEnv, from: Peer, { items }: StateParcel): void {
-    const held: number[] = [];
-    for (const { entry, waitId } of items) {
-      if (waitId === 0) continue;
-      if (this.#holds(entry)) held.push(waitId);
-      else this.#keepRequest(from, waitId, entry);
-    }
-    for (let start = 0; start < held.length; start += RECEIPT_IDS_MAX) {
-      const ids = held.slice(start, start + RECEIPT_IDS_MAX);
-      this.#channels.post(env, from, { type: 'replica-receipt', ids }, 'frequent');
-    }
-  }
-
-  handleAcks(env: StateEnv, from: Peer, ids: readonly number[]): void {
-    const { roster } = this.#view;
-    const name = roster.info(roster.slotOfPeer(from))?.name;
-    if (name === undefined) return;
+  /** @param ack if it is the reply of a witness */
+  handleAcks(env: StateEnv, from: Peer, ids: readonly number[], ack?: LockedAck): void {
+    const info = this.#parts.view.infoOf(from);
+    const name = info === undefined || isGuest(info) ? undefined : info.name;
+    const waits: ReplicaWait[] = [];
+    this.#receiptMs = env.now;
     for (const id of ids) {
       const wait = this.#waits.get(id);
-      if (wait === undefined || wait.confirmed.has(name)) continue;
+      if (wait === undefined) continue;
       this.#load -= wait.load; // So a silent member delays no other one.
       wait.load = 0;
-      const replicas = wait.confirmed.add(name).size;
-      if (replicas >= wait.wanted) this.#waits.delete(id);
-      env.emit({ type: 'write-confirmed', id, replicas });
+      if (name !== undefined && !wait.confirmed.includes(name)) wait.confirmed.push(name);
+      wait.locked?.handleAck(from, ack);
+      waits.push(wait);
     }
+    this.#endAll(env, waits);
     this.#postDue(env);
   }
 
-  /** True if this node has the entry with its value, or a newer one. */
-  #holds(entry: Entry): boolean {
-    const { table, visible } = this.#replica;
-    const row = table.rowOf(entry);
-    const held = row?.entry.value === undefined ? row?.entry : visible.entryOf(row) && row.visible;
-    return held !== undefined && compareEntries(held, entry) >= 0;
+  handleRefusal(from: Peer, { id, why }: ReplicaRefusal): void {
+    const wait = this.#waits.get(id);
+    if (wait !== undefined)
+      (wait.refusals ??= new Map()).set(this.#parts.view.book.nodeIdOf(from), why);
   }
 
-  #keepRequest(from: Peer, id: number, entry: Entry): void {
-    this.#kept.push({ writer: this.#view.book.nodeIdOf(from), id, entry });
-    if (this.#kept.length > PACKET_WAITS_MAX) this.#kept.shift(); // The next round repeats it.
+  get #roundMs(): number {
+    return this.#parts.view.config.gossipIntervalMs / 2;
   }
 
-  #pickPeers(env: StateEnv, wait: ReplicaWait): Peer[] {
-    const { roster, selfSlot } = this.#view;
-    const row = this.#rowOf(wait);
-    // A stale entry would undo a deletion.
-    if (row === undefined || this.#replica.completeness.isStale(row)) return [];
-    return roster
-      .pickSome(wait.wanted + SPARE_MEMBERS, env.random, selfSlot)
-      .map((slot) => roster.info(slot)!)
-      .filter((info) => !wait.confirmed.has(info.name) && !isGuest(info))
-      .map(({ peer }) => peer);
+  /** Ends those that are over. Returns true if that was all of them. */
+  #endAll(env: StateEnv, waits: Iterable<ReplicaWait>): boolean {
+    const ids: number[] = [];
+    let hasOpen = false;
+    for (const wait of waits) {
+      const { id } = wait.goal;
+      const outcome = this.#outcomeOf(env, wait);
+      if (outcome === undefined) hasOpen = true;
+      else this.#waits.delete(id);
+      if (outcome === 'confirmed') ids.push(id);
+      else if (outcome !== undefined) env.emit({ type: 'write-failed', id, why: outcome });
+    }
+    if (ids.length > 0) env.emit({ type: 'writes-confirmed', ids });
+    return !hasOpen;
+  }
+
+  #outcomeOf(env: StateEnv, wait: ReplicaWait): WriteFailure | 'confirmed' | undefined {
+    const { confirmed, goal, locked, refusals } = wait;
+    const row = this.#rowOf(goal);
+    if (locked?.isLost(env) === true) return 'lock-lost';
+    if (row === undefined) return 'confirmed';
+    const isWitnessed = locked === undefined || locked.missing(env, goal.id, row)?.length === 0;
+    if (isWitnessed && confirmed.length >= (goal.replicas ?? 1)) return 'confirmed';
+    if (goal.replicas !== undefined) return undefined;
+    const { length: keepers } = this.#keepers.usual(env.random);
+    if (keepers === 0 && isWitnessed)
+      return isGuest(this.#parts.view.self.info) ? 'alone' : 'confirmed';
+    if (refusals === undefined) return undefined;
+    // Later rounds ask other members, and carry a corrected stamp.
+    const isRefusedByAll = confirmed.length === 0 && refusals.size >= keepers;
+    const patienceMs = isRefusedByAll ? OVERDUE_MS : REFUSED_MS;
+    return env.now - wait.startMs >= patienceMs ? [...refusals.values()][0] : undefined;
+  }
+
+  #keepersFor(env: StateEnv, { confirmed, goal }: ReplicaWait, isFirst = false): readonly Peer[] {
+    const wanted = goal.replicas ?? 1;
+    if (confirmed.length >= wanted) return [];
+    if (isFirst && wanted === 1) return this.#keepers.usual(env.random);
+    const { view } = this.#parts;
+    const peers = this.#keepers.pick(wanted, env.random);
+    return peers.filter((peer) => !confirmed.includes(view.infoOf(peer)!.name));
   }
 
   #postDue(env: StateEnv): void {
     while (this.#due.length > 0 && this.#load < DUE_LOAD_MAX) {
       const wait = this.#due.shift()!;
-      if (!this.#waits.delete(wait.id)) continue;
-      this.#waits.set(wait.id, wait);
-      this.#post(env, wait, this.#pickPeers(env, wait));
+      if (!this.#waits.delete(wait.goal.id)) continue;
+      this.#waits.set(wait.goal.id, wait);
+      this.#post(env, wait);
     }
   }
 
-  #post(env: StateEnv, wait: ReplicaWait, peers: readonly Peer[]): void {
+  /** @param given the members to ask, if they are already chosen */
+  #post(env: StateEnv, wait: ReplicaWait, given?: readonly Peer[]): void {
+    const { channels, mail, replica } = this.#parts;
+    const { goal, locked } = wait;
+    const row = given?.length === 0 ? undefined : this.#rowOf(goal);
+    // A stale entry would undo a deletion.
+    if (row === undefined || replica.completeness.isStale(row)) return;
+    const witnesses = locked?.missing(env, goal.id, row) ?? [];
+    const waitedMs = env.now - wait.startMs;
+    const isEnough = waitedMs < this.#roundMs && locked?.areKeepers(witnesses, goal.replicas);
+    const keepers = given ?? (isEnough ? [] : this.#keepersFor(env, wait));
+    const peers = [...witnesses, ...keepers.filter((peer) => !witnesses.includes(peer))];
     if (peers.length === 0) return;
-    this.#mail.flush(env); // A request that overtakes its mail would start gossip.
-    const packets = peers.filter((peer) => !this.#channels.statusOf(peer).hasRoom).length;
+    mail.flush(env); // A request that overtakes its mail would start gossip.
+    const packets = peers.filter((peer) => !channels.statusOf(peer).hasRoom).length;
     wait.load = Math.max(1 / (packets > 0 ? PACKET_WAITS_MAX : WAITS_MAX), packets / PACKETS_MAX);
     this.#load += wait.load;
-    const { entry } = this.#rowOf(wait)!;
+    const plain = { type: 'replica-request', id: goal.id, entry: row.entry } as const;
     for (const peer of peers) {
-      const use = this.#useOf(peer, env.now - wait.startMs);
-      this.#channels.post(env, peer, { type: 'replica-request', id: wait.id, entry }, use);
+      const request = witnesses.includes(peer) ? locked!.requestTo(env, peer, plain) : plain;
+      channels.post(env, peer, request, this.#useOf(peer, waitedMs));
     }
   }
 
-  /** Requests go to random members, so they do not repay a new connection. */
+  /** A few requests do not repay a new connection. */
   #useOf(peer: Peer, waitedMs: number): Use {
-    if (this.#channels.statusOf(peer).isOpen) return 'frequent';
+    if (this.#parts.channels.statusOf(peer).isOpen) return 'frequent';
     return waitedMs < OVERDUE_MS ? 'rare' : 'overdue';
   }
 
-  #rowOf({ type, key }: ReplicaWait): EntryRow | undefined {
-    const { table, ownNodeId } = this.#replica;
+  #rowOf({ type, key }: WriteGoal): EntryRow | undefined {
+    const { table, ownNodeId } = this.#parts.replica;
     return (type === 'map' ? table.map : table.stateOf(ownNodeId))?.rows.get(key);
   }
 }
 
-/** Asked in addition, so that a crashed member or a lost packet costs no further round. */
-const SPARE_MEMBERS = 2;
 /** A confirmation is overdue after five rounds of the preset `lan`, which loss rarely explains. */
 const OVERDUE_MS = 500;
+/** Time for others to make up for a member that refuses. */
+const REFUSED_MS = 5000;
 /** Waits with unanswered requests. A slow channel sends all of them by packet, too. */
 const WAITS_MAX = 256;
 /** `WAITS_MAX` without a channel. The packets fit the smallest usual receive buffer, 208 kB. */
@@ -202,5 +258,3 @@ const PACKET_WAITS_MAX = 64;
 const PACKETS_MAX = 256;
 /** The rest is for new writes, which must not wait behind writes that nobody confirms. */
 const DUE_LOAD_MAX = 7 / 8;
-/** A receipt fits a packet, which it takes if the channel is full. */
-const RECEIPT_IDS_MAX = 128;

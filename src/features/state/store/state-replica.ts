@@ -120,6 +120,19 @@ export class StateReplica {
     this.#storeEntry(env, entry, env.self);
   }
 
+  /** True if this node has this entry or a newer one. Lacking a key is as good as its tombstone. */
+  knows(entry: Entry): boolean {
+    const row = this.table.rowOf(entry);
+    return row === undefined ? entry.value === undefined : compareEntries(row.entry, entry) >= 0;
+  }
+
+  /** The same, with its value. */
+  holds(entry: Entry): boolean {
+    const row = this.table.rowOf(entry);
+    if (row === undefined) return entry.value === undefined;
+    return row.visible !== undefined && compareEntries(row.visible, entry) >= 0;
+  }
+
   stateHasRoom(key: string, value: Value | undefined): boolean {
     const entry = this.#nextStateEntry(key, value);
     return this.table.exceededLimit(entry, this.ownNodeId) === undefined;

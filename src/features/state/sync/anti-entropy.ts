@@ -130,6 +130,10 @@ export class AntiEntropy {
     this.#initiator.sendChecksum(env, to, byStream);
   }
 
+  isSyncingWith(peer: Peer): boolean {
+    return this.#initiator.sessions.has(peer);
+  }
+
   /** Ignores further messages of a sync that this node has started. */
   cancelSync(peer: Peer): void {
     this.#initiator.sessions.delete(peer);

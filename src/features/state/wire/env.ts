@@ -2,6 +2,7 @@
 import type { Address } from '../../../core/index.ts';
 import type { MembershipEnv } from '../../../membership/contract/env.ts';
 import type { BatchMessage, ChunkMessage } from './value-messages.ts';
+import type { LockedMessage } from './locked-messages.ts';
 import type { MailMessage } from './mail-messages.ts';
 import type { Stamp } from '../entries/hybrid-clock.ts';
 import type { StateMessage } from './messages.ts';
@@ -13,7 +14,8 @@ export type AnyStateMessage =
   | MailMessage
   | ChunkMessage
   | BatchMessage
-  | ReplicaMessage;
+  | ReplicaMessage
+  | LockedMessage;
 export type StateEnv = MembershipEnv<AnyStateMessage, StateEvent>;
 
 /** Timer numbers, with their argument in brackets. */
@@ -38,6 +40,8 @@ export const Timer = {
   MailTurn: 28,
   /** Checks if the channels for mail have opened. */
   MailCheck: 29,
+  /** Goes on with fetching the writes of a lock's earlier holders. */
+  CatchUp: 130,
 } as const;
 
 /**
@@ -47,6 +51,9 @@ export const Timer = {
  * - Removed: `revoked` writer; `stale`, see `MapCompleteness`.
  */
 export type UnusedCause = 'unsigned' | 'untrusted' | 'future' | 'revoked' | 'stale';
+
+/** `alone`: a guest has no member left. `full` and `clock`: see `ReplicaRefusal`. */
+export type WriteFailure = 'alone' | 'full' | 'clock' | 'lock-lost';
 
 export type StateEvent =
   /** A key in the state of a member, this node included, has another value. */
@@ -89,8 +96,13 @@ export type StateEvent =
   | { readonly type: 'values-overdue'; readonly count: number; readonly isSyncing?: boolean }
   /** This node has set stored values of the map aside, or has removed them. */
   | { readonly type: 'map-keys-unused'; readonly cause: UnusedCause; readonly count: number }
-  /** One more member has a write that this node waits for. */
-  | { readonly type: 'write-confirmed'; readonly id: number; readonly replicas: number }
+  /** Enough members have these writes. */
+  | { readonly type: 'writes-confirmed'; readonly ids: readonly number[] }
+  | { readonly type: 'write-failed'; readonly id: number; readonly why: WriteFailure }
+  /** This node has the writes of a lock's earlier holders. */
+  | { readonly type: 'caught-up'; readonly id: number }
+  /** It has been trying to get them for a while, and goes on. */
+  | { readonly type: 'catch-up-overdue'; readonly id: number }
   /** This node has the entries of a synced member. Only after `startInitialSync`. */
   | { readonly type: 'synced' }
   /** The first sync is done, but the map stays unsettled until somebody answers. */

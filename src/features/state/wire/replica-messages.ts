@@ -1,7 +1,10 @@
 /** Messages with which a writer learns that other members have its entry. */
+import type { Peer } from '../../../core/index.ts';
+import type { MembershipEnv } from '../../../membership/contract/env.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Entry } from '../entries/entry.ts';
 
-export type ReplicaMessage = ReplicaRequest | ReplicaAck | ReplicaReceipt;
+export type ReplicaMessage = ReplicaRequest | ReplicaAck | ReplicaReceipt | ReplicaRefusal;
 
 /** An entry that its writer waits for. In a channel or by packet. */
 export interface ReplicaRequest {
@@ -20,4 +23,18 @@ export interface ReplicaAck {
 export interface ReplicaReceipt {
   readonly type: 'replica-receipt';
   readonly ids: readonly number[];
+}
+
+/** The sender has no room for the entry, or its stamp is in the future. */
+export interface ReplicaRefusal {
+  readonly type: 'replica-refusal';
+  readonly id: number;
+  readonly why: 'full' | 'clock';
+}
+
+/** True if a member understands refusals and `locked-write`. Asks one that hasn't said so. */
+export function knowsWriteMessages(env: MembershipEnv, view: FeatureView, peer: Peer): boolean {
+  const level = view.phases.of(peer)?.level;
+  if (level === undefined) view.sendPhase(env, peer, 'ask');
+  return level !== undefined && level >= 4;
 }

@@ -141,11 +141,13 @@ test('ended processes are removed, also if their pid and port are in use again',
 test('a holder whose folder is cleaned gives up its lock, and restores its files', async () => {
   const cluster = await start();
   const [path, secret] = [folder(), fs.readFileSync(join(folder(), 'secret'), 'utf8')];
-  const lost = await cluster.lock('x', async ({ signal, token }) => {
+  const held = cluster.lock('x', async ({ signal, token }) => {
     fs.rmSync(home, { recursive: true });
     await once(signal, 'abort');
     return { token, reason: signal.reason as unknown };
   });
+  // The lease ends with the entry, so the call itself usually rejects.
+  const lost = await held.catch(({ result }: { result: Awaited<typeof held> }) => result);
   expect(lost.reason).toMatchObject({ code: 'LOCK_LOST' });
   expect(await cluster.lock('x', ({ token }) => token)).toBeGreaterThan(lost.token);
   expect(fs.readFileSync(join(path, 'secret'), 'utf8')).toBe(secret);

@@ -12,6 +12,8 @@ import { fromHeld } from '../../../../features/state/api/changes.ts';
 import { Everywhere, type MemberValue } from '../../../../features/state/api/everywhere.ts';
 import { memberStates } from '../../../../features/state/api/member-states.ts';
 import { OwnState } from '../../../../features/state/api/state.ts';
+import { HoldContext } from '../../../../features/kit/hold-context.ts';
+import { LockedMap } from '../../../../features/state/api/locked-map.ts';
 import { WriteWaits } from '../../../../features/state/api/write-waits.ts';
 import { stateFeature } from '../../../../features/state/index.ts';
 import { CallCounts } from '../../../../membership/api/diagnostics.ts';
@@ -40,7 +42,7 @@ export class Program {
     const live = new LiveMembers(node);
     const offers = new Offers(
       node,
-      new OwnState(state, new WriteWaits(state)),
+      new OwnState(state, new WriteWaits(state, new LockedMap(state, new HoldContext({})))),
       () => simulation.elapsedMs,
       (check, end) => void this.after(0, () => endCheck(check(), end)),
     );

@@ -1,0 +1,78 @@
+import { describe, expect, test } from 'vitest';
+import { lockCluster } from '../../../../test/support/world-cluster.ts';
+import type { Cluster } from '../../../entries/testing.ts';
+
+/** Too many for direct mail, so that a grant is faster than gossip. */
+const MANY = Array.from({ length: 34 }, (_, i) => (i === 0 ? 'a' : `n${i}`));
+
+function increment({ map }: Cluster): Promise<void> {
+  return map.set('n', (map.get<number>('n') ?? 0) + 1);
+}
+
+describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
+  test('no way to hold a lock loses an update', async () => {
+    const { nodes, settle } = await lockCluster(decider, {}, MANY);
+    const all = Object.values(nodes);
+    const ways = [
+      (node: Cluster) => node.lock('n', () => increment(node)),
+      (node: Cluster) => node.lock(['n', node.name], () => void increment(node)),
+      (node: Cluster) =>
+        node.lock('n', () =>
+          node.map.set('n', (node.map.get<number>('n') ?? 0) + 1, { replicas: 0 }),
+        ),
+      async (node: Cluster) => {
+        const handle = await node.acquire('n');
+        void increment(node);
+        await handle.release();
+      },
+    ];
+    await settle(...all.map((node, i) => ways[i % ways.length]!(node)));
+    expect(await settle(all[0]!.lock('n', () => all[0]!.map.get('n')))).toEqual([all.length]);
+  });
+
+  test('a holder gets more keys than one reply holds', async () => {
+    const { nodes, settle } = await lockCluster(decider, {}, MANY);
+    const [writer, reader] = [nodes['n20']!, nodes['n21']!];
+    await settle(reader.lock('n', () => {}));
+    const fill = () => {
+      for (let i = 0; i < 300; i++) void writer.map.set(`k${i}`, 'x'.repeat(400));
+    };
+    const size = writer.lock('n', fill).then(() => reader.lock('n', () => reader.map.size));
+    expect(await settle(size)).toEqual([300]);
+  });
+
+  test('a function whose lease has expired cannot write, but the rest of its process can', async () => {
+    const { nodes, settle, sleep, world } = await lockCluster(decider);
+    let outcome: unknown;
+    const held = nodes.b.lock('n', async () => {
+      await sleep('b', 1000);
+      outcome = await increment(nodes.b).catch(({ code }) => code);
+      await sleep('b', 5000);
+    });
+    const lost = held.catch(({ code }) => code);
+    await world.run(500);
+    world.pause('b');
+    await world.run(15_000);
+    world.resume('b');
+    await world.run(1000);
+    expect(await settle(nodes.b.map.set('other', 1), lost)).toEqual([undefined, 'LOCK_LOST']);
+    expect([outcome, nodes.b.map.has('n')]).toEqual(['LOCK_LOST', false]);
+  });
+
+  test('a holder with a full map runs, but cannot read an old value', async () => {
+    const { nodes, settle, world } = await lockCluster(decider, { tuning: { mapEntriesMax: 1 } });
+    await settle(nodes.a.lock('first', () => {}));
+    const { leader } = nodes.a.lockStatus;
+    const [reader, writer] = Object.values(nodes).filter(({ name }) => name !== leader);
+    world.partition([[reader!.name]]);
+    await settle(reader!.map.set('own', 1, { replicas: 0 }));
+    await settle(writer!.lock('n', () => increment(writer!)));
+    world.heal();
+    const calls = [
+      reader!.lock('n', () => 'ran'),
+      reader!.lock('n', () => reader!.map.get('n')),
+      reader!.acquire('n', { timeoutMs: 20_000 }),
+    ];
+    expect(await settle(...calls)).toEqual(['ran', 'MAP_UNAVAILABLE', 'LOCK_TIMEOUT']);
+  });
+});

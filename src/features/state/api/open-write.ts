@@ -1,0 +1,134 @@
+/** A write that is waiting, and the errors with which it can end. */
+import { HearsayError, UsageError, type ErrorCode } from '../../../core/index.ts';
+import type { WriteGoal } from '../replicas/replica-waits.ts';
+import type { StateHandle } from './key-value-view.ts';
+import type { WriteMethod } from './write-options.ts';
+
+export class OpenWrite {
+  readonly what: WriteMethod;
+  readonly goal: WriteGoal;
+  readonly isDurable: boolean;
+  readonly startMs: number;
+  readonly limitMs: number;
+  readonly ended: Promise<void>;
+  /** True while it waits for the first sync of the map. */
+  isQueued = false;
+  /** The members and the disk. */
+  partsLeft = 2;
+  stopTimer: (() => void) | undefined;
+  #resolve!: () => void;
+  #reject!: (error: Error) => void;
+
+  constructor(what: WriteMethod, goal: WriteGoal, isDurable: boolean, now: number, ms: number) {
+    this.what = what;
+    this.goal = goal;
+    this.isDurable = isDurable;
+    this.startMs = now;
+    this.limitMs = ms;
+    this.ended = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+  }
+
+  end(error?: Error): void {
+    this.stopTimer?.();
+    if (error === undefined) this.#resolve();
+    else this.#reject(error);
+  }
+
+  /** @param confirmed undefined if enough members have it */
+  timeoutError(confirmed: number | undefined): HearsayError {
+    const { key, replicas = 1 } = this.goal;
+    let text = 'the disk write did not complete';
+    if (this.isQueued) text = 'this node did not load the map';
+    else if (confirmed !== undefined && confirmed < replicas)
+      text = `only ${confirmed} of ${replicas} other members confirmed`;
+    else if (confirmed !== undefined) text = 'the lock leader and its witnesses did not confirm';
+    const rest = `within ${this.limitMs} ms; the write will still be replicated`;
+    return lateError('WRITE_TIMEOUT', `${this.what} ${key}: ${text} ${rest}`);
+  }
+
+  diskError({ message }: Error): HearsayError {
+    const text = `${this.what} ${this.goal.key}: the write is only in memory: ${message}`;
+    return lateError('DATA_DIR_UNUSABLE', text);
+  }
+}
+
+/** Waits for a write that is queued until the map is loaded. */
+export function untilApplied({ events }: StateHandle, what: string, key: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const stop = events.on(['map-ready', 'map-unavailable', 'instance-ended'], (event) => {
+      stop();
+      if (event.type === 'instance-ended') reject(writeError(what, key, 'stopped'));
+      else if (event.type === 'map-unavailable') reject(notJoinedError(what));
+      else if (event.dropped.includes(key)) reject(mapFullError(what, key));
+      else resolve();
+    });
+  });
+}
+
+export type WriteProblem = keyof typeof PROBLEMS;
+
+export function writeError(what: string, key: string, problem: WriteProblem): HearsayError {
+  const [code, text] = PROBLEMS[problem];
+  return lateError(code, `${what} ${key}: ${text}`);
+}
+
+/** True for an error that a correct call can get, although it had been accepted. */
+export function isLate(error: Error): boolean {
+  return LATE_ERRORS.has(error);
+}
+
+function lateError(code: ErrorCode, text: string): HearsayError {
+  const error = new HearsayError(code, text);
+  LATE_ERRORS.add(error);
+  return error;
+}
+
+function notJoinedError(what: string): HearsayError {
+  const text = `${what}: this node has not joined yet, because no seed has answered: try again`;
+  return new HearsayError('JOIN_TIMEOUT', text);
+}
+
+function mapFullError(what: string, key: string): UsageError {
+  const text = `${what}: the map is full, so ${key} was not written: delete other keys`;
+  return new UsageError('DATA_FULL', text);
+}
+
+const LATE_ERRORS = new WeakSet<Error>();
+const ONLY_HERE = 'only this process has the write, which may still spread';
+const PROBLEMS = {
+  alone: [
+    'WRITE_UNCONFIRMED',
+    'this guest has no member to keep the write, so it may be lost: check that the application ' +
+      'is running in the same cluster',
+  ],
+  full: [
+    'WRITE_UNCONFIRMED',
+    `other members have no room, so ${ONLY_HERE}: delete keys, or raise their limits in \`tuning\``,
+  ],
+  clock: [
+    'WRITE_UNCONFIRMED',
+    `other members see this machine's clock as ahead, so ${ONLY_HERE}: correct the clocks`,
+  ],
+  crowded: [
+    'WRITE_UNCONFIRMED',
+    'the write will be replicated, but too many are waiting to confirm it: await them in ' +
+      'batches, or pass `replicas: 0`',
+  ],
+  expired: [
+    'LOCK_LOST',
+    'nothing was written, because the lease of this function has expired: stop when its `signal` ' +
+      'is aborted',
+  ],
+  'lock-lost': [
+    'LOCK_LOST',
+    'the lease expired before the write was confirmed, so the next holder may or may not see it: ' +
+      'acquire the lock again, and read the key',
+  ],
+  stopped: [
+    'NOT_RUNNING',
+    'this node stopped before the write was confirmed, so it may be lost: await it before leave()',
+  ],
+} as const satisfies Record<string, readonly [ErrorCode, string]>;

@@ -1,0 +1,246 @@
+/**
+ * Brings a new holder of a lock the writes of the earlier ones. Its calls share each step:
+ *
+ * 1. Once in a term, it syncs with most witnesses, which have the writes of earlier terms.
+ * 2. It fetches the writes of this term from the leader, if the grant names any that it lacks. If
+ *    those are too many, it syncs with the leader.
+ * 3. It waits for the large values that these steps have named.
+ */
+import { Alarm, coverageMark, type NodeId } from '../../../core/index.ts';
+import type { FeatureView } from '../../../membership/list/feature-view.ts';
+import type { Channels } from '../../channel/protocol.ts';
+import { scopesOf } from '../../kit/lock-cover.ts';
+import type { GrantedWrites, Leadership, LockRoles, Route } from '../../kit/lock-cover.ts';
+import type { Entry } from '../entries/entry.ts';
+import type { StateReplica } from '../store/state-replica.ts';
+import type { AntiEntropy } from '../sync/anti-entropy.ts';
+import { PARTIAL_SYNCS_MAX } from '../sync/sync-attempts.ts';
+import type { SyncOutcome } from '../sync/sync-initiator.ts';
+import { ValueWait } from '../sync/value-wait.ts';
+import { type StateEnv, Timer } from '../wire/env.ts';
+import type { LockedEntries, LockedFetch } from '../wire/locked-messages.ts';
+import type { Witnesses } from './witnesses.ts';
+
+export interface CatchUpParts {
+  readonly view: FeatureView;
+  readonly channels: Channels;
+  readonly replica: StateReplica;
+  readonly antiEntropy: AntiEntropy;
+  readonly witnesses: Witnesses;
+  readonly locks: () => LockRoles;
+}
+
+interface Reader {
+  readonly scopes: readonly number[];
+  /** Its position is Infinity until the leader has named one. */
+  writes: GrantedWrites;
+  /** Infinity once it is overdue. */
+  startMs: number;
+}
+
+/** What this node has of the writes up to one term. */
+interface Progress {
+  readonly term: number;
+  hasEarlierTerms: boolean;
+  /** It has all writes up to this position, in some scopes more. Infinity for the leader. */
+  base: number;
+  readonly positions: Map<number, number>;
+  /** The members whose sync has ended since the step began. */
+  readonly synced: Set<NodeId>;
+  fetch: { readonly request: LockedFetch; readonly readers: readonly Reader[] } | undefined;
+  /** Set during a sync with the leader: the end of its log before that. */
+  nextBase: number | undefined;
+}
+
+export class CatchUp {
+  readonly #parts: CatchUpParts;
+  readonly #readers = new Map<number, Reader>();
+  readonly #ticks = new Alarm(Timer.CatchUp);
+  #progress = progressOf(0);
+  /** The running syncs of this step, each with the number of outcomes that may still be partial. */
+  readonly #syncs = new Map<NodeId, { partialLeft: number; isEarlier: boolean }>();
+  #values: ValueWait[] = [];
+  #attempts = 0;
+  #retryMs = -Infinity;
+  #lastId = 0;
+
+  constructor(parts: CatchUpParts) {
+    this.#parts = parts;
+  }
+
+  /** True if a grant needs no catch-up. */
+  isCurrent(names: readonly string[], { position, term }: GrantedWrites): boolean {
+    const progress = this.#progress;
+    if (term !== progress.term || !progress.hasEarlierTerms || this.#values.length > 0)
+      return false;
+    return position === 0 || position <= this.#positionOf(scopesOf(names));
+  }
+
+  /** `caught-up` follows, and before it `catch-up-overdue` if that takes long. */
+  start(env: StateEnv, id: number, names: readonly string[], writes = UNKNOWN): void {
+    this.#readers.set(id, { scopes: scopesOf(names), writes, startMs: env.now });
+    if (this.#readers.size === 1) this.#advance(env);
+    else this.#ticks.set(env, 0);
+  }
+
+  cancel(id: number): void {
+    this.#readers.delete(id);
+  }
+
+  handleTimer(env: StateEnv): void {
+    if (this.#ticks.handleTimer(env.now)) this.#advance(env);
+  }
+
+  /** Call it after the entries were applied. */
+  handleEntries(env: StateEnv, { entries, id, isComplete, position }: LockedEntries): void {
+    const [progress, { replica }] = [this.#progress, this.#parts];
+    // An entry that this node refuses stays missing.
+    if (progress.fetch?.request.id !== id || !entries.every((one) => replica.knows(one))) return;
+    const { readers, request } = progress.fetch;
+    for (const reader of readers) {
+      const needed = Math.min(position, reader.writes.position);
+      reader.writes = { term: progress.term, position: needed };
+    }
+    progress.fetch = undefined;
+    if (isComplete) for (const scope of request.scopes) progress.positions.set(scope, position);
+    else progress.nextBase = position;
+    coverageMark(isComplete ? 'locked-writes-fetched' : 'locked-writes-synced');
+    this.#endStep(new Set(entries.map(({ key }) => key)));
+    this.#advance(env);
+  }
+
+  /** Handles the end of a sync that this node started. */
+  handleOutcome(env: StateEnv, { isPartial, peer }: SyncOutcome): void {
+    const nodeId = this.#parts.view.book.nodeIdOf(peer);
+    const sync = this.#syncs.get(nodeId);
+    if (sync === undefined) return;
+    if (sync.isEarlier || (isPartial && sync.partialLeft-- > 0)) {
+      sync.isEarlier = false;
+      return this.#parts.antiEntropy.syncWith(env, peer, false);
+    }
+    this.#progress.synced.add(nodeId);
+    this.#advance(env);
+  }
+
+  handleValues(env: StateEnv): void {
+    if (this.#values.length > 0) this.#advance(env);
+  }
+
+  #advance(env: StateEnv): void {
+    this.#values = this.#values.filter((wait) => !wait.isOver(env, Infinity));
+    if (this.#readers.size === 0) return;
+    const leadership = this.#parts.locks().leadership(env);
+    if (leadership !== undefined) this.#follow(env, leadership);
+    const { config } = this.#parts.view;
+    for (const [id, reader] of this.#readers) {
+      const hasEntries = leadership?.coversMap === false || this.#hasEntries(reader);
+      if (hasEntries && this.#values.length === 0) {
+        this.#readers.delete(id);
+        env.emit({ type: 'caught-up', id });
+      } else if (!hasEntries && env.now - reader.startMs >= PATIENCE * config.probeTimeoutMs) {
+        reader.startMs = Infinity;
+        env.emit({ type: 'catch-up-overdue', id });
+      }
+    }
+    if (this.#readers.size > 0) this.#ticks.set(env, TICK_MS);
+  }
+
+  #follow(env: StateEnv, leadership: Leadership): void {
+    const { coversMap, leader, term } = leadership;
+    const { view, witnesses } = this.#parts;
+    if (!coversMap) return;
+    if (term !== this.#progress.term) {
+      this.#progress = progressOf(term);
+      this.#endStep(new Set());
+    }
+    const progress = this.#progress;
+    const isSelf = ({ nodeId }: Route): boolean => nodeId === view.self.info.nodeId;
+    const isSynced = (route: Route): boolean => isSelf(route) || progress.synced.has(route.nodeId);
+    if (!progress.hasEarlierTerms) {
+      const missing = witnesses.missing(leadership, isSynced);
+      if (missing.length > 0) return this.#sync(env, missing);
+      progress.hasEarlierTerms = true;
+      if (isSelf(leader)) progress.base = Infinity;
+      this.#endStep();
+    }
+    if (progress.nextBase !== undefined) {
+      if (!isSynced(leader)) return this.#sync(env, [leader]);
+      [progress.base, progress.nextBase] = [progress.nextBase, undefined];
+      this.#endStep();
+    }
+    this.#fetch(env, leader);
+  }
+
+  #sync(env: StateEnv, members: readonly Route[]): void {
+    const { antiEntropy, view } = this.#parts;
+    if (!this.#isDue(env)) return;
+    for (const { address, nodeId } of members) {
+      const peer = view.book.peer(address, nodeId);
+      // The reply to an earlier request may be on its way, and look like that to this one.
+      const isEarlier = antiEntropy.isSyncingWith(peer);
+      if (!this.#syncs.has(nodeId))
+        this.#syncs.set(nodeId, { partialLeft: PARTIAL_SYNCS_MAX, isEarlier });
+      antiEntropy.syncWith(env, peer, this.#attempts % 2 === 0);
+    }
+  }
+
+  #fetch(env: StateEnv, leader: Route): void {
+    const [progress, { channels, view }] = [this.#progress, this.#parts];
+    if (progress.fetch === undefined) {
+      const readers = [...this.#readers.values()].filter((one) => !this.#hasEntries(one));
+      if (readers.length === 0) return;
+      const { term } = progress;
+      for (const one of readers) if (one.writes.term !== term) one.writes = UNKNOWN;
+      const scopes = [...new Set(readers.flatMap((one) => one.scopes))];
+      const [id, since] = [++this.#lastId, this.#positionOf(scopes)];
+      progress.fetch = { request: { type: 'locked-fetch', id, term, since, scopes }, readers };
+    }
+    if (!this.#isDue(env)) return;
+    const peer = view.book.peer(leader.address, leader.nodeId);
+    const use = this.#attempts > 1 ? 'overdue' : 'frequent';
+    channels.post(env, peer, progress.fetch.request, use);
+  }
+
+  /** Counts an attempt, if one is due. */
+  #isDue({ now }: StateEnv): boolean {
+    if (now < this.#retryMs) return false;
+    const { probeTimeoutMs } = this.#parts.view.config;
+    this.#retryMs = now + (probeTimeoutMs / 4) * (1 << Math.min(this.#attempts++, BACKOFFS_MAX));
+    return true;
+  }
+
+  /** @param keys those whose values it has named. A sync names all. */
+  #endStep(keys?: ReadonlySet<string>): void {
+    const isNamed = ({ key, type }: Entry): boolean => type === 'map' && keys?.has(key) !== false;
+    const wait = new ValueWait(this.#parts.replica, isNamed);
+    if (!wait.isEmpty) this.#values.push(wait);
+    this.#syncs.clear();
+    this.#progress.synced.clear();
+    [this.#attempts, this.#retryMs] = [0, -Infinity];
+  }
+
+  #hasEntries({ scopes, writes }: Reader): boolean {
+    const { base, hasEarlierTerms, term } = this.#progress;
+    if (!hasEarlierTerms || term !== this.#parts.locks().term) return false;
+    return (
+      base === Infinity || (writes.term === term && writes.position <= this.#positionOf(scopes))
+    );
+  }
+
+  #positionOf(scopes: readonly number[]): number {
+    const { base, positions } = this.#progress;
+    return Math.max(base, Math.min(...scopes.map((scope) => positions.get(scope) ?? 0)));
+  }
+}
+
+function progressOf(term: number): Progress {
+  const steps = { synced: new Set<NodeId>(), fetch: undefined, nextBase: undefined };
+  return { term, hasEarlierTerms: false, base: 0, positions: new Map(), ...steps };
+}
+
+const UNKNOWN: GrantedWrites = { term: 0, position: Infinity };
+const TICK_MS = 25;
+/** Probe timeouts until a catch-up is overdue: 2 s by default, or five attempts. */
+const PATIENCE = 4;
+/** Attempts are then two probe timeouts apart. */
+const BACKOFFS_MAX = 3;
