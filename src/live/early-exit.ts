@@ -1,6 +1,6 @@
 /**
- * Warns if a program calls `process.exit()` right after a write. With Redis, an awaited write has
- * arrived. Here it is only on its way.
+ * Warns if a program calls `process.exit()` right after it has sent something that has no
+ * acknowledgement, such as a member's event.
  */
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Logger } from '../cluster/events/logger.ts';

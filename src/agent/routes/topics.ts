@@ -27,7 +27,7 @@ export const topicRoutes = [
         const text = 'set `value` or `base64`, not both';
         throw new UsageError('VALUE_UNUSABLE', text);
       }
-      return agent.cluster.topic(path.topic).publish(value, { key, trace });
+      return agent.cluster.topic(path.topic).publishConfirmed(value, { key, trace });
     },
   }),
   route('GET', '/v1/topics/{topic}', {

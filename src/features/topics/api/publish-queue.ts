@@ -13,6 +13,7 @@ import type { EventToPublish } from '../sending/event-publisher.ts';
 import type { TopicFeature } from '../protocol.ts';
 import { streamedBytesMax } from '../events/published-event.ts';
 import { QUEUE_FULL_TEXT } from '../sending/publish-backpressure.ts';
+import { ConfirmedEvents } from './confirmed-events.ts';
 
 interface Waiter {
   /** Undefined for a call of `drained`. */
@@ -22,6 +23,7 @@ interface Waiter {
 }
 
 export class PublishQueue {
+  readonly confirmed: ConfirmedEvents;
   readonly #handle: FeatureHandle<TopicFeature>;
   readonly #waiters = new Fifo<Waiter>();
   /** Number of waiting events by topic. */
@@ -34,6 +36,7 @@ export class PublishQueue {
 
   constructor(handle: FeatureHandle<TopicFeature>) {
     this.#handle = handle;
+    this.confirmed = new ConfirmedEvents(handle);
     handle.events.on('events-drained', () => void Promise.resolve().then(() => this.#resume()));
     handle.events.on('instance-ended', () => this.#rejectAll());
   }

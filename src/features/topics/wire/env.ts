@@ -6,7 +6,7 @@ import type { Format, Origin, PublishedEvent } from '../events/published-event.t
 
 export type TopicEnv = MembershipEnv<
   TopicMessage,
-  TopicEvent | PackPublished | EventsDrained | ReceiverLags
+  TopicEvent | PackPublished | EventsDrained | EventsConfirmed | ReceiverLags
 >;
 
 /** Timer numbers, with their argument in brackets. */
@@ -29,6 +29,8 @@ export const Timer = {
   ReplayFetch: 37,
   /** Checks if all members have acknowledged the events that were sent to them directly. */
   MeshCheck: 38,
+  /** Asks members whether they have the events that this node waits for. */
+  ConfirmEvents: 39,
 } as const;
 
 export type TopicEvent =
@@ -69,6 +71,13 @@ export interface PackPublished {
   readonly type: 'pack-published';
   readonly origin: Origin;
   readonly pack: PublishedEvent;
+}
+
+/** The wait for this node's events up to `seq` is over. Unless `isKept`, they may be lost. */
+export interface EventsConfirmed {
+  readonly type: 'events-confirmed';
+  readonly seq: number;
+  readonly isKept: boolean;
 }
 
 /** Emitted when a full send queue that rejected a `publish` has room again. */
