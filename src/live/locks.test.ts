@@ -126,3 +126,15 @@ test('code from Redlock, which takes the lease for a signal, notices an abort', 
     expect(lease).toHaveProperty('error.code', 'ABORTED');
   });
 });
+
+test('a singleton that has blocked beyond its lease cannot write to the map', async () => {
+  const node = await joinForTest({ cluster: randomUUID(), oneMachine: true, logger: SILENT });
+  const outcome = await new Promise((resolve) => {
+    const write = async (): Promise<void> => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+      resolve(await node.map.set('n', 1).catch(({ code }) => code));
+    };
+    node.singleton('n', write, { leaseMs: 1000 });
+  });
+  expect([outcome, node.map.has('n')]).toEqual(['LOCK_LOST', false]);
+});

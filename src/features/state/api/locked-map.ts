@@ -79,8 +79,10 @@ export class LockedMap implements MapCover {
   }
 
   catchUp(hold: Hold, writes: GrantedWrites | undefined, start: () => void): void {
-    if (writes !== undefined && this.#handle.feature!.catchUp.isCurrent(hold.names, writes))
-      return start();
+    const { feature, node } = this.#handle;
+    const isCurrent = writes !== undefined && feature!.catchUp.isCurrent(hold.names, writes);
+    // A job can be granted in the last moment of a leave.
+    if (isCurrent || node.last!.phase === 'stopped') return start();
     const id = (hold.catchUpId = ++this.#lastId);
     const later = this.#handle.later({ whileLeaving: true });
     this.#behind.set(id, { hold, start });
