@@ -13,7 +13,7 @@ function setUp({ onTestFinished }: TestContext, seed = 1) {
       const cluster = await joinCluster(options);
       clusters.set(name, cluster);
       await cluster.synced;
-      if (!cluster.map.has('owner')) await cluster.map.set('owner', name);
+      if (!cluster.map.has('owner') && !options?.guest) await cluster.map.set('owner', name);
       owners.set(name, cluster.map.get('owner'));
     });
   const started = async (name: string, options?: DiscoveryOptions): Promise<Cluster> => {

@@ -78,7 +78,7 @@ test('a small cache gets the most used entries, and keeps its own', async () => 
   await fill(a);
   for (const keys of [favourites, favourites, KEYS]) await fill(a, 'old', keys);
   const b = nodes.b.cache('x', { bytesMax: 65_536 });
-  await settle(b.set('own', 'old'));
+  await settle(b.set('own', 'old', { tags: ['own'] }));
   await leave('a');
   expect(b.stats.evictions).toBe(0);
   expect(b.stats.entries).toBeLessThan(KEYS.length / 2);

@@ -29,8 +29,10 @@ export class Session {
   waitsUntilMs = -Infinity;
   /** True if the leader has said that it leads no longer. */
   hasEnded = false;
-  /** See `Reply`. Undefined before the first one. */
+  /** See `Reply`. Undefined before the first one, and from the leader's end until the next one. */
   coversMap: boolean | undefined;
+  /** As the leader has last told. None with a referee. */
+  voters: readonly Route[] = [];
   readonly #calls: Calls;
   /** Calls whose grant was of no use. They ask again at a later tick. */
   readonly #postponed = new Set<OpenLock>();
@@ -90,6 +92,7 @@ export class Session {
     let list: ReportedLock[] | undefined;
     for (const result of results) {
       if (result.type === 'listed') this.#listed.push(result.lock);
+      else if (result.type === 'voters') this.voters = result.voters;
       else if (result.type === 'list-ended') list = this.#listed.splice(0);
       else this.#apply(env, result, coveredMs);
     }

@@ -12,6 +12,7 @@
  * | job          | call, key, dueMs                                                               |
  * | granted      | call, token, sentMs, and with `coversMap` the position                         |
  * | listed       | name, holder, token, waiters                                                   |
+ * | voters       | nodeId and address of each                                                     |
  * | other items  | call, and dueMs or ms, if they have them                                       |
  *
  * The flags are 1 for `wantsAck` and 2 for `coversMap`. 0.8 takes either for `wantsAck`.
@@ -19,8 +20,8 @@
 import { readListUpTo } from '../../../core/index.ts';
 import type { Reader, Writer } from '../../../core/index.ts';
 import { extendedCodec } from '../../../membership/wire/feature-codec.ts';
-import { readChoice, readReportedLock, readTerm, readToken } from './fields.ts';
-import { writeList, writeReportedLock } from './fields.ts';
+import { readChoice, readReportedLock, readRoute, readTerm, readToken } from './fields.ts';
+import { SEATS_MAX, writeList, writeReportedLock, writeRoute } from './fields.ts';
 import { JOB_KEY_BYTES_MAX, LEASE_MS_MAX, LOCK_NAME_BYTES_MAX, NAMES_MAX } from './limits.ts';
 import { MANDATES } from './messages.ts';
 import type { CallMessage, Change, Parcel, Result } from './messages.ts';
@@ -75,6 +76,7 @@ export function changeBytes(change: Change): number {
 }
 
 export function resultBytes(result: Result): number {
+  if (result.type === 'voters') return ITEM_BYTES * (1 + 3 * result.voters.length);
   if (result.type !== 'listed') return ITEM_BYTES;
   return ITEM_BYTES + 3 * result.lock.name.length + 8 * result.lock.waiters.length;
 }
@@ -135,6 +137,7 @@ function readChange(from: Reader): Change {
 function writeResult(to: Writer, result: Result, coversMap = false): void {
   to.u8(RESULTS.indexOf(result.type));
   if (result.type === 'listed') return writeReportedLock(to, result.lock);
+  if (result.type === 'voters') return writeList(to, result.voters, (one) => writeRoute(to, one));
   if (result.type !== 'list-ended') to.varint(result.call);
   if (result.type === 'granted') {
     to.f64(result.token);
@@ -147,6 +150,7 @@ function writeResult(to: Writer, result: Result, coversMap = false): void {
 function readResult(from: Reader, coversMap: boolean): Result {
   const type = readChoice(from, RESULTS);
   if (type === 'list-ended') return { type };
+  if (type === 'voters') return { type, voters: readListUpTo(SEATS_MAX, from, readRoute) };
   if (type === 'listed') return { type, lock: readReportedLock(from) };
   const call = from.varint();
   if (type === 'granted') {
@@ -164,6 +168,7 @@ const CHANGES = ['acquire', 'release', 'job', 'reported', 'list'] as const;
 const RESULTS = [
   ...(['granted', 'busy', 'full', 'again'] as const),
   ...(['ran', 'elsewhere', 'unknown', 'left', 'listed', 'list-ended', 'reserved'] as const),
+  'voters' as const,
 ];
 /** The fields of an item besides its texts and lists. */
 const ITEM_BYTES = 32;

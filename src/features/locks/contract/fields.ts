@@ -1,13 +1,15 @@
 /** Fields that all messages of locks share. A list starts with its length as a varint. */
 import {
+  readAddress,
   readListUpTo,
   readNodeId,
+  writeAddress,
   writeNodeId,
   type Reader,
   type Writer,
 } from '../../../core/index.ts';
 import { LOCK_NAME_BYTES_MAX, TERM_MAX } from './limits.ts';
-import { NODES_NAMED_MAX, type ReportedLock } from './messages.ts';
+import { NODES_NAMED_MAX, type ReportedLock, type Route } from './messages.ts';
 
 /** The first flag is the lowest bit of one byte. */
 export function writeFlags(to: Writer, ...flags: readonly boolean[]): void {
@@ -53,3 +55,15 @@ export function readReportedLock(from: Reader): ReportedLock {
     waiters: readListUpTo(NODES_NAMED_MAX, from, readNodeId),
   };
 }
+
+export function writeRoute(to: Writer, { nodeId, address }: Route): void {
+  writeNodeId(to, nodeId);
+  writeAddress(to, address);
+}
+
+export function readRoute(from: Reader): Route {
+  return { nodeId: readNodeId(from), address: readAddress(from) };
+}
+
+/** Leaving voters keep their seats until others are added, so a record can have more than five. */
+export const SEATS_MAX = 64;

@@ -97,6 +97,8 @@ export type Result =
   | { readonly type: 'reserved'; readonly call: number; readonly ms: number }
   /** `dueMs`: that of the chosen call; for `unknown`, the time until which jobs may have run. */
   | { readonly type: JobResult; readonly call: number; readonly dueMs: number }
+  /** Only voters get the record in time. Others need them as witnesses, so with `coversMap`. */
+  | { readonly type: 'voters'; readonly voters: readonly Route[] }
   | { readonly type: 'listed'; readonly lock: ReportedLock }
   | { readonly type: 'list-ended' };
 

@@ -44,6 +44,8 @@ export class Caller implements Owner {
   isWatched = false;
   /** See `Request`. */
   coversMap = false;
+  /** The voters that it has been told. */
+  voters: readonly Route[] | undefined;
   isLeaving = false;
   /** True from a report of membership until the next request. */
   hasFailed = false;

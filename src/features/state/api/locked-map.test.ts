@@ -76,3 +76,21 @@ describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
     expect(await settle(...calls)).toEqual(['ran', 'MAP_UNAVAILABLE', 'LOCK_TIMEOUT']);
   });
 });
+
+test('a member that is no voter can write under a lock after a deploy of all voters', async () => {
+  const seeds = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
+  const options = { seeds, bind: '0.0.0.0', insecure: true };
+  const { nodes, world } = await lockCluster('voters', options, ['a', 'b', 'c', 'worker']);
+  const { worker } = nodes;
+  worker.singleton('busy', { start: () => {}, stop: () => {} });
+  for (const name of ['a', 'b', 'c', 'a', 'b', 'c']) {
+    await world.stop(name);
+    world.restart(name);
+    await world.run(15_000);
+    await world.until(
+      worker.lock('n', () => increment(worker)),
+      1000,
+    );
+  }
+  expect(nodes.a.map.get('n')).toBe(6);
+});
