@@ -100,7 +100,7 @@ export class Candidates implements CandidateList {
   }
 
   isListening(now: number): boolean {
-    if (this.isOverridden(now) || this.#listenedMs >= LISTEN_MS) return false;
+    if (this.isOverridden(now) || !this.#hasToListen) return false;
     return [...this.listings.values()].some(({ report }) => report.isFixed);
   }
 
@@ -219,8 +219,11 @@ export class Candidates implements CandidateList {
   }
 
   #listen(env: MembershipEnv): void {
-    if (this.#listenedMs < LISTEN_MS && !this.#view.progress.isMapSettled)
-      this.#listenTick.set(env, LISTEN_TICK_MS);
+    if (this.#hasToListen) this.#listenTick.set(env, LISTEN_TICK_MS);
+  }
+
+  get #hasToListen(): boolean {
+    return this.#listenedMs < LISTEN_MS && !this.#view.progress.isMapSettled;
   }
 
   get #rows(): Candidate[] {

@@ -79,6 +79,19 @@ test.for<Seeds>([
   expect(world.elapsedMs).toBeLessThan(5500);
 });
 
+test.for([1, 2, 3])(
+  'a seed that comes back gets the map, although an empty founder dials it first, run %d',
+  async (seed, context) => {
+    const { world, start } = setUp(context, seed);
+    await start({ a: 'c' }, KEYS);
+    await world.run(10_000);
+    expect(await start({ b: 'c' })).toEqual([0]);
+    world.apply({ type: 'pause', node: 'a' });
+    world.schedule({ atMs: world.elapsedMs + 1800, type: 'resume', node: 'a' });
+    expect(await start({ c: 'c' })).toEqual([KEYS]);
+  },
+);
+
 test('a newcomer gets the entries once, however many seeds it has', async (context) => {
   const bytesWith = async (letters: string): Promise<number> => {
     const { world, start } = setUp(context);

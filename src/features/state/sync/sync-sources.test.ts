@@ -276,8 +276,59 @@ describe('a seed that had the data', () => {
     world.gossip('s2', world.update('elder'));
     announce('elder', READY);
     world.run(20);
+    lastPage(world, 'elder');
+    world.run(20);
     agree('elder');
     expect([isSynced(), world.eventsOf('synced-without-source')]).toEqual([true, []]);
+  });
+});
+
+describe('no seed was ready', () => {
+  /** Has copied the list and the entries of a member that is as new as itself. */
+  function withYoungCopy(...elders: string[]) {
+    const node = setUp();
+    const { world } = node;
+    const { generation } = world.updateAboutSelf('alive').info;
+    for (const seed of ['s1', 's2']) {
+      world.receive(seed, welcome(world, SYNCING));
+      const updates = [seed, 'young'].map((name) => world.update(name, 'alive', { generation }));
+      world.receive(seed, { type: 'page', updates, last: true, wantsReply: false });
+    }
+    for (const name of elders) world.gossip('s1', world.update(name));
+    copyFrom(node, 'young');
+    return node;
+  }
+
+  function copyFrom({ agree, announce, world }: ReturnType<typeof setUp>, name: string): void {
+    announce(name, READY);
+    world.run(20);
+    world.receive(name, { type: 'page', updates: [], last: true, wantsReply: false });
+    world.run(20);
+    agree(name);
+  }
+
+  test('any member is enough if no elder is listed', () => {
+    expect(withYoungCopy().isSynced()).toBe(true);
+  });
+
+  test('an elder must confirm the list and the entries', () => {
+    const node = withYoungCopy('elder');
+    expect(node.isSynced()).toBe(false);
+    copyFrom(node, 'elder');
+    expect([node.isSynced(), node.world.sentOf('digest', 'elder').length]).toEqual([true, 1]);
+  });
+
+  test('a seed needs no confirmation', () => {
+    const node = withYoungCopy('elder');
+    copyFrom(node, 's1');
+    expect(node.isSynced()).toBe(true);
+  });
+
+  test('the copy counts once the elders have failed', () => {
+    const node = withYoungCopy('elder');
+    node.world.gossip('s1', { ...node.world.suspicion('elder', ['s1:refused']), status: 'dead' });
+    copyFrom(node, 'young');
+    expect(node.isSynced()).toBe(true);
   });
 });
 

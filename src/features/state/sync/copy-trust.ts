@@ -1,14 +1,19 @@
 /**
- * Keeps a node whose seed has failed during its join from accepting an empty copy of the data.
+ * Keeps a node without a ready seed from accepting an empty copy of the data.
  *
- * Two kinds of member may then announce that they are ready without having it: the seed's
- * *successor*, which has restarted and founded a new cluster, and new nodes that have given up.
+ * A member can be ready without having it: it has founded a new cluster, has copied from such a
+ * founder, or has given up. An *elder*, which is much older than this node, is beyond that doubt.
+ *
+ * If no seed was ready when it accepted this node, only a seed or an elder counts, as long as an
+ * elder is listed or may still dial. The seeds follow the same rule, so a crowd can wait for them.
+ *
+ * If the ready seeds have failed, a restarted *successor* may have taken their place:
  *
  * | source                   | its copy counts if                                                |
  * | ------------------------ | ----------------------------------------------------------------- |
  * | the successor            | it is the last resort, and its first sync brings old map writes   |
  * | any other, soon          | nothing suggests a restart, or it was a contact from the seed     |
- * | any other, at any time   | it has sent old map writes, or is much older than this node       |
+ * | any other, at any time   | it has sent old map writes, or is an elder                        |
  *
  * "Old" means before the seed accepted this node, by the seed's clock: this node's may be skewed.
  */
@@ -16,10 +21,11 @@ import { coverageMark, hashText, type NodeId, type Peer } from '../../../core/in
 import type { JoinReplies } from '../../../membership/joining/seed-replies.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
+import type { MemberInfo } from '../../../membership/members/member-info.ts';
 import type { Entry } from '../entries/entry.ts';
 import { hasLeft } from '../entries/serves-data.ts';
 
-export class LostSeed {
+export class CopyTrust {
   readonly #view: FeatureView;
   readonly #join: JoinReplies;
   /** Seeds that have shown that they have no entries, and those that have sent some. */
@@ -37,21 +43,20 @@ export class LostSeed {
   }
 
   /** Undefined unless the seeds that had data are all gone. */
-  get peer(): Peer | undefined {
+  get lostSeed(): Peer | undefined {
     const seeds = this.#seeds;
     return seeds.every((seed) => this.#isLost(seed)) ? seeds[0] : undefined;
   }
 
   /** True while members that this node doesn't know yet may turn up with a copy. */
   get isSearching(): boolean {
-    return this.#searchedMs < SEARCH_MS && this.peer !== undefined;
+    return this.#searchedMs < SEARCH_MS && this.lostSeed !== undefined;
   }
 
   /** None if the cluster may be new. Each node starts with another one, to spread the load. */
   get oldestMembers(): Peer[] {
     if (this.#join.firstReadySeeds.length === 0) return [];
-    const oldest = [...this.#view.liveMembers()]
-      .filter((info) => !isGuest(info) && this.#view.phases.of(info.peer)?.hasData !== false)
+    const oldest = this.#possibleHolders
       .sort((a, b) => a.generation - b.generation)
       .slice(0, OLDEST_MAX);
     const first = hashText(this.#view.self.name) % oldest.length;
@@ -87,24 +92,44 @@ export class LostSeed {
     if (this.#isCredible(now, source)) return true;
     coverageMark('copy-doubted');
     this.#tried.add(this.#idOf(source));
+    // Its list may lack the running members, too.
+    this.#join.readyList.distrust();
     return false;
   }
 
   #isCredible(now: number, source: Peer): boolean {
+    if (this.#join.firstReadySeeds.length === 0)
+      return this.#join.isSeed(source) || this.#isElder(source) || !this.#expectsElder(now);
     const nodeId = this.#idOf(source);
     const isSoon = now < this.#join.firstReady.now + SOON_MS;
     if (this.#isSuccessor(source)) {
-      if (isSoon && this.oldestMembers.some((peer) => this.#isElder(peer))) return false;
+      if (isSoon && this.#knowsElder) return false;
       return this.#heirs.has(nodeId) && !this.#tried.has(nodeId);
     }
-    if (this.peer === undefined || this.#heirs.has(nodeId) || this.#isElder(source)) return true;
+    if (this.lostSeed === undefined || this.#heirs.has(nodeId) || this.#isElder(source))
+      return true;
     const isContact = this.#join.acceptedBy.includes(source) && !this.#join.isSeed(source);
     return isSoon && (isContact || !this.#suspectsRestart);
   }
 
+  #expectsElder(now: number): boolean {
+    return this.#view.candidates?.isListening(now) === true || this.#knowsElder;
+  }
+
+  get #knowsElder(): boolean {
+    return this.#possibleHolders.some(({ peer }) => this.#isElder(peer));
+  }
+
+  get #possibleHolders(): MemberInfo[] {
+    return [...this.#view.liveMembers()].filter(
+      (info) => !isGuest(info) && this.#view.phases.of(info.peer)?.hasData !== false,
+    );
+  }
+
   #isElder(peer: Peer): boolean {
     const generation = this.#view.infoOf(peer)?.generation ?? Infinity;
-    return generation < this.#join.firstReady.wallMs - MUCH_OLDER_MS;
+    const joinedMs = this.#join.firstReady.wallMs || this.#view.self.info.generation;
+    return generation < joinedMs - MUCH_OLDER_MS;
   }
 
   /** True if a new instance has replaced a seed in the list, or another seed has appeared. */
