@@ -100,6 +100,8 @@ export class Application {
       }
     } catch (error) {
       const code = error instanceof HearsayError ? error.code : undefined;
+      if (code === 'WRITE_UNCONFIRMED' && self.isGuest)
+        return this.#observed.mark('guest without a member');
       if (code !== 'LOAD_TIMEOUT' && !(code === 'NOT_RUNNING' && self.isLeaving)) throw error;
     }
   }
