@@ -18,12 +18,13 @@ const longLive = LIVE.map((start) => `${start}.long.test.ts`);
 /** Slow tests whose many processes need the whole machine. */
 const longAlone = [
   'test/{agent/chaos,topics/live}/**/*.long.test.ts',
-  'test/{membership/live/leaving,calls/live/restart,released/{full-rate,locks}}.long.test.ts',
+  'test/{membership/live/leaving,calls/live/restart}.long.test.ts',
+  'test/released/{counting,full-rate,locks}.long.test.ts',
 ];
 /** Slow tests whose processes only compute, so that they can wait for the CPU. */
 const batch = [
   'test/adapters/rate-limit-redis.long.test.ts',
-  'test/lab/live/{application,joins,subjects,sweep-parts}.long.test.ts',
+  'test/lab/live/{application,counters,joins,subjects,sweep-parts}.long.test.ts',
   'src/lab/cli/commands/{converge,search}.long.test.ts',
 ];
 /** Slow tests in network namespaces, and recipes. They mostly wait, so many of them run at once. */

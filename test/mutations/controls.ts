@@ -42,14 +42,14 @@ export const CALL_BUGS = {
   },
 } as const satisfies Record<string, Mutation>;
 
-interface JoinBug extends Mutation {
-  /** The checkers of `sim search --faults joins` that must report it. */
+interface SearchBug extends Mutation {
+  /** The checkers of its search that must report it. */
   readonly checkers: readonly string[];
   /** A seed that has found it. The search starts there to save time, and goes on if it has to. */
   readonly firstSeed: number;
 }
 
-export const JOIN_BUGS: readonly JoinBug[] = [
+export const JOIN_BUGS: readonly SearchBug[] = [
   {
     id: 'join-does-not-await-data',
     what: 'a join resolves before the state and the map have arrived',
@@ -103,5 +103,71 @@ export const JOIN_BUGS: readonly JoinBug[] = [
     instead: 'undefined',
     checkers: ['abandoned-join'],
     firstSeed: 222,
+  },
+];
+
+export const COUNTER_BUGS: readonly SearchBug[] = [
+  {
+    id: 'holder-does-not-catch-up',
+    what: 'a holder starts without the writes that its grant names',
+    file: 'features/state/locked/witness.ts',
+    text: 'log.positionFor(holder, scopesOf(names));',
+    instead: '0;',
+    checkers: ['stale-read'],
+    firstSeed: 2,
+  },
+  {
+    id: 'no-sync-in-new-term',
+    what: 'a holder does not ask the witnesses for the writes of earlier terms',
+    file: 'features/state/locked/catch-up.ts',
+    text: 'witnesses.missing(leadership, isSynced);',
+    instead: '[];',
+    checkers: ['stale-read'],
+    firstSeed: 21,
+  },
+  {
+    id: 'write-skips-leader',
+    what: 'a write under a lock does not wait for the lock leader',
+    file: 'features/state/locked/locked-wait.ts',
+    text: '!isDone(leader);',
+    instead: 'false;',
+    checkers: ['stale-read'],
+    firstSeed: 3,
+  },
+  {
+    id: 'write-skips-witnesses',
+    what: 'a write under a lock waits only for the lock leader and one copy',
+    file: 'features/state/locked/locked-wait.ts',
+    text: 'one.nodeId !== leader.nodeId',
+    instead: 'false',
+    checkers: ['stale-read'],
+    firstSeed: 24,
+  },
+  {
+    id: 'release-does-not-wait',
+    what: 'a lock is released before the writes that nobody awaits are confirmed',
+    file: 'features/state/api/locked-map.ts',
+    text: 'first <= lastWrite',
+    instead: 'false',
+    checkers: ['stale-read'],
+    firstSeed: 19,
+  },
+  {
+    id: 'expired-lease-writes',
+    what: 'a function can write after its lease has expired',
+    file: 'features/state/api/write-waits.ts',
+    text: 'this.#locked.hasExpired(what)',
+    instead: 'false',
+    checkers: ['expired-write'],
+    firstSeed: 10,
+  },
+  {
+    id: 'write-needs-no-copy',
+    what: 'an awaited write resolves before another member has it',
+    file: 'features/state/api/write-waits.ts',
+    text: 'else await open.ended;',
+    instead: 'else open.ended.catch(() => {});',
+    checkers: ['lone-write'],
+    firstSeed: 1,
   },
 ];

@@ -40,6 +40,9 @@ external arbiter) that can fail, lag or lose its record. In upgrade-*, deploys
 turn it on and off. The kinds dns, seeds, one-machine, table and links use
 voters. The rest are scripted sequences.
 
+These runs have no map. To check that a holder reads the map writes of earlier
+holders, run "hearsay sim search --faults counters".
+
 Examples:
   hearsay sim locks --seeds 2000
   hearsay sim locks --kind postgres --seeds 500 --json

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
+import { COUNTERS } from '../../verify/application/counters/counter-scenario.ts';
 import { JOINS } from '../../verify/application/joins/join-scenario.ts';
 import { PROGRAM_SEARCHES } from '../../verify/application/program-searches.ts';
 import { shrinkApplication } from '../../verify/application/run-application.ts';
@@ -27,6 +28,8 @@ import { saveFinding, shrinkOptions } from '../search/search-findings.ts';
 import type { SavedFinding, SearchFlags, SearchResult } from '../search/search-findings.ts';
 
 const SETS: readonly unknown[] = [...FAULT_SETS, ...PROGRAM_SEARCHES.keys()];
+/** One run has dozens of joins or reads, so the number of seeds would hide how many fail. */
+const COUNTED = new Set<unknown>([JOINS, COUNTERS]);
 const SEEDS_MAX = 10_000_000;
 /** Larger clusters are slow and have shown no other bugs. */
 const NODES_MAX = 1_000;
@@ -44,6 +47,7 @@ Examples:
   hearsay sim search --faults bursts --seeds 200
   hearsay sim search --faults application --seeds 2000
   hearsay sim search --faults joins --seeds 200
+  hearsay sim search --faults counters --seeds 200
   hearsay sim search --design heartbeat --nodes 5
   hearsay sim search --design ./agent.mjs`;
 
@@ -71,7 +75,8 @@ export function registerSearch(sim: Command): void {
           'bursts: many simultaneous changes in a cluster of 36 to 120; ' +
           'aged: a cluster that remembers thousands of departed members; ' +
           'application: deploys of a program that uses discovery; ' +
-          'joins: faults during a mass start. ' +
+          'joins: faults during a mass start; ' +
+          'counters: map writes under locks, singletons and jobs. ' +
           `For your own protocol, pass none or any of: ${FAULT_NAMES.join(', ')}`,
       ).default('all'),
     )
@@ -128,8 +133,9 @@ async function answer(command: Command, flags: SearchFlags): Promise<Answer> {
   progress.clear();
   const { details, found, seeds, verdict } = result;
   const seconds = (Date.now() - startMs) / 1000;
-  // One run has dozens of joins, so the number of seeds would hide how many warn or fail.
-  const coverage = flags.faults === JOINS ? result.coverage.listCounts() : result.coverage.list();
+  const coverage = COUNTED.has(flags.faults)
+    ? result.coverage.listCounts()
+    : result.coverage.list();
   const rows = coverage.map(({ kind, name, ...counts }) => ({ kind, reached: name, ...counts }));
   const bars = coverage
     .filter(({ kind }) => kind === 'fault')

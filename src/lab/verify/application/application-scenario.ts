@@ -56,14 +56,14 @@ export function lastEntryMs(
 }
 
 /** The planned life of a replica. */
-interface Life {
+export interface Life {
   readonly name: string;
   readonly startMs: number;
   endMs: number;
 }
 
 /** The scenario so far. */
-class Plan extends Choices {
+export class Plan extends Choices {
   readonly nodes: ScenarioNode[] = [];
   readonly faults: ScenarioFault[] = [];
   readonly lives: Life[] = [];
@@ -188,7 +188,7 @@ function visit(plan: Plan): void {
 }
 
 /** Makes one replica slow, blocked or cut off, often for longer than any feature waits. */
-function disturb(plan: Plan): void {
+export function disturb(plan: Plan): void {
   const fromMs = plan.near();
   const running = plan.runningAt(fromMs);
   if (running.length === 0) return;

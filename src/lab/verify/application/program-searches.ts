@@ -3,6 +3,8 @@ import type { Outcome } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { APPLICATION, applicationScenario } from './application-scenario.ts';
 import type { ApplicationOptions } from './application-scenario.ts';
+import { COUNTERS, counterScenario } from './counters/counter-scenario.ts';
+import { runCounters } from './counters/run-counters.ts';
 import { JOINS, joinScenario } from './joins/join-scenario.ts';
 import { runJoins } from './joins/run-joins.ts';
 import { runApplication } from './run-application.ts';
@@ -15,4 +17,5 @@ interface ProgramSearch {
 export const PROGRAM_SEARCHES: ReadonlyMap<string, ProgramSearch> = new Map([
   [APPLICATION, { scenario: applicationScenario, run: runApplication }],
   [JOINS, { scenario: joinScenario, run: runJoins }],
+  [COUNTERS, { scenario: counterScenario, run: runCounters }],
 ]);
