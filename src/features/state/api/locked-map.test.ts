@@ -41,7 +41,20 @@ describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
     expect(await settle(size)).toEqual([300]);
   });
 
-  test('a function whose lease has expired cannot write, but the rest of its process can', async () => {
+  test('the write of a job is not confirmed on the small side of a partition', async () => {
+    const { nodes, settle, world } = await lockCluster(decider, {}, ['a', 'b', 'c', 'd', 'e']);
+    nodes.a.singleton('leads', () => new Promise(() => {}));
+    await world.run(15_000);
+    let outcome: unknown;
+    const job = async () => {
+      world.apply({ type: 'partition', groups: [['d', 'e']] });
+      outcome = await increment(nodes.e).catch(({ code }) => code);
+    };
+    await settle(nodes.e.runOnce('job', { due: nodes.e.wallMs }, job));
+    expect(outcome).toBe('WRITE_TIMEOUT');
+  });
+
+  test('only the function whose lease has expired cannot write', async () => {
     const { nodes, settle, sleep, world } = await lockCluster(decider);
     let outcome: unknown;
     const held = nodes.b.lock('n', async () => {

@@ -47,7 +47,8 @@ export class LockedMap implements MapCover {
     const holds = running.size > SCOPES_MAX ? [] : [...running];
     const scopes = [...new Set(holds.flatMap(({ names }) => scopesOf(names)))];
     const hasJob = this.#context.jobCount > 0;
-    return { scopes: scopes.length > SCOPES_MAX ? [] : scopes, calls, hasJob };
+    const isInJob = hasJob && this.#context.enclosing.some(({ id }) => id === undefined);
+    return { scopes: scopes.length > SCOPES_MAX ? [] : scopes, calls, hasJob, isInJob };
   }
 
   /** The hold of the present function, if it has started without the earlier writes. */
