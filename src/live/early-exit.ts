@@ -1,6 +1,6 @@
 /**
  * Warns if a program calls `process.exit()` right after it has sent something that has no
- * acknowledgement, such as a member's event.
+ * acknowledgement, such as a member's event, or without awaiting a write.
  */
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Logger } from '../cluster/events/logger.ts';
@@ -13,7 +13,7 @@ export function warnOfEarlyExit(cluster: Cluster, calls: CallCounts, logger?: Lo
   onExit.add(cluster, (code) => {
     // After a failure, the warning would distract from its cause.
     if (code !== 0) return;
-    if (performance.now() - calls.lastWriteMs > SENDING_MS) return;
+    if (calls.openWrites === 0 && performance.now() - calls.lastWriteMs > SENDING_MS) return;
     if ([...cluster.members].every(({ name }) => name === cluster.name)) return;
     if (logger !== undefined) logger.warn(TEXT);
     // `emitWarning` would wait for a next tick.

@@ -177,8 +177,11 @@ test('a guest cannot reset a rate limit that is not exact', async () => {
 });
 
 test.each([
-  ['cluster.map.set("exit", 1)', true],
-  ['cluster.topic("exit").publish(1)', true],
+  ['cluster.map.set("exit", 1)', false],
+  ['void cluster.map.set("exit", 1)', true],
+  ['cluster.map.set("exit", 1, { replicas: 0 })', true],
+  ['cluster.topic("exit").publish(1)', false],
+  ['void cluster.topic("exit").publish(1)', true],
   ['cluster.notify(cluster.members, "note")', true],
   ['cluster.map.set("exit", 2, { replicas: 1 })', false],
   ['cluster.map.set("exit", 3); await cluster.leave()', false],

@@ -61,4 +61,6 @@ export class CallCounts {
   readonly serviceWaits: DurationCounts = newDurationCounts();
   /** Time of the last event, message or write to the map that waits for no confirmation. */
   lastWriteMs = -Infinity;
+  /** Writes and events that are waiting for their confirmation. */
+  openWrites = 0;
 }

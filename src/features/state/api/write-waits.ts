@@ -97,12 +97,13 @@ export class WriteWaits {
     const [handle, { goal, limitMs, what }] = [this.#handle, open];
     const { platform } = handle.node;
     this.#open.set(goal.id, open);
+    handle.node.calls.openWrites++;
     try {
       open.isQueued = !handle.command(what, (state, env) =>
         state.replicaWaits.start(env, goal, () => write(state, env)),
       );
     } catch (error) {
-      this.#open.delete(goal.id);
+      this.#remove(goal.id);
       throw error;
     }
     if (limitMs === CONFIRM_MS) this.#stopSweeps ??= platform.after(SWEEP_MS, () => this.#sweep());
@@ -140,17 +141,21 @@ export class WriteWaits {
   #pass(id: number): void {
     const open = this.#open.get(id);
     if (open === undefined || --open.partsLeft > 0) return;
-    this.#open.delete(id);
+    this.#remove(id);
     open.end();
   }
 
   #fail(id: number, why: WriteProblem | 'timeout' | Error): void {
     const open = this.#open.get(id);
     if (open === undefined) return;
-    this.#open.delete(id);
+    this.#remove(id);
     const confirmed = this.#handle.feature!.replicaWaits.cancel(id);
     if (why === 'timeout') open.end(open.timeoutError(confirmed));
     else open.end(typeof why === 'string' ? writeError(open.what, open.goal.key, why) : why);
+  }
+
+  #remove(id: number): void {
+    if (this.#open.delete(id)) this.#handle.node.calls.openWrites--;
   }
 
   /** Writes with the usual limit share a timer, because their own would cost more than the rest. */

@@ -18,6 +18,7 @@ export class ConfirmedEvents {
   /** Rejects with WRITE_UNCONFIRMED, and also logs that, because nobody may be awaiting it. */
   async wait(topic: string, seq: number): Promise<void> {
     const { node } = this.#handle;
+    node.calls.openWrites++;
     const isKept = await new Promise<boolean>((end) => {
       if (node.last?.phase === 'stopped') return end(false);
       this.#waiters.push({ seq, end });
@@ -25,6 +26,7 @@ export class ConfirmedEvents {
         confirmation.await(env, seq),
       );
     });
+    node.calls.openWrites--;
     if (isKept) return;
     const text =
       `publish: no other member has confirmed the event on ${JSON.stringify(topic)}, so it may ` +
