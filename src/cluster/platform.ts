@@ -66,6 +66,8 @@ export interface Platform extends LockPlatform {
   readonly hasSavedData?: boolean;
   /** Resolves when all saved records are on disk. Undefined without a data directory. */
   readonly syncDisk?: (() => Promise<void>) | undefined;
+  /** True in a build, whose writes and events are meant to have no effect. */
+  readonly isBuild?: boolean;
   /** Resolves when the records so far would survive the process. Undefined without `dataDir`. */
   flushDisk?(): Promise<void> | undefined;
   /** Answers queries with a reserved name, such as `hearsay:keys`. */

@@ -206,6 +206,10 @@ export class LiveCluster implements Platform {
     return this.#discovery !== undefined;
   }
 
+  get isBuild(): boolean {
+    return this.#discovery?.isBuild === true;
+  }
+
   get hasSavedData(): boolean {
     return this.dataDir?.info.blocked === false;
   }

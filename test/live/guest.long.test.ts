@@ -102,10 +102,11 @@ test('a guest stays while it waits for a lock', async () => {
   expect(await outputOf(script)).toEqual(['migrating']);
 });
 
-test('a guest without an application locks, and says which writes are lost', async () => {
+test('a guest without an application locks, but cannot write', async () => {
   const code = `await cluster.lock('migrations', () => cluster.map.set('schema', 2));`;
-  const [warning] = await outputOf(start(code, {}, { HEARSAY_CLUSTER: 'stopped' }));
-  expect(warning).toMatch(/HearsayWarning: .*map key schema/);
+  const script = start(code, {}, { HEARSAY_CLUSTER: 'stopped' });
+  await script.line(/HearsayError: map.set schema: this guest has no member/);
+  expect(await script.ended()).toBe(1);
 });
 
 test('a rejected call that nobody awaits still fails the script', async () => {
@@ -120,6 +121,7 @@ test.each([{}, { name: 'web', secretFile: 'missing' }])(
     const code = `${SERVER_MODULE}
     (await import('hearsay/node-cron')).createRunCoordinator(cluster);
     await cluster.map.set('built', await cluster.cache('users').getOrLoad('ada', () => 1));
+    await cluster.topic('built').publish(1);
     console.log(cluster.members.size, await cluster.lock('a', () => 'ran'));`;
     const pod = {
       HEARSAY_GUEST: '',

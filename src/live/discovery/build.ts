@@ -39,6 +39,7 @@ export function discoveryInBuild(options: DiscoveryOptions): Discovery {
     source: { options: {}, place: 'nowhere', processes },
     type: 'one-machine',
     why: 'this is a build',
+    isBuild: true,
     given: options,
   };
 }

@@ -32,6 +32,7 @@ export interface NodeHandle {
     yieldIfBusy?(): Promise<void> | undefined;
     keepContext?(): <R>(run: () => R) => R;
     readonly syncDisk?: (() => Promise<void>) | undefined;
+    readonly isBuild?: boolean;
     flushDisk?(): Promise<void> | undefined;
   };
   readonly calls: CallCounts;

@@ -74,7 +74,8 @@ export class WriteWaits {
     const type = what.startsWith('map') ? 'map' : 'state';
     if (type === 'map' && this.#locked.hasExpired(what)) throw writeError(what, key, 'expired');
     const locks = type === 'map' ? this.#locked.held : undefined;
-    const { durable, replicas = type === 'map' ? undefined : 0, timeoutMs } = options ?? {};
+    const needsCopy = type === 'map' && node.platform.isBuild !== true;
+    const { durable, replicas = needsCopy ? undefined : 0, timeoutMs } = options ?? {};
     const isPrompt = replicas === 0 && durable !== true;
     if (isPrompt && type === 'map') noteUnconfirmedWrite(node);
     if ((isPrompt && locks === undefined) || this.#open.size >= OPEN_MAX) {

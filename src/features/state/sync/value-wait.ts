@@ -1,4 +1,4 @@
-/** The last step of a first sync or a catch-up: entries are here, but large values may not be. */
+/** The last step of the first sync: the entries are here, but their large values may not be. */
 import { compareEntries, type Entry } from '../entries/entry.ts';
 import type { EntryRow } from '../table/entry-table.ts';
 import type { StateEnv } from '../wire/env.ts';
@@ -10,14 +10,9 @@ export class ValueWait {
   /** Fixed at the start, so that later writes cannot prolong the wait. */
   readonly #awaited: (readonly [EntryRow, Entry])[];
 
-  constructor({ visible }: StateReplica, isAwaited = (_: Entry): boolean => true) {
+  constructor({ visible }: StateReplica) {
     this.#fetcher = visible.largeValues.fetcher;
-    const rows = visible.pendingRows().filter(({ entry }) => isAwaited(entry));
-    this.#awaited = rows.map((row) => [row, row.entry]);
-  }
-
-  get isEmpty(): boolean {
-    return this.#awaited.length === 0;
+    this.#awaited = visible.pendingRows().map((row) => [row, row.entry]);
   }
 
   /**
