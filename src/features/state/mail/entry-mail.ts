@@ -31,7 +31,7 @@ import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import { mailedLengthOf } from '../entries/value.ts';
 import { wholeOf } from '../entries/content.ts';
 import type { MailMessage, ParcelItem, StateParcel } from '../wire/mail-messages.ts';
-import { isCurrentWrite, mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
+import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
 import type { OutboxItem, Request } from './outbox.ts';
 import { DETECTION_MS, RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
 
@@ -124,7 +124,6 @@ export class EntryMail {
    * if `write` has returned false.
    */
   request(
-    env: StateEnv,
     { id: waitId, key }: { readonly id: number; readonly key: string },
     asked: readonly Peer[],
     write: () => boolean,
@@ -132,7 +131,7 @@ export class EntryMail {
     const isOpen = (peer: Peer): boolean => this.#receivers.get(peer)?.trust === 'open';
     const peers = asked.every(isOpen) ? asked : asked.filter(isOpen);
     const hasRoom = this.#outboxes.every(({ size }) => size < OUTBOX_ITEMS_MAX);
-    this.#next = peers.length > 0 && hasRoom ? { waitId, key, peers, startMs: env.now } : undefined;
+    this.#next = peers.length > 0 && hasRoom ? { waitId, key, peers } : undefined;
     const isPlanned = this.#next !== undefined;
     try {
       if (!write()) return undefined;
@@ -332,12 +331,11 @@ export class EntryMail {
   }
 
   #parcelFor({ now }: StateEnv, peer: Peer, page: readonly OutboxItem[]): StateParcel | undefined {
-    const items: ParcelItem[] = [];
-    for (const item of page) {
+    if (page.length === 0) return undefined;
+    const items = page.map((item) => {
       const waitId = item.request?.peers.includes(peer) === true ? item.request.waitId : 0;
-      if (waitId > 0 || isCurrentWrite(item)) items.push(this.#parcelItemOf(item, waitId, now));
-    }
-    if (items.length === 0) return undefined;
+      return this.#parcelItemOf(item, waitId, now);
+    });
     return { type: 'data-parcel', isForAll: this.#isEnoughFor(items.length), items };
   }
 

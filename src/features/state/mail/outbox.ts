@@ -14,11 +14,10 @@ export interface OutboxItem {
   readonly request: Request | undefined;
 }
 
-/** Asks some members to confirm the newest entry of a row. */
+/** Asks some members to confirm a write. */
 export interface Request {
   readonly waitId: number;
   readonly peers: readonly Peer[];
-  readonly startMs: number;
 }
 
 export class Outbox {
@@ -63,11 +62,11 @@ export class Outbox {
   /** Drops the oldest items if they are replaced, too many, or from before `timeMs`. */
   dropBefore(timeMs: number): void {
     for (let first = this.#items.head; first !== undefined; first = this.#items.head) {
-      const addedMs = first.request?.startMs ?? first.row.writtenMs;
-      if (isCurrent(first) && addedMs >= timeMs && this.size <= OUTBOX_ITEMS_MAX) return;
+      if (isCurrent(first) && first.row.writtenMs >= timeMs && this.size <= OUTBOX_ITEMS_MAX)
+        return;
       this.#items.shift();
       this.#start++;
-      if (isCurrentWrite(first)) this.lostEnd = this.#start;
+      if (isCurrent(first)) this.lostEnd = this.#start;
     }
   }
 }
@@ -77,13 +76,9 @@ export function mailBytesOf({ bytes, entry }: EntryRow): number {
   return bytes + mailedLengthOf(entry.value) + ITEM_BYTES_MAX;
 }
 
-/** True if all members need it. */
-export function isCurrentWrite({ change, row }: OutboxItem): boolean {
+/** The request of a replaced write is left to the next one, or to the next round. */
+function isCurrent({ change, row }: OutboxItem): boolean {
   return row.change === change;
-}
-
-function isCurrent({ row, change, request }: OutboxItem): boolean {
-  return request === undefined ? row.change === change : row.change > 0;
 }
 
 /** A page fills a batch of the channel. */

@@ -41,6 +41,8 @@ interface ReplicaWait {
   readonly startMs: number;
   readonly locked: LockedWait | undefined;
   isMailed: boolean;
+  /** The previous wait for this key, which a confirmation of this one also ends. */
+  earlier: ReplicaWait | undefined;
   /** Names of members. */
   readonly confirmed: string[];
   refusals: Map<NodeId, ReplicaRefusal['why']> | undefined;
@@ -53,6 +55,8 @@ export class ReplicaWaits {
   readonly #keepers: Keepers;
   /** In the order of their last request, so that each one gets its turn. */
   readonly #waits = new Map<number, ReplicaWait>();
+  /** The last wait for each key of the map, unless that is under a lock. */
+  readonly #latest = new Map<string, ReplicaWait>();
   /** The waits that have still to post their requests in this round. */
   readonly #due = new Fifo<ReplicaWait>();
   readonly #rounds = new Alarm(Timer.ReplicaRetry);
@@ -78,15 +82,20 @@ export class ReplicaWaits {
       startMs: env.now,
       locked,
       isMailed: false,
+      earlier: undefined,
       confirmed: [],
       refusals: undefined,
       load: 0,
     };
     const asked = locked ? [] : this.#keepersFor(env, wait, true);
-    const others = this.#parts.mail.request(env, goal, asked, write);
+    const others = this.#parts.mail.request(goal, asked, write);
     if (others === undefined) return false;
     wait.isMailed = others.length < asked.length;
     this.#waits.set(goal.id, wait);
+    if (goal.type === 'map' && !locked) {
+      wait.earlier = this.#latest.get(goal.key);
+      this.#latest.set(goal.key, wait);
+    }
     if (asked.length === 0 && this.#endAll(env, [wait])) return true;
     if (this.#load < 1) this.#post(env, wait, locked ? undefined : others);
     else if (locked || others.length > 0) this.#due.push(wait);
@@ -102,7 +111,7 @@ export class ReplicaWaits {
   /** Returns the number of members that have confirmed, or undefined if nothing is awaited. */
   cancel(id: number): number | undefined {
     const wait = this.#waits.get(id);
-    this.#waits.delete(id);
+    if (wait !== undefined) this.#remove(wait);
     return wait?.confirmed.length;
   }
 
@@ -133,16 +142,17 @@ export class ReplicaWaits {
   handleAcks(env: StateEnv, from: Peer, ids: readonly number[], ack?: LockedAck): void {
     const info = this.#parts.view.infoOf(from);
     const name = info === undefined || isGuest(info) ? undefined : info.name;
-    const waits: ReplicaWait[] = [];
+    const waits = new Set<ReplicaWait>();
     this.#receiptMs = env.now;
     for (const id of ids) {
-      const wait = this.#waits.get(id);
-      if (wait === undefined) continue;
-      this.#load -= wait.load; // So a silent member delays no other one.
-      wait.load = 0;
-      if (name !== undefined && !wait.confirmed.includes(name)) wait.confirmed.push(name);
-      wait.locked?.handleAck(from, ack);
-      waits.push(wait);
+      for (let wait = this.#waits.get(id); wait && !waits.has(wait); wait = wait.earlier) {
+        if (!this.#waits.has(wait.goal.id)) break;
+        this.#load -= wait.load; // So a silent member delays no other one.
+        wait.load = 0;
+        if (name !== undefined && !wait.confirmed.includes(name)) wait.confirmed.push(name);
+        wait.locked?.handleAck(from, ack);
+        waits.add(wait);
+      }
     }
     this.#endAll(env, waits);
     this.#postDue(env);
@@ -158,6 +168,13 @@ export class ReplicaWaits {
     return this.#parts.view.config.gossipIntervalMs / 2;
   }
 
+  #remove(wait: ReplicaWait): void {
+    const { id, key } = wait.goal;
+    this.#waits.delete(id);
+    if (this.#latest.get(key) === wait) this.#latest.delete(key);
+    wait.earlier = undefined;
+  }
+
   /** Ends those that are over. Returns true if that was all of them. */
   #endAll(env: StateEnv, waits: Iterable<ReplicaWait>): boolean {
     const ids: number[] = [];
@@ -166,7 +183,7 @@ export class ReplicaWaits {
       const { id } = wait.goal;
       const outcome = this.#outcomeOf(env, wait);
       if (outcome === undefined) hasOpen = true;
-      else this.#waits.delete(id);
+      else this.#remove(wait);
       if (outcome === 'confirmed') ids.push(id);
       else if (outcome !== undefined) env.emit({ type: 'write-failed', id, why: outcome });
     }
