@@ -147,7 +147,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     id: 'release-does-not-wait',
     what: 'a lock is released before the writes that nobody awaits are confirmed',
     file: 'features/state/api/locked-map.ts',
-    text: 'first <= lastWrite',
+    text: 'open?.size',
     instead: 'false',
     checkers: ['stale-read'],
     firstSeed: 19,

@@ -16,10 +16,14 @@ export interface AsyncContext<T> {
 }
 
 export class HoldContext {
-  readonly running = new Set<Hold>();
+  /** Those whose functions run, and that haven't been released. */
+  readonly held = new Set<Hold>();
   jobCount = 0;
+  handleCount = 0;
   readonly #platform: ContextPlatform;
   #context: AsyncContext<readonly Hold[]> | undefined;
+  /** Functions that run. One may hang for good after its release. */
+  #runningCount = 0;
   #isDisabling = false;
 
   constructor(platform: ContextPlatform) {
@@ -33,28 +37,39 @@ export class HoldContext {
 
   /** The holds inside whose functions the present code runs. */
   get enclosing(): readonly Hold[] {
-    const holds = this.running.size === 0 ? undefined : this.#context?.getStore();
-    return holds?.filter((hold) => this.running.has(hold)) ?? NONE;
+    const holds = this.#runningCount === 0 ? undefined : this.#context?.getStore();
+    return holds?.filter(({ isRunning }) => isRunning) ?? NONE;
   }
 
   /** Call `end` when the function has finished. */
   run<T>(hold: Hold, run: () => T): T {
     const holds = [...this.enclosing, hold];
-    this.running.add(hold);
-    if (hold.id === undefined) this.jobCount++;
+    hold.isRunning = true;
+    this.#runningCount++;
+    this.held.add(hold);
+    this.#count(hold, 1);
     return this.isAvailable ? this.#context!.run(holds, run) : run();
+  }
+
+  release(hold: Hold): void {
+    if (this.held.delete(hold)) this.#count(hold, -1);
   }
 
   /** The context slows every promise of the process, so it's turned off when nothing is held. */
   end(hold: Hold): void {
-    this.running.delete(hold);
-    if (hold.id === undefined) this.jobCount--;
-    if (this.#isDisabling || this.running.size > 0) return;
+    hold.isRunning = false;
+    this.release(hold);
+    if (--this.#runningCount > 0 || this.#isDisabling) return;
     this.#isDisabling = true;
     this.#platform.beforeInput?.(DISABLE_MS, () => {
       this.#isDisabling = false;
-      if (this.running.size === 0) this.#context?.disable();
+      if (this.#runningCount === 0) this.#context?.disable();
     });
+  }
+
+  #count({ id, isHandle }: Hold, by: 1 | -1): void {
+    if (id === undefined) this.jobCount += by;
+    if (isHandle) this.handleCount += by;
   }
 }
 

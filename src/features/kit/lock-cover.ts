@@ -43,8 +43,10 @@ export interface Hold {
   readonly id: number | undefined;
   /** For messages. */
   readonly label: string;
-  /** False if its work has no async context, which guards the reads of a hold that is behind. */
-  readonly mayStartBehind: boolean;
+  /** True for `acquire`, whose work can't be told from the rest of the process. */
+  readonly isHandle: boolean;
+  /** True while its function runs. */
+  isRunning: boolean;
   /** Set while this node may lack a write of an earlier holder. */
   catchUpId: number | undefined;
 }
@@ -57,7 +59,7 @@ export interface MapCover {
    * @param writes undefined for a job, which asks the leader
    */
   catchUp(hold: Hold, writes: GrantedWrites | undefined, start: () => void): void;
-  /** Ends the catch-up, if it is still running. */
+  /** Call it at the release, which may come before the function has started or finished. */
   cancel(hold: Hold): void;
   /** Runs the function. Settles as it does, once its writes are confirmed or have failed. */
   run<T>(hold: Hold, run: () => T): Promise<T>;
@@ -72,5 +74,5 @@ export function scopesOf(names: readonly string[]): number[] {
 export const SCOPES = 4096;
 
 export const BEHIND_TEXT =
-  'this node could not fetch the writes of earlier holders: check that it reaches the lock ' +
-  'leader and most voters, and that its map has room';
+  'this node does not have the writes of earlier holders yet: try again, and check that it ' +
+  'reaches the lock leader and most voters directly, and that its map has room';

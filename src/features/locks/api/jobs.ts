@@ -41,7 +41,14 @@ export class LeaderJobs implements JobDecider {
   async #runCovered(key: string, run: () => Promise<void>): Promise<void> {
     const { cover } = this.#node;
     const label = JSON.stringify(key);
-    const hold = { names: [], id: undefined, label, mayStartBehind: true, catchUpId: undefined };
+    const hold = {
+      names: [],
+      id: undefined,
+      label,
+      isHandle: false,
+      isRunning: false,
+      catchUpId: undefined,
+    };
     try {
       await new Promise<void>((start) => cover.catchUp(hold, undefined, start));
       await cover.run(hold, run);

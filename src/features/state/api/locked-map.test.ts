@@ -84,9 +84,31 @@ describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
     const calls = [
       reader!.lock('n', () => 'ran'),
       reader!.lock('n', () => reader!.map.get('n')),
-      reader!.acquire('n', { timeoutMs: 20_000 }),
+      reader!.lock('n', () => reader!.map.get('own')),
+      reader!.acquire('n').then(() => reader!.map.get('n')),
     ];
-    expect(await settle(...calls)).toEqual(['ran', 'MAP_UNAVAILABLE', 'LOCK_TIMEOUT']);
+    expect(await settle(...calls)).toEqual(['ran', 'MAP_UNAVAILABLE', 1, 'MAP_UNAVAILABLE']);
+  });
+
+  test('a large value on its way delays no first lock, and cannot be read in it', async () => {
+    const { nodes, settle, world } = await lockCluster(decider);
+    world.bandwidth(1e7);
+    void nodes.a.map.set(
+      'large',
+      new Uint8Array(8e6).map((_, i) => i * 7 + (i >> 9)),
+    );
+    await world.run(200);
+    const read = (key: string) => nodes.c.lock(key, () => nodes.c.map.has(key));
+    expect(await settle(read('other'), read('large'))).toEqual([false, 'MAP_UNAVAILABLE']);
+  });
+
+  test('a release does not wait for the writes of other code', async () => {
+    const { nodes, sleep, world } = await lockCluster(decider);
+    const held = nodes.a.lock('n', () => sleep('a', 500));
+    await world.until(() => nodes.a.lockStatus.held === 1);
+    await world.run(100);
+    nodes.a.map.set('k', 1, { replicas: 5, timeoutMs: 80_000 }).catch(() => {});
+    await expect(world.until(held, 1000)).resolves.toBeUndefined();
   });
 });
 

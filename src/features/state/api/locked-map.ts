@@ -2,9 +2,8 @@
  * Makes locks, singletons and jobs cover the map.
  *
  * Every write of this process counts for all that it holds at the time, because the work under a
- * lock can run anywhere. Only a refusal needs to know whose function is running.
+ * lock can run anywhere. A refusal and a release only concern the function that has written.
  */
-import { Fifo } from '../../../core/limits/fifo.ts';
 import type { HoldContext } from '../../kit/hold-context.ts';
 import { scopesOf, type GrantedWrites, type Hold, type MapCover } from '../../kit/lock-cover.ts';
 import type { HeldLocks } from '../locked/locked-wait.ts';
@@ -15,21 +14,21 @@ export class LockedMap implements MapCover {
   readonly #context: HoldContext;
   /** The catch-ups that are running. `start` is gone once the function has started without. */
   readonly #behind = new Map<number, { readonly hold: Hold; start: (() => void) | undefined }>();
-  /** The numbers of the open writes, in order, and the functions that wait for them. */
-  readonly #open = new Set<number>();
-  readonly #finished = new Fifo<{ readonly lastWrite: number; readonly release: () => void }>();
-  #lastWrite = 0;
+  /** The open writes of each function, and those that may belong to any handle. */
+  readonly #open = new WeakMap<Hold, Set<Promise<void>>>();
+  readonly #openAnywhere = new Set<Promise<void>>();
   #lastId = 0;
 
   constructor(handle: StateHandle, context: HoldContext) {
     this.#handle = handle;
     this.#context = context;
-    handle.events.on(['caught-up', 'catch-up-overdue'], ({ id, type }) => {
-      const behind = this.#behind.get(id);
+    handle.events.on(['caught-up', 'catch-up-overdue'], (event) => {
+      const behind = this.#behind.get(event.id);
       if (behind === undefined) return;
       const { hold, start } = behind;
-      if (type === 'caught-up') this.#end(id, hold);
-      else if (!hold.mayStartBehind || !context.isAvailable) return;
+      if (event.type === 'caught-up') this.#end(event.id, hold);
+      // Refusing all reads would stop the whole process.
+      else if (!event.isPartial && this.#isAnywhere(hold)) return;
       behind.start = undefined;
       start?.();
     });
@@ -41,20 +40,24 @@ export class LockedMap implements MapCover {
 
   /** Undefined unless this process holds something. */
   get held(): HeldLocks | undefined {
-    const { running } = this.#context;
-    if (running.size === 0) return undefined;
-    const calls = this.#context.enclosing.map(({ id }) => id).filter((id) => id !== undefined);
-    const holds = running.size > SCOPES_MAX ? [] : [...running];
+    const { held, handleCount, isAvailable, jobCount } = this.#context;
+    if (held.size === 0) return undefined;
+    const { enclosing } = this.#context;
+    const calls = enclosing.map(({ id }) => id).filter((id) => id !== undefined);
+    const holds = held.size > SCOPES_MAX ? [] : [...held];
     const scopes = [...new Set(holds.flatMap(({ names }) => scopesOf(names)))];
-    const hasJob = this.#context.jobCount > 0;
-    const isInJob = hasJob && this.#context.enclosing.some(({ id }) => id === undefined);
-    return { scopes: scopes.length > SCOPES_MAX ? [] : scopes, calls, hasJob, isInJob };
+    const isOutside = enclosing.length === 0 && handleCount === 0 && isAvailable;
+    const hasJob = jobCount > 0;
+    return { scopes: scopes.length > SCOPES_MAX ? [] : scopes, calls, hasJob, isOutside };
   }
 
-  /** The hold of the present function, if it has started without the earlier writes. */
-  get behind(): Hold | undefined {
-    if (this.#behind.size === 0) return undefined;
-    return this.#context.enclosing.find(({ catchUpId }) => catchUpId !== undefined);
+  /** Returns a hold under which the present code may read an old value of this key, or of any. */
+  behind(key?: string): Hold | undefined {
+    for (const [id, { hold, start }] of this.#behind) {
+      if (start !== undefined || !this.#handle.feature!.catchUp.lacks(id, key)) continue;
+      if (this.#isAnywhere(hold) || this.#context.enclosing.includes(hold)) return hold;
+    }
+    return undefined;
   }
 
   /** True inside a function whose lease has ended. */
@@ -66,16 +69,15 @@ export class LockedMap implements MapCover {
     );
   }
 
-  /** Makes the functions that are running now wait for this write. */
+  /** Makes the releases that it concerns wait for this write. */
   track(ended: Promise<void>): void {
-    const number = ++this.#lastWrite;
-    const remove = (): void => {
-      this.#open.delete(number);
-      const [first = Infinity] = this.#open;
-      while ((this.#finished.head?.lastWrite ?? Infinity) < first)
-        this.#finished.shift()!.release();
-    };
-    this.#open.add(number);
+    const { enclosing, handleCount, isAvailable } = this.#context;
+    const sets = enclosing.map(
+      (hold) => this.#open.get(hold) ?? this.#open.set(hold, new Set()).get(hold)!,
+    );
+    if (handleCount > 0 || !isAvailable) sets.push(this.#openAnywhere);
+    const remove = (): void => sets.forEach((set) => set.delete(ended));
+    for (const set of sets) set.add(ended);
     ended.then(remove, remove);
   }
 
@@ -97,22 +99,24 @@ export class LockedMap implements MapCover {
 
   cancel(hold: Hold): void {
     const id = hold.catchUpId;
+    this.#context.release(hold);
     if (id === undefined) return;
     this.#end(id, hold);
     this.#handle.feature!.catchUp.cancel(id);
   }
 
   async run<T>(hold: Hold, run: () => T): Promise<T> {
-    const before = this.#lastWrite;
     try {
       return await this.#context.run(hold, run);
     } finally {
       this.#context.end(hold);
-      const lastWrite = this.#lastWrite;
-      const [first = Infinity] = lastWrite > before ? this.#open : [];
-      if (first <= lastWrite)
-        await new Promise<void>((release) => this.#finished.push({ lastWrite, release }));
+      const open = this.#isAnywhere(hold) ? this.#openAnywhere : this.#open.get(hold);
+      if (open?.size) await Promise.allSettled(open);
     }
+  }
+
+  #isAnywhere({ isHandle }: Hold): boolean {
+    return isHandle || !this.#context.isAvailable;
   }
 
   #end(id: number, hold: Hold): void {

@@ -97,7 +97,7 @@ function mapFullError(what: string, key: string): UsageError {
 }
 
 const LATE_ERRORS = new WeakSet<Error>();
-const ONLY_HERE = 'only this process has the write, which may still spread';
+const UNCONFIRMED = 'the write is unconfirmed, but may still spread';
 const PROBLEMS = {
   alone: [
     'WRITE_UNCONFIRMED',
@@ -106,11 +106,11 @@ const PROBLEMS = {
   ],
   full: [
     'WRITE_UNCONFIRMED',
-    `other members have no room, so ${ONLY_HERE}: delete keys, or raise their limits in \`tuning\``,
+    `a member has no room, so ${UNCONFIRMED}: delete keys, or raise its limits in \`tuning\``,
   ],
   clock: [
     'WRITE_UNCONFIRMED',
-    `other members see this machine's clock as ahead, so ${ONLY_HERE}: correct the clocks`,
+    `other members see this machine's clock as ahead, so ${UNCONFIRMED}: correct the clocks`,
   ],
   crowded: [
     'WRITE_UNCONFIRMED',

@@ -4,7 +4,7 @@ import type { VisibleEntry } from '../large-values/available-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
 import { checkOneKey } from '../../kit/redis-habits.ts';
-import { BEHIND_TEXT } from '../../kit/lock-cover.ts';
+import { BEHIND_TEXT, type Hold } from '../../kit/lock-cover.ts';
 import type { LockedMap } from './locked-map.ts';
 import { mapDoubtText } from './map-doubt-text.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
@@ -33,8 +33,8 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
     super(handle, {
       label: 'map',
       type: 'map-changed',
-      value: (key) => readable(handle, locked)?.mapGet(key),
-      entries: () => readable(handle, locked)?.mapEntries() ?? [],
+      value: (key) => readable(handle, locked.behind(key))?.mapGet(key),
+      entries: () => readable(handle, locked.behind())?.mapEntries() ?? [],
       // A watch also delivers the keys that arrive later.
       entriesSoFar: () => handle.feature?.mapEntries() ?? [],
       toChange: ({ key, value, stamp }) => ({
@@ -84,7 +84,7 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
 }
 
 /** @throws HearsayError MAP_UNAVAILABLE */
-function readable({ feature }: StateHandle, { behind }: LockedMap): StateHandle['feature'] {
+function readable({ feature }: StateHandle, behind: Hold | undefined): StateHandle['feature'] {
   const doubt = feature?.mapDoubt;
   if (doubt === undefined && behind === undefined) return feature;
   const text = doubt

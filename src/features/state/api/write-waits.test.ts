@@ -66,7 +66,7 @@ test('failed writes that nobody awaits are logged once, and not thrown', async (
   for (let i = 0; i < 20; i++) void a.map.set(`k${i}`, i);
   await world.run(5000);
   expect(await unhandled()).toBe(0);
-  expect(world.log.filter(({ text }) => text.includes('members have no room'))).toHaveLength(1);
+  expect(world.log.filter(({ text }) => text.includes('a member has no room'))).toHaveLength(1);
 });
 
 test('a write that is open when the node stops says that it may be lost', async () => {

@@ -4,21 +4,20 @@
  * 1. Once in a term, it syncs with most witnesses, which have the writes of earlier terms.
  * 2. It fetches the writes of this term from the leader, if the grant names any that it lacks. If
  *    those are too many, it syncs with the leader.
- * 3. It waits for the large values that these steps have named.
+ * 3. It waits for the large values of that fetch. Other keys that it lacks only can't be read.
  */
 import { Alarm, coverageMark, type NodeId } from '../../../core/index.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { scopesOf } from '../../kit/lock-cover.ts';
 import type { GrantedWrites, Leadership, LockRoles, Route } from '../../kit/lock-cover.ts';
-import type { Entry } from '../entries/entry.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import { PARTIAL_SYNCS_MAX } from '../sync/sync-attempts.ts';
 import type { SyncOutcome } from '../sync/sync-initiator.ts';
-import { ValueWait } from '../sync/value-wait.ts';
 import { type StateEnv, Timer } from '../wire/env.ts';
 import type { LockedEntries, LockedFetch } from '../wire/locked-messages.ts';
+import { MissingKeys } from './missing-keys.ts';
 import type { Witnesses } from './witnesses.ts';
 
 export interface CatchUpParts {
@@ -34,8 +33,10 @@ interface Reader {
   readonly scopes: readonly number[];
   /** Its position is Infinity until the leader has named one. */
   writes: GrantedWrites;
-  /** Infinity once it is overdue. */
-  startMs: number;
+  /** From then on, it may start without the entries. Infinity once that has been reported. */
+  overdueMs: number;
+  /** True once it has been reported to lack only some keys. */
+  isPartial: boolean;
 }
 
 /** What this node has of the writes up to one term. */
@@ -59,26 +60,37 @@ export class CatchUp {
   #progress = progressOf(0);
   /** The running syncs of this step, each with the number of outcomes that may still be partial. */
   readonly #syncs = new Map<NodeId, { partialLeft: number; isEarlier: boolean }>();
-  #values: ValueWait[] = [];
+  readonly #missing: MissingKeys;
+  /** True if a reader has given up on this step, so that the next ones hardly wait for it. */
+  #isStuck = false;
   #attempts = 0;
   #retryMs = -Infinity;
   #lastId = 0;
 
   constructor(parts: CatchUpParts) {
     this.#parts = parts;
+    this.#missing = new MissingKeys(parts.replica);
   }
 
   /** True if a grant needs no catch-up. */
   isCurrent(names: readonly string[], { position, term }: GrantedWrites): boolean {
     const progress = this.#progress;
-    if (term !== progress.term || !progress.hasEarlierTerms || this.#values.length > 0)
-      return false;
+    if (term !== progress.term || !progress.hasEarlierTerms) return false;
+    if (this.#missing.size > 0 && this.#missing.has(scopesOf(names), undefined)) return false;
     return position === 0 || position <= this.#positionOf(scopesOf(names));
   }
 
-  /** `caught-up` follows, and before it `catch-up-overdue` if that takes long. */
+  /** True if a holder that has started early may read an old value of this key, or of any. */
+  lacks(id: number, key: string | undefined): boolean {
+    const reader = this.#readers.get(id);
+    return reader !== undefined && (!reader.isPartial || this.#missing.has(reader.scopes, key));
+  }
+
+  /** `caught-up` follows, and before it `catch-up-overdue` if the holder shouldn't wait. */
   start(env: StateEnv, id: number, names: readonly string[], writes = UNKNOWN): void {
-    this.#readers.set(id, { scopes: scopesOf(names), writes, startMs: env.now });
+    const { probeTimeoutMs } = this.#parts.view.config;
+    const overdueMs = env.now + probeTimeoutMs * (this.#isStuck ? BRIEF_PATIENCE : PATIENCE);
+    this.#readers.set(id, { scopes: scopesOf(names), writes, overdueMs, isPartial: false });
     if (this.#readers.size === 1) this.#advance(env);
     else this.#ticks.set(env, 0);
   }
@@ -93,9 +105,8 @@ export class CatchUp {
 
   /** Call it after the entries were applied. */
   handleEntries(env: StateEnv, { entries, id, isComplete, position }: LockedEntries): void {
-    const [progress, { replica }] = [this.#progress, this.#parts];
-    // An entry that this node refuses stays missing.
-    if (progress.fetch?.request.id !== id || !entries.every((one) => replica.knows(one))) return;
+    const progress = this.#progress;
+    if (progress.fetch?.request.id !== id || this.#missing.size >= MISSING_MAX) return;
     const { readers, request } = progress.fetch;
     for (const reader of readers) {
       const needed = Math.min(position, reader.writes.position);
@@ -105,7 +116,8 @@ export class CatchUp {
     if (isComplete) for (const scope of request.scopes) progress.positions.set(scope, position);
     else progress.nextBase = position;
     coverageMark(isComplete ? 'locked-writes-fetched' : 'locked-writes-synced');
-    this.#endStep(new Set(entries.map(({ key }) => key)));
+    this.#missing.addFetched(entries, request.scopes);
+    this.#endStep();
     this.#advance(env);
   }
 
@@ -123,26 +135,34 @@ export class CatchUp {
   }
 
   handleValues(env: StateEnv): void {
-    if (this.#values.length > 0) this.#advance(env);
+    if (this.#missing.size > 0) this.#advance(env);
   }
 
   #advance(env: StateEnv): void {
-    this.#values = this.#values.filter((wait) => !wait.isOver(env, Infinity));
+    this.#missing.removeSettled();
     if (this.#readers.size === 0) return;
     const leadership = this.#parts.locks().leadership(env);
     if (leadership !== undefined) this.#follow(env, leadership);
-    const { config } = this.#parts.view;
     for (const [id, reader] of this.#readers) {
       const hasEntries = leadership?.coversMap === false || this.#hasEntries(reader);
-      if (hasEntries && this.#values.length === 0) {
-        this.#readers.delete(id);
-        env.emit({ type: 'caught-up', id });
-      } else if (!hasEntries && env.now - reader.startMs >= PATIENCE * config.probeTimeoutMs) {
-        reader.startMs = Infinity;
-        env.emit({ type: 'catch-up-overdue', id });
+      if (hasEntries || reader.isPartial) this.#checkKeys(env, id, reader);
+      else if (env.now >= reader.overdueMs) {
+        [reader.overdueMs, this.#isStuck] = [Infinity, true];
+        env.emit({ type: 'catch-up-overdue', id, isPartial: false });
       }
     }
     if (this.#readers.size > 0) this.#ticks.set(env, TICK_MS);
+  }
+
+  #checkKeys(env: StateEnv, id: number, reader: Reader): void {
+    const untilMs = this.#missing.awaitedUntilMs(reader.scopes);
+    if (untilMs === undefined) {
+      this.#readers.delete(id);
+      env.emit({ type: 'caught-up', id });
+    } else if (env.now >= untilMs && !reader.isPartial) {
+      reader.isPartial = true;
+      env.emit({ type: 'catch-up-overdue', id, isPartial: true });
+    }
   }
 
   #follow(env: StateEnv, leadership: Leadership): void {
@@ -151,22 +171,25 @@ export class CatchUp {
     if (!coversMap) return;
     if (term !== this.#progress.term) {
       this.#progress = progressOf(term);
-      this.#endStep(new Set());
+      this.#endStep();
     }
     const progress = this.#progress;
     const isSelf = ({ nodeId }: Route): boolean => nodeId === view.self.info.nodeId;
     const isSynced = (route: Route): boolean => isSelf(route) || progress.synced.has(route.nodeId);
     if (!progress.hasEarlierTerms) {
       const missing = witnesses.missing(leadership, isSynced);
-      if (missing.length > 0) return this.#sync(env, missing);
+      // After an election all members ask at once, so each starts with as few as it can.
+      const isFirst = this.#attempts === 0 && missing.length > 0;
+      const asked = isFirst ? witnesses.fewest(leadership, missing, env.random) : missing;
+      if (missing.length > 0) return this.#sync(env, asked);
       progress.hasEarlierTerms = true;
       if (isSelf(leader)) progress.base = Infinity;
-      this.#endStep();
+      this.#endSync(env);
     }
     if (progress.nextBase !== undefined) {
       if (!isSynced(leader)) return this.#sync(env, [leader]);
       [progress.base, progress.nextBase] = [progress.nextBase, undefined];
-      this.#endStep();
+      this.#endSync(env);
     }
     this.#fetch(env, leader);
   }
@@ -209,11 +232,13 @@ export class CatchUp {
     return true;
   }
 
-  /** @param keys those whose values it has named. A sync names all. */
-  #endStep(keys?: ReadonlySet<string>): void {
-    const isNamed = ({ key, type }: Entry): boolean => type === 'map' && keys?.has(key) !== false;
-    const wait = new ValueWait(this.#parts.replica, isNamed);
-    if (!wait.isEmpty) this.#values.push(wait);
+  #endSync({ now }: StateEnv): void {
+    this.#missing.addPending(now + BRIEF_PATIENCE * this.#parts.view.config.probeTimeoutMs);
+    this.#endStep();
+  }
+
+  #endStep(): void {
+    this.#isStuck = false;
     this.#syncs.clear();
     this.#progress.synced.clear();
     [this.#attempts, this.#retryMs] = [0, -Infinity];
@@ -240,7 +265,11 @@ function progressOf(term: number): Progress {
 
 const UNKNOWN: GrantedWrites = { term: 0, position: Infinity };
 const TICK_MS = 25;
-/** Probe timeouts until a catch-up is overdue: 2 s by default, or five attempts. */
-const PATIENCE = 4;
+/** Probe timeouts until a catch-up is overdue: 5 s by default, in which hundreds can sync. */
+const PATIENCE = 10;
+/** The same where success is unlikely or probably not needed. */
+const BRIEF_PATIENCE = 1 / 2;
+/** Only a node whose limits are lower than the others' lacks so many. */
+const MISSING_MAX = 4096;
 /** Attempts are then two probe timeouts apart. */
 const BACKOFFS_MAX = 3;

@@ -18,8 +18,8 @@ export interface HeldLocks {
   /** The calls whose functions make the write. It fails if one of them loses its lease. */
   readonly calls: readonly number[];
   readonly hasJob: boolean;
-  /** True if the function of a job makes the write. */
-  readonly isInJob: boolean;
+  /** True if it seems to belong to none of them. It may still be work that one has passed on. */
+  readonly isOutside: boolean;
 }
 
 export interface LockedParts {
@@ -54,9 +54,9 @@ export class LockedWait {
   missing(env: StateEnv, id: number, { entry }: EntryRow): Peer[] | undefined {
     const { locks, view, witness, witnesses } = this.#parts;
     // A lost lock must stop counting, or no write would end on the small side of a partition.
-    const { hasJob, isInJob } = this.#held;
-    const isForJob = isInJob || (hasJob && env.now - this.#startMs < JOB_WAIT_MS);
-    if (!isForJob && !locks().holds(env)) return [];
+    const { hasJob, isOutside } = this.#held;
+    if (!hasJob && !locks().holds(env)) return [];
+    if (isOutside && env.now - this.#startMs >= OUTSIDE_MS) return [];
     const leadership = locks().leadership(env);
     if (leadership?.coversMap !== true) return leadership && [];
     const { leader, term } = leadership;
@@ -110,5 +110,5 @@ export class LockedWait {
   }
 }
 
-/** A job has no lease, so writes outside its function wait as long as a default lease lasts. */
-const JOB_WAIT_MS = 10_000;
+/** As long as a default lease. A longer one, or a job, must not stall the rest of its process. */
+const OUTSIDE_MS = 10_000;

@@ -37,12 +37,11 @@ export class SyncResponder {
   }
 
   /**
-   * Limits the replies that may cost much more than the request. A whole crowd needs its first sync
-   * from the same seed, so new members are only charged for the size of the data.
+   * Limits the replies that may cost much more than the request. A whole crowd may sync with
+   * the same seed or lock witness, so members are only charged for the size of the data.
    */
   mayReply(now: number, to: Peer): boolean {
-    const isNew = this.#view.isOtherMember(to) && this.#view.phases.of(to)?.hasData === false;
-    const cost = isNew ? this.#cost : FULL_COST;
+    const cost = this.#view.isOtherMember(to) ? this.#cost : FULL_COST;
     return this.#replyLimit.allow(now, cost);
   }
 

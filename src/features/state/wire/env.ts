@@ -101,8 +101,8 @@ export type StateEvent =
   | { readonly type: 'write-failed'; readonly id: number; readonly why: WriteFailure }
   /** This node has the writes of a lock's earlier holders. */
   | { readonly type: 'caught-up'; readonly id: number }
-  /** It has been trying to get them for a while, and goes on. */
-  | { readonly type: 'catch-up-overdue'; readonly id: number }
+  /** It has been trying to get them for a while, and goes on. `isPartial`: only some keys lack. */
+  | { readonly type: 'catch-up-overdue'; readonly id: number; readonly isPartial: boolean }
   /** This node has the entries of a synced member. Only after `startInitialSync`. */
   | { readonly type: 'synced' }
   /** The first sync is done, but the map stays unsettled until somebody answers. */
