@@ -7,7 +7,7 @@ import { LEASE_MS } from '../features/locks/contract/limits.ts';
 
 test('a holder learns of its loss with the first timers after a pause', async () => {
   const node = await joinForTest({ cluster: randomUUID(), oneMachine: true, logger: SILENT });
-  const reason = await node.lock('x', async ({ signal }) => {
+  const held = node.lock('x', async ({ signal }) => {
     await setTimeout(300);
     // Node.js runs overdue timers of one delay together, so no timer of the node has this delay.
     const nextStep = setTimeout(4321);
@@ -15,5 +15,5 @@ test('a holder learns of its loss with the first timers after a pause', async ()
     await nextStep;
     return signal.reason;
   });
-  expect(reason).toMatchObject({ code: 'LOCK_LOST' });
+  await expect(held).rejects.toMatchObject({ code: 'LOCK_LOST', result: { code: 'LOCK_LOST' } });
 });
