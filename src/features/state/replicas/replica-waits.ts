@@ -64,6 +64,8 @@ export class ReplicaWaits {
   #load = 0;
   /** Time of the last confirmation. */
   #receiptMs = -Infinity;
+  /** The member that has ended the last wait. */
+  #fastest: readonly Peer[] = [];
 
   constructor(parts: WaitParts) {
     this.#parts = parts;
@@ -154,6 +156,7 @@ export class ReplicaWaits {
         waits.add(wait);
       }
     }
+    if (waits.size > 0 && from !== this.#fastest[0]) this.#fastest = [from];
     this.#endAll(env, waits);
     this.#postDue(env);
   }
@@ -193,6 +196,7 @@ export class ReplicaWaits {
 
   #outcomeOf(env: StateEnv, wait: ReplicaWait): WriteFailure | 'confirmed' | undefined {
     const { confirmed, goal, locked, refusals } = wait;
+    if (locked === undefined && confirmed.length >= (goal.replicas ?? 1)) return 'confirmed';
     const row = this.#rowOf(goal);
     if (locked?.isLost(env) === true) return 'lock-lost';
     if (row === undefined) return 'confirmed';
@@ -212,7 +216,11 @@ export class ReplicaWaits {
   #keepersFor(env: StateEnv, { confirmed, goal }: ReplicaWait, isFirst = false): readonly Peer[] {
     const wanted = goal.replicas ?? 1;
     if (confirmed.length >= wanted) return [];
-    if (isFirst && wanted === 1) return this.#keepers.usual(env.random);
+    if (isFirst && wanted === 1) {
+      const usual = this.#keepers.usual(env.random);
+      const isBurst = env.now - this.#receiptMs < BURST_MS && usual.includes(this.#fastest[0]!);
+      return isBurst ? this.#fastest : usual;
+    }
     const { view } = this.#parts;
     const peers = this.#keepers.pick(wanted, env.random);
     return peers.filter((peer) => !confirmed.includes(view.infoOf(peer)!.name));
@@ -265,6 +273,8 @@ export class ReplicaWaits {
 
 /** A confirmation is overdue after five rounds of the preset `lan`, which loss rarely explains. */
 const OVERDUE_MS = 500;
+/** A member that has answered so recently needs no spare, whose replies would slow a loop. */
+const BURST_MS = 20;
 /** Time for others to make up for a member that refuses. */
 const REFUSED_MS = 5000;
 /** Waits with unanswered requests. A slow channel sends all of them by packet, too. */
