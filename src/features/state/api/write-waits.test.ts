@@ -100,3 +100,23 @@ test("a guest's event is on a member when `publish` resolves", async () => {
   await world.run(5000);
   expect(seen).toEqual([1, 2, 3]);
 });
+
+test('in a small cluster, an event does not overtake a loop of awaited writes', async () => {
+  const world = new World({ network: { latency: { type: 'uniform', minMs: 1, maxMs: 1 } } });
+  const found: unknown[] = [];
+  for (const name of ['a', 'b', 'c', 'd', 'e']) {
+    world.start(name, async ({ joinCluster, sleep }) => {
+      const cluster = await joinCluster();
+      if (name !== 'a') return void cluster.topic('go').on(() => found.push(cluster.map.get('k')));
+      await sleep(8000);
+      for (let round = 0; round < 2; round++) {
+        for (let i = 1; i <= 8; i++) await cluster.map.set('k', 10 * round + i);
+        await cluster.topic('go').publish(round);
+        await sleep(500);
+      }
+    });
+  }
+  await world.run(15_000);
+  // The first round opens the channels.
+  expect(found.slice(4)).toEqual([18, 18, 18, 18]);
+});
