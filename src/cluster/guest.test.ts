@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { World, type Cluster } from '../entries/testing.ts';
+import { ConfirmedEvents } from '../features/topics/api/confirmed-events.ts';
 
 async function join(world: World, name: string, zone?: string): Promise<Cluster> {
   let node: Cluster | undefined;
@@ -68,3 +69,15 @@ test.each(['event', 'entry', 'large value'])(
     expect(undelivered).toMatchObject(kind === 'event' ? { events: 1 } : { map: ['key'] });
   },
 );
+
+test('a wait for an event ends although a later event was confirmed first', async () => {
+  const world = new World();
+  await join(world, 'a');
+  const topic = (await join(world, 'script-1')).topic('mail');
+  const wait = vi.spyOn(ConfirmedEvents.prototype, 'wait');
+  onTestFinished(() => wait.mockRestore());
+  await world.until(Promise.all([topic.publish(1), topic.publish(2)]));
+  // A `publish` that yields to the event loop starts its wait late.
+  const late = (wait.mock.contexts[0] as ConfirmedEvents).wait(...wait.mock.calls[0]!);
+  await expect(world.until(late, 5000)).resolves.toBeUndefined();
+});

@@ -23,8 +23,9 @@ export class EventConfirmation {
     this.#keepers = new Keepers(topics.view);
   }
 
-  /** `events-confirmed` follows. */
+  /** `events-confirmed` follows, also if an earlier report has covered this event. */
   await(env: TopicEnv, seq: number): void {
+    this.#reported = Math.min(this.#reported, seq - 1);
     this.#awaited = Math.max(this.#awaited, seq);
     this.#rounds.set(env, 0);
   }
