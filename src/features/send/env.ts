@@ -1,6 +1,6 @@
 /** Timers and events of messages to one member. */
 import type { MembershipEnv } from '../../membership/contract/env.ts';
-import type { CancelCause, Fragment, ReplyKind } from './messages.ts';
+import type { CallContext, CancelCause, Fragment, ReplyKind } from './messages.ts';
 
 export type SendEnv = MembershipEnv<Fragment, DirectEvent>;
 
@@ -21,8 +21,7 @@ export type DirectEvent =
       readonly leftMs: number;
       /** How much longer than usual it took to arrive. */
       readonly waitedMs: number;
-      /** True if the sender's leave may be waiting for the reply. */
-      readonly isForDrain: boolean;
+      readonly context?: CallContext | undefined;
     }
   /** Nobody seems to wait for the reply to the `direct-received` with this number any longer. */
   | { readonly type: 'direct-aborted'; readonly number: number; readonly why: AbortCause }
@@ -38,7 +37,6 @@ export type DirectEvent =
       readonly from: string | undefined;
     };
 
-/** `dropped`: the handler has run, but there was no room for its result. */
-export type DirectOutcome = ReplyKind | CancelCause | 'dropped';
+export type DirectOutcome = ReplyKind | CancelCause;
 
 export type AbortCause = CancelCause | 'caller-left' | 'caller-crashed';

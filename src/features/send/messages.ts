@@ -1,15 +1,40 @@
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 
-/** Identifies a request or its reply. */
+/** Identifies a request, or a message about it. */
 export interface DirectHeader {
   /** Chosen by the sender of the request. `NO_REPLY_ID` if it wants no reply. */
   readonly id: number;
-  readonly kind: 'request' | ReplyKind;
-  /** Name of the handler; empty in a reply. See also `Note`. */
+  readonly kind: 'request' | ReplyKind | CancelCause;
+  /** Name of the handler in a request, and `REPLY_NAME` in a reply. */
   readonly name: string;
+  /** Only in a request that wants a reply. */
+  readonly context?: CallContext | undefined;
 }
 
-export type ReplyKind = 'answered' | 'failed' | 'no-handler' | 'busy' | 'too-large';
+/**
+ * - `leaving`: the receiver starts no more handlers. That is the outcome of one request, and changes
+ *   nothing in the sender's view of the member. The phase can't replace it: an announcement may be
+ *   lost, and doesn't say which handlers still ran.
+ * - `forbidden`: the role of the sender forbids the message.
+ * - `dropped`: the handler has run, but there was no room for its result.
+ */
+export type ReplyKind =
+  | 'answered'
+  | 'failed'
+  | 'too-large'
+  | 'dropped'
+  | 'no-handler'
+  | 'forbidden'
+  | 'busy'
+  | 'leaving';
+
+/** The caller no longer waits for the request. */
+export type CancelCause = 'cancelled' | 'timeout' | 'unreachable';
+
+export interface CallContext {
+  /** True if the sender's leave may be waiting for the reply. */
+  readonly isForDrain: boolean;
+}
 
 /** Part of a request or reply. Sent over a channel. */
 export interface Fragment extends DirectHeader {
@@ -30,26 +55,12 @@ export interface DirectPayload extends DirectHeader {
 
 /** Id of a request that wants no reply. */
 export const NO_REPLY_ID = 0;
-/**
- * Value of the reply `busy` if a retry is useless, because the receiver starts no more handlers.
- *
- * It is the outcome of one request, and changes nothing in the sender's view of the member. The
- * phase can't replace it: an announcement may be lost, and doesn't say which handlers still ran.
- */
-export const FINAL_REFUSAL: Uint8Array = Uint8Array.of(1);
-/** Value of the reply `no-handler` if the role of the sender forbids the message. */
-export const FORBIDDEN: Uint8Array = Uint8Array.of(1);
+/** Announces that the sender reads every kind and field. 0.8 ignores it, and sends no name. */
+export const REPLY_NAME = '1';
 
-/**
- * A note is a reply with `NO_REPLY_ID`. Its name has the type, and its value is the id of a
- * request, as a varint.
- *
- * - A `CancelCause`: the caller no longer waits for the request.
- * - `drain`: the request follows, and may be needed by a handler that the caller's leave waits for.
- */
-export type Note = CancelCause | 'drain';
-export type CancelCause = (typeof CANCEL_CAUSES)[number];
-export const CANCEL_CAUSES = ['cancelled', 'timeout', 'unreachable'] as const;
+export function isCancel(kind: string | undefined): kind is CancelCause {
+  return kind === 'cancelled' || kind === 'timeout' || kind === 'unreachable';
+}
 
 /** 1 MiB, plus one byte for the payload type. */
 export const DIRECT_BYTES_MAX = 2 ** 20 + 1;

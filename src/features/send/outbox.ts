@@ -6,16 +6,17 @@
  * and sent again while the member is live. A result that has no room is replaced by an error, and
  * those for dead members make room for the live ones.
  */
-import { BoundedMap, coverageMark, type NodeId } from '../../core/index.ts';
+import { BoundedMap, coverageMark, type NodeId, type Peer } from '../../core/index.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
 import type { Queued } from '../channel/channel.ts';
 import type { Instance } from '../channel/env.ts';
 import { FRAGMENT_TYPE } from '../channel/messages.ts';
 import type { Channels } from '../channel/protocol.ts';
-import { encodeError } from '../kit/handlers.ts';
+import { NO_VALUE } from '../kit/payload.ts';
 import type { SendEnv } from './env.ts';
-import { NO_REPLY_ID, type DirectPayload, type Fragment } from './messages.ts';
+import type { DirectPayload, Fragment } from './messages.ts';
+import { fromOldAnswer, type OldFormat } from './old-format.ts';
 import { hasShare } from './open-requests.ts';
 
 interface Kept {
@@ -29,6 +30,7 @@ export class Outbox {
   rejected = 0;
   readonly #view: FeatureView;
   readonly #channels: Channels;
+  readonly #format: OldFormat;
   readonly #kept = new Map<NodeId, Kept>();
   /** Members that may be dead, and have results here or in their channel. */
   readonly #absent = new BoundedMap<NodeId, Instance>(ABSENT_MAX);
@@ -36,9 +38,10 @@ export class Outbox {
   #keptCount = 0;
   #retryMs = -Infinity;
 
-  constructor(view: FeatureView, channels: Channels) {
+  constructor(view: FeatureView, channels: Channels, format: OldFormat) {
     this.#view = view;
     this.#channels = channels;
+    this.#format = format;
   }
 
   /** Size of all that is queued in channels or kept here. */
@@ -68,15 +71,10 @@ export class Outbox {
     return false;
   }
 
-  send(env: SendEnv, { peer }: MemberInfo, payload: DirectPayload): void {
-    const { id, kind, name, bytes: all, deadlineMs } = payload;
-    const { length } = all;
-    const remainingMs = Math.max(0, Math.floor(deadlineMs - env.now));
-    for (let offset = 0; offset === 0 || offset < length; offset += FRAGMENT_BYTES) {
-      const bytes = length <= FRAGMENT_BYTES ? all : all.subarray(offset, offset + FRAGMENT_BYTES);
-      const fragment = { type: FRAGMENT_TYPE, id, kind, name, remainingMs, length, offset, bytes };
-      this.#channels.send(env, peer, fragment, deadlineMs);
-    }
+  send(env: SendEnv, { nodeId, peer }: MemberInfo, payload: DirectPayload): void {
+    const old = this.#format.write(nodeId, payload);
+    if (old === undefined) this.#sendFragments(env, peer, payload);
+    else for (const each of old) this.#sendFragments(env, peer, each);
   }
 
   /** Sends a reply or a cancel. Returns false if it has to wait for `retry`. */
@@ -141,6 +139,27 @@ export class Outbox {
     }
   }
 
+  #sendFragments(env: SendEnv, peer: Peer, payload: DirectPayload): void {
+    const { id, kind, name, context, bytes: all, deadlineMs } = payload;
+    const { length } = all;
+    const remainingMs = Math.max(0, Math.floor(deadlineMs - env.now));
+    for (let offset = 0; offset === 0 || offset < length; offset += FRAGMENT_BYTES) {
+      const bytes = length <= FRAGMENT_BYTES ? all : all.subarray(offset, offset + FRAGMENT_BYTES);
+      const fragment = {
+        type: FRAGMENT_TYPE,
+        id,
+        kind,
+        name,
+        context,
+        remainingMs,
+        length,
+        offset,
+        bytes,
+      };
+      this.#channels.send(env, peer, fragment, deadlineMs);
+    }
+  }
+
   #hasRoom({ nodeId, peer }: MemberInfo, length: number): boolean {
     const kept = this.#keptCount > 0 ? (this.#kept.get(nodeId)?.bytes ?? 0) : 0;
     return hasShare(this.#channels.queuedBytes(peer) + kept + length, this.bytes, QUEUED_BYTES_MAX);
@@ -172,30 +191,26 @@ export function payloadEndingWith(
   deadlineMs: number,
 ): DirectPayload | undefined {
   if (message?.type !== FRAGMENT_TYPE) return undefined;
-  const { id, kind, name, length, offset, bytes: part } = message as Fragment;
+  const { id, kind, name, context, length, offset, bytes: part } = message as Fragment;
   if (offset + part.length < length) return undefined;
   const bytes = new Uint8Array(part.buffer, part.byteOffset - offset, length);
-  return { id, kind, name, bytes, deadlineMs };
+  const payload = { id, kind, name, context, bytes, deadlineMs };
+  return kind === 'request' ? payload : fromOldAnswer(payload);
 }
 
 /** Small payloads are limited by their number, so that an error always has room. */
 function bytesOf({ bytes: { length } }: DirectPayload): number {
-  return length > RESULT_DROPPED.length ? length : 0;
+  return length > SMALL_BYTES_MAX ? length : 0;
 }
 
 function withoutResult(payload: DirectPayload): DirectPayload {
-  if (payload.id === NO_REPLY_ID || bytesOf(payload) === 0) return payload;
+  if (bytesOf(payload) === 0) return payload;
   coverageMark('result-dropped');
-  return { ...payload, kind: 'failed', bytes: RESULT_DROPPED };
+  return { ...payload, kind: 'dropped', bytes: NO_VALUE };
 }
 
-export const DROPPED_TEXT =
-  'its result was dropped, because too many were waiting or the caller seemed to have crashed';
-/** Value of the reply `failed` for a dropped result. */
-export const RESULT_DROPPED: Uint8Array = encodeError({
-  message: DROPPED_TEXT,
-  code: 'RESULT_DROPPED',
-});
+/** Less than the memory that any kept payload takes. */
+const SMALL_BYTES_MAX = 128;
 /** Size of the payloads that wait for other members. One member gets half. */
 export const QUEUED_BYTES_MAX = 256 * 2 ** 20;
 /** Interval at which kept payloads are sent again. */

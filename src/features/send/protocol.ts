@@ -6,8 +6,7 @@
  * A caller that gives up a request sends a cancel. A receiver never gives one up just because the
  * caller was declared dead: that is a guess, and the caller may come back for its result.
  */
-import { isLive, Alarm, ByteReader, ByteWriter, coverageMark } from '../../core/index.ts';
-import { equalBytes, HearsayError } from '../../core/index.ts';
+import { isLive, Alarm, coverageMark, HearsayError } from '../../core/index.ts';
 import type { NodeId, Peer, ResourceUsage, SendFailure } from '../../core/index.ts';
 import type { FeatureHandOver } from '../../membership/contract/env.ts';
 import type { Member } from '../../membership/contract/events.ts';
@@ -20,18 +19,18 @@ import type { Feature } from '../kit/feature.ts';
 import { NO_VALUE } from '../kit/payload.ts';
 import { Timer, type AbortCause, type DirectOutcome, type SendEnv } from './env.ts';
 import {
-  CANCEL_CAUSES,
-  FINAL_REFUSAL,
-  FORBIDDEN,
+  isCancel,
   NO_REPLY_ID,
+  REPLY_NAME,
+  type CallContext,
   type CancelCause,
   type DirectPayload,
   type Fragment,
-  type Note,
   type ReplyKind,
 } from './messages.ts';
+import { OldFormat } from './old-format.ts';
 import { OpenRequests, type OpenRequest } from './open-requests.ts';
-import { Outbox, payloadEndingWith, QUEUED_BYTES_MAX, RESULT_DROPPED, RETRY_MS } from './outbox.ts';
+import { Outbox, payloadEndingWith, QUEUED_BYTES_MAX, RETRY_MS } from './outbox.ts';
 import { INCOMPLETE_BYTES_MAX, Reassembly } from './reassembly.ts';
 import { acceptsSender } from '../../membership/node-identity.ts';
 
@@ -43,13 +42,13 @@ export interface DirectRequest {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly timeoutMs: number;
-  /** True if this node's leave may be waiting for the reply. */
-  readonly isForDrain?: boolean;
+  readonly context?: CallContext | undefined;
 }
 
 export class SendFeature implements Feature {
   readonly #view: FeatureView;
   readonly #channels: Channels;
+  readonly #format = new OldFormat();
   readonly #outbox: Outbox;
   readonly #reassembly = new Reassembly();
   /** By id. */
@@ -58,8 +57,6 @@ export class SendFeature implements Feature {
   readonly #received = new OpenRequests(REQUESTS_MAX, BYTES_MAX);
   /** Members that have left, with the time until which their last replies may arrive. */
   readonly #departed = new Map<NodeId, number>();
-  /** Senders of the note `drain`, until the request that follows it. */
-  readonly #draining = new Set<NodeId>();
   /** Received requests whose caller has cancelled them, so that they need no reply. */
   readonly #cancelled = new WeakSet<OpenRequest>();
   /** Received requests that a leave no longer waits for. */
@@ -73,7 +70,7 @@ export class SendFeature implements Feature {
   constructor(view: FeatureView, channels: Channels) {
     this.#view = view;
     this.#channels = channels;
-    this.#outbox = new Outbox(view, channels);
+    this.#outbox = new Outbox(view, channels, this.#format);
   }
 
   /**
@@ -82,7 +79,7 @@ export class SendFeature implements Feature {
    *
    * @throws HearsayError NOT_PERMITTED, NO_SUCH_MEMBER, MEMBER_UNREACHABLE or QUEUE_FULL
    */
-  send(env: SendEnv, { id, to, name, payload, timeoutMs, isForDrain }: DirectRequest): void {
+  send(env: SendEnv, { id, to, name, payload, timeoutMs, context }: DirectRequest): void {
     const { roster, self } = this.#view;
     self.signer?.checkRole('send', name);
     const slot = roster.slot(to);
@@ -102,8 +99,9 @@ export class SendFeature implements Feature {
       const text = `send: too many messages are queued for "${to}": wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
     }
-    if (isForDrain) this.#sendPayload(env, member, noteOf('drain', id, deadlineMs));
-    this.#sendPayload(env, member, { id, kind: 'request', name, bytes: payload, deadlineMs });
+    const request = { id, kind: 'request', name, context, bytes: payload, deadlineMs } as const;
+    if (this.#isSelf(member)) this.#handlePayload(env, member, request);
+    else this.#outbox.send(env, member, request);
     this.#startTimer(env);
   }
 
@@ -113,7 +111,7 @@ export class SendFeature implements Feature {
     if (request === undefined) return;
     this.#endRequest(env, id, why);
     const deadlineMs = Math.max(request.deadlineMs, env.now + CANCEL_MS);
-    this.#sendAnswer(env, request.member, noteOf(why, id, deadlineMs));
+    this.#sendAnswer(env, request.member, { id, kind: why, name: '', bytes: NO_VALUE, deadlineMs });
   }
 
   /** Replies to the event `direct-received` with this number. Does nothing after its deadline. */
@@ -135,8 +133,10 @@ export class SendFeature implements Feature {
     if (member === undefined) return;
     const payload = this.#reassembly.add(member.nodeId, fragment, env.now);
     const { id, kind, remainingMs } = fragment;
-    if (typeof payload === 'object') this.#handlePayload(env, member, payload, waitedMs);
-    else if (payload === 'full' && kind !== 'request') {
+    if (typeof payload === 'object') {
+      const read = this.#format.read(member.nodeId, payload);
+      if (read !== undefined) this.#handlePayload(env, member, read, waitedMs);
+    } else if (payload === 'full' && kind !== 'request') {
       this.#rejected++;
       this.#handleReply(env, member, id, 'dropped', NO_VALUE);
     } else if (payload === 'full')
@@ -184,8 +184,7 @@ export class SendFeature implements Feature {
       if (payload?.kind === 'request') {
         const request = this.#sent.get(payload.id);
         if (request !== undefined && !wasSent) this.#unsent.add(request);
-      } else if (payload !== undefined && payload.name !== 'drain')
-        this.#outbox.keepDropped(member, payload);
+      } else if (payload !== undefined) this.#outbox.keepDropped(member, payload);
     }
   }
 
@@ -239,17 +238,18 @@ export class SendFeature implements Feature {
   }
 
   #handlePayload(env: SendEnv, member: MemberInfo, payload: DirectPayload, waitedMs = 0): void {
-    const { id, kind, name, bytes, deadlineMs } = payload;
-    if (kind !== 'request') {
-      if (id === NO_REPLY_ID) return this.#handleNote(env, member.nodeId, name, bytes);
-      const isDropped = kind === 'failed' && equalBytes(bytes, RESULT_DROPPED);
-      return this.#handleReply(env, member, id, isDropped ? 'dropped' : kind, bytes);
-    }
-    const isForDrain = this.#draining.size > 0 && this.#draining.delete(member.nodeId);
+    const { id, kind, bytes } = payload;
+    if (kind === 'request') this.#handleRequest(env, member, payload, waitedMs);
+    else if (isCancel(kind)) this.#handleCancel(env, member.nodeId, id, kind);
+    else this.#handleReply(env, member, id, kind, bytes);
+  }
+
+  #handleRequest(env: SendEnv, member: MemberInfo, payload: DirectPayload, waitedMs: number): void {
+    const { id, name, context, bytes, deadlineMs } = payload;
     const number = id === NO_REPLY_ID ? NO_REPLY_ID : ++this.#receivedCount;
     const request = { member, id, deadlineMs, bytes: bytes.length };
     if (!acceptsSender(env, this.#view, member, 'send', name)) {
-      if (id !== NO_REPLY_ID) this.#sendReply(env, request, 'no-handler', FORBIDDEN);
+      if (id !== NO_REPLY_ID) this.#sendReply(env, request, 'forbidden', NO_VALUE);
       return;
     }
     if (id !== NO_REPLY_ID && !this.#received.add(number, request))
@@ -263,7 +263,7 @@ export class SendFeature implements Feature {
       from: member.name,
       leftMs,
       waitedMs,
-      isForDrain,
+      context,
     });
     if (this.#departed.has(member.nodeId))
       env.emit({ type: 'direct-aborted', number, why: 'caller-left' });
@@ -281,12 +281,9 @@ export class SendFeature implements Feature {
     env.emit({ type: 'direct-ended', id, outcome, value, from: name });
   }
 
-  #handleNote(env: SendEnv, from: NodeId, name: string, bytes: Uint8Array): void {
-    const value = new ByteReader(bytes).varint();
-    if (name === 'drain') this.#draining.add(from);
-    const why = CANCEL_CAUSES.find((cause) => cause === name);
-    const number = why && this.#received.keyOf(from, value);
-    if (why === undefined || number === undefined) return;
+  #handleCancel(env: SendEnv, from: NodeId, id: number, why: CancelCause): void {
+    const number = this.#received.keyOf(from, id);
+    if (number === undefined) return;
     // It stays open until its handler has stopped, because that still uses memory and a ring key.
     this.#cancelled.add(this.#received.get(number)!);
     env.emit({ type: 'direct-aborted', number, why });
@@ -294,7 +291,7 @@ export class SendFeature implements Feature {
 
   #handleLeft(env: SendEnv, nodeId: NodeId): void {
     for (const id of this.#sent.keys(nodeId)) {
-      if (this.#unsent.has(this.#sent.get(id)!)) this.#endRequest(env, id, 'busy', FINAL_REFUSAL);
+      if (this.#unsent.has(this.#sent.get(id)!)) this.#endRequest(env, id, 'leaving');
     }
     // The news that a member has left can overtake its replies.
     this.#departed.set(nodeId, env.now + this.#view.config.probeTimeoutMs);
@@ -308,14 +305,14 @@ export class SendFeature implements Feature {
       return this.#endRequestsTo(env, nodeId);
     }
     // If it is only paused, it must find the cancels right behind the requests.
-    this.#outbox.resend(env, nodeId, ({ id }) => id === NO_REPLY_ID);
+    this.#outbox.resend(env, nodeId, ({ kind }) => isCancel(kind));
     for (const id of this.#sent.keys(nodeId)) this.cancel(env, id, 'unreachable');
   }
 
   /** The instance has certainly ended. */
   #handleCallerEnd(env: SendEnv, nodeId: NodeId, why: AbortCause): void {
     this.#outbox.forget(nodeId);
-    this.#draining.delete(nodeId);
+    this.#format.forget(nodeId);
     this.#abortRequestsOf(env, nodeId, why);
   }
 
@@ -331,18 +328,13 @@ export class SendFeature implements Feature {
 
   #sendReply(env: SendEnv, request: OpenRequest, kind: ReplyKind, bytes: Uint8Array): void {
     const { id, deadlineMs, member } = request;
-    this.#sendAnswer(env, member, { id, kind, name: '', bytes, deadlineMs });
+    this.#sendAnswer(env, member, { id, kind, name: REPLY_NAME, bytes, deadlineMs });
   }
 
   /** Sends a reply or a cancel. Unlike a request, it has no caller that could take an error. */
   #sendAnswer(env: SendEnv, member: MemberInfo, payload: DirectPayload): void {
     if (this.#isSelf(member)) this.#handlePayload(env, member, payload);
     else if (!this.#outbox.sendOrKeep(env, member, payload)) this.#startTimer(env);
-  }
-
-  #sendPayload(env: SendEnv, member: MemberInfo, payload: DirectPayload): void {
-    if (this.#isSelf(member)) this.#handlePayload(env, member, payload);
-    else this.#outbox.send(env, member, payload);
   }
 
   #isSelf({ nodeId }: MemberInfo): boolean {
@@ -360,16 +352,10 @@ export class SendFeature implements Feature {
     for (const id of this.#sent.keys(nodeId)) this.#endRequest(env, id, 'unreachable');
   }
 
-  #endRequest(env: SendEnv, id: number, outcome: DirectOutcome, value = NO_VALUE): void {
+  #endRequest(env: SendEnv, id: number, outcome: DirectOutcome): void {
     this.#sent.take(id);
-    env.emit({ type: 'direct-ended', id, outcome, value, from: undefined });
+    env.emit({ type: 'direct-ended', id, outcome, value: NO_VALUE, from: undefined });
   }
-}
-
-function noteOf(name: Note, value: number, deadlineMs: number): DirectPayload {
-  const writer = new ByteWriter();
-  writer.varint(value);
-  return { id: NO_REPLY_ID, kind: 'busy', name, bytes: writer.copy(), deadlineMs };
 }
 
 /** A cancel waits at least this long for a member that is paused or cut off. */

@@ -1,8 +1,6 @@
-import { equalBytes, HearsayError } from '../../../core/index.ts';
+import { HearsayError } from '../../../core/index.ts';
 import { decodeError } from '../../kit/handlers.ts';
 import type { DirectOutcome } from '../env.ts';
-import { DROPPED_TEXT } from '../outbox.ts';
-import { FINAL_REFUSAL, FORBIDDEN } from '../messages.ts';
 import type { DirectRequest } from '../protocol.ts';
 
 /** Returns the error for a call that has ended without a result. */
@@ -18,14 +16,6 @@ export function callError(
     const message = `send "${name}" to ${to}: the handler failed: ${text}`;
     return new HearsayError('HANDLER_FAILED', message, { cause });
   }
-  if (outcome === 'busy' && equalBytes(value, FINAL_REFUSAL)) {
-    const text = `send "${name}" to ${to}: the member is leaving, so the handler did not run`;
-    return new HearsayError('MEMBER_LEAVING', `${text}: choose another member`);
-  }
-  if (outcome === 'no-handler' && equalBytes(value, FORBIDDEN)) {
-    const text = `send "${name}" to ${to}: the receiver forbids it for this node's role`;
-    return new HearsayError('NOT_PERMITTED', `${text}: check that the trust files match`);
-  }
   const unknown = 'the handler may have run';
   const errors = {
     'too-large': [
@@ -33,10 +23,22 @@ export function callError(
       "the handler's result exceeds 1 MiB: store it and return a key",
     ],
     'no-handler': ['NO_HANDLER', 'no handler is registered: call receive() on that member'],
+    forbidden: [
+      'NOT_PERMITTED',
+      "the receiver forbids it for this node's role: check that the trust files match",
+    ],
+    leaving: [
+      'MEMBER_LEAVING',
+      'the member is leaving, so the handler did not run: choose another member',
+    ],
     busy: ['QUEUE_FULL', 'the member has too many unanswered messages: try again later'],
     unreachable: ['MEMBER_UNREACHABLE', `the member failed, left or restarted; ${unknown}`],
     cancelled: ['ABORTED', `the call was cancelled by its signal; ${unknown}`],
-    dropped: ['RESULT_DROPPED', `the handler ran, but ${DROPPED_TEXT}`],
+    dropped: [
+      'RESULT_DROPPED',
+      'the handler ran, but its result was dropped, because too many were waiting or the caller ' +
+        'seemed to have crashed',
+    ],
     timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms (\`timeoutMs\`); ${unknown}`],
   } as const;
   const [code, text] = errors[outcome];

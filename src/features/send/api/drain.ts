@@ -37,11 +37,11 @@ export class Drain {
 
   /** Returns false if a new call must be refused. */
   admit(call: ReceivedCall): boolean {
-    const { from, isForDrain } = call.event;
+    const { context, from } = call.event;
     const isOwn = from === this.#ownName;
     if (this.isDone) return isOwn; // Shutdown code may call this node's own handlers.
     const round = isOwn ? LAST_ROUND : this.#oldestRound + 1;
-    const isAdmitted = isOwn ? this.needsCalls : isForDrain && round < LAST_ROUND;
+    const isAdmitted = isOwn ? this.needsCalls : context?.isForDrain === true && round < LAST_ROUND;
     if (isAdmitted) this.#rounds[round]!.add(call);
     return isAdmitted;
   }

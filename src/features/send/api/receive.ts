@@ -11,7 +11,7 @@ import { encodeError, Handlers, handlerTakenError } from '../../kit/handlers.ts'
 import { ADAPTER_PREFIX, decodePayload, encodePayload } from '../../kit/payload.ts';
 import { NO_VALUE, OWN_PREFIX } from '../../kit/payload.ts';
 import type { MessageHandler } from '../../kit/received-message.ts';
-import { DIRECT_NAME_BYTES_MAX, FINAL_REFUSAL, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
+import { DIRECT_NAME_BYTES_MAX, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
 import type { ReplyKind } from '../messages.ts';
 import type { SendFeature } from '../protocol.ts';
 import { Drain } from './drain.ts';
@@ -165,7 +165,7 @@ export class ReceiveApi implements Gates {
 
   #run(call: ReceivedCall, handler: MessageHandler<unknown>, heldMs: number): void {
     if (call.event.number !== NO_REPLY_ID && !this.#admit(call))
-      return this.#finish(call, 'busy', FINAL_REFUSAL);
+      return this.#finish(call, 'leaving', NO_VALUE);
     call.hasStarted = true;
     let result: unknown;
     try {

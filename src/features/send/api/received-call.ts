@@ -4,7 +4,7 @@ import { createAbortController, type Signal } from '../../../membership/api/node
 import type { Outcome } from '../../kit/gate.ts';
 import type { ReceivedMessage } from '../../kit/received-message.ts';
 import type { AbortCause, DirectEvent } from '../env.ts';
-import { CANCEL_CAUSES, type ReplyKind } from '../messages.ts';
+import { isCancel, type ReplyKind } from '../messages.ts';
 
 export type DirectReceived = Extract<DirectEvent, { type: 'direct-received' }>;
 export type Reply = (number: number, kind: ReplyKind, value: Uint8Array) => void;
@@ -34,7 +34,7 @@ export class ReceivedCall {
 
   /** True if the caller has been told that the call failed. */
   get isGivenUp(): boolean {
-    return this.cause !== undefined && CANCEL_CAUSES.some((cause) => cause === this.cause);
+    return isCancel(this.cause);
   }
 
   /** True if its handler must not start. */

@@ -147,10 +147,10 @@ export class SendApi implements Messenger {
     { to, name, payload, timeoutMs }: Omit<DirectRequest, 'id'>,
     signal: AbortSignalLike | undefined,
   ): Promise<DirectEnded> {
-    const { isForDrain } = this;
+    const context = { isForDrain: this.isForDrain };
     let unlisten: (() => void) | undefined;
     const ended = this.#calls.start((feature, env, id) => {
-      feature.send(env, { id, to, name, payload, timeoutMs, isForDrain });
+      feature.send(env, { id, to, name, payload, timeoutMs, context });
       if (signal === undefined) return;
       const complete = this.#handle.later({ whileLeaving: true });
       unlisten = onAbort(signal, () => complete((send, now) => send.cancel(now, id, 'cancelled')));
