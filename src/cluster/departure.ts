@@ -14,8 +14,8 @@ import type { LockNode } from '../features/locks/api/lock-node.ts';
 import type { LocksApi } from '../features/locks/api/locks.ts';
 import type { RunOnceApi } from '../features/run-once/api.ts';
 import type { ReceiveApi } from '../features/send/api/receive.ts';
-import type { Servers } from '../features/services/api/calls/servers.ts';
 import type { Offers } from '../features/services/api/offers.ts';
+import type { Services } from '../features/services/api/services.ts';
 import type { StateHandle } from '../features/state/api/key-value-view.ts';
 import { LEAVE_TIMEOUT_MS } from '../membership/contract/config.ts';
 import { beforeLeave } from './before-leave.ts';
@@ -29,7 +29,7 @@ export interface DepartureParts {
   readonly offers: Offers;
   readonly receive: ReceiveApi;
   readonly runOnce: RunOnceApi;
-  readonly servers: Servers;
+  readonly services: Services;
   readonly state: StateHandle;
   readonly timeoutMs: number | undefined;
 }
@@ -51,11 +51,12 @@ export class Departure {
    * stays a member until the result resolves.
    */
   leave(stay?: () => Promise<void>): Promise<Closed> {
-    const { locks, node, offers, receive, servers, state } = this.#parts;
+    const { locks, node, offers, receive, services, state } = this.#parts;
     if (node.last?.isDraining === true && stay === undefined) return node.wrapPromise(node.leave());
     const write = state.later({ whileLeaving: true });
     offers.handleLeave((key) => write((feature, env) => void feature.delete(env, key)));
-    servers.handleLeave();
+    services.handleLeave();
+    receive.handleLeave();
     const hasHandlers = (): boolean => receive.isBusy;
     const closed = locks.leave(this.#timeoutMs, hasHandlers, async () => {
       if (stay !== undefined) await this.#pause(stay);
@@ -68,6 +69,7 @@ export class Departure {
   #prepareHandOver(): Promise<void> | undefined {
     const { locks, node, receive, runOnce } = this.#parts;
     const flush = (): undefined => {
+      receive.refuseWaiting();
       for (const callback of beforeLeave(this.#cluster)) callback();
     };
     const endMs = node.platform.now() + this.#timeoutMs;

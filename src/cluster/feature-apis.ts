@@ -32,7 +32,7 @@ import { Caches } from '../features/cache/api/caches.ts';
 import { cacheFeature } from '../features/cache/index.ts';
 import { Arrival } from './arrival.ts';
 import { locksFeature } from '../features/locks/index.ts';
-import { Servers } from '../features/services/api/calls/servers.ts';
+import { Servers } from '../features/services/api/servers.ts';
 import { Offers } from '../features/services/api/offers.ts';
 import { Services } from '../features/services/api/services.ts';
 
@@ -102,9 +102,9 @@ export class FeatureApis {
     const servers = new Servers({ node, offers, gates: this.receive, maySend });
     const calls = { servers, messenger: this.send, history: this.ownerHistory };
     this.services = new Services(node, offers, memberStates(this.state), calls);
-    const { locks, lockNode, receive, runOnce, state } = this;
+    const { locks, lockNode, receive, runOnce, services, state } = this;
     const timeoutMs = options.leaveTimeoutMs;
-    const parts = { node, locks, lockNode, offers, receive, runOnce, servers, state, timeoutMs };
+    const parts = { node, locks, lockNode, offers, receive, runOnce, services, state, timeoutMs };
     this.departure = new Departure(cluster, parts);
   }
 }

@@ -23,7 +23,7 @@ export const CALL_BUGS = {
     id: 'cancels-not-sent',
     what: "a caller that gives up a call doesn't tell the receiver",
     file: 'features/send/protocol.ts',
-    text: "this.#sendAnswer(env, request.member, { id, kind: why, name: '', bytes: NO_VALUE, deadlineMs });",
+    text: 'this.#sendCancel(env, request, why);',
     instead: '',
   },
   noDrain: {

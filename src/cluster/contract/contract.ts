@@ -9,14 +9,17 @@ import type { AsJson, DateLike, Refused, Sendable } from '../../features/kit/sen
  * @example
  * interface App {
  *   topics: { deploys: { sha: string } };
- *   messages: { visit: (tenant: string) => number };
+ *   messages: {
+ *     visit: (tenant: string) => number;
+ *     write: (prompt: string) => AsyncIterable<string>; // for `services.stream`
+ *   };
  * }
  */
 export type Contract<C> = {
   [S in keyof C]: S extends ValueSection
     ? Values<C[S], S extends 'caches' ? Cacheable : never>
     : S extends CallSection
-      ? Calls<C[S]>
+      ? Calls<C[S], S extends 'messages' ? AsyncIterable<unknown> : never>
       : Refused<'a contract may only have topics, messages, queries, state, map and caches'>;
 };
 
@@ -28,7 +31,7 @@ type Cacheable =
   | ReadonlySet<unknown>
   | Uint8Array;
 type Values<S, Kept> = { [N in keyof S]: Sendable<S[N], Kept> };
-type Calls<S> = { [N in keyof S]: Call<S[N]> };
+type Calls<S, Stream> = { [N in keyof S]: Call<S[N], Stream> };
 
 type ValueSection = 'topics' | 'state' | 'map' | 'caches';
 type CallSection = 'messages' | 'queries';
@@ -36,11 +39,14 @@ type CallSection = 'messages' | 'queries';
 type PayloadOf<F> = F extends (...args: infer A) => unknown ? A[0] : never;
 type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
 
-type Call<F> = F extends (payload: never) => unknown
+/** What travels as one value: each item of a stream, or else the result. */
+type Sent<R, Stream> = R extends Stream ? (R extends AsyncIterable<infer Item> ? Item : R) : R;
+
+type Call<F, Stream> = F extends (payload: never) => unknown
   ? [PayloadOf<F>] extends [Sendable<PayloadOf<F>>]
-    ? [ResultOf<F>] extends [Sendable<ResultOf<F>>]
+    ? [Sent<ResultOf<F>, Stream>] extends [Sendable<Sent<ResultOf<F>, Stream>>]
       ? F
-      : Refused<{ result: Faults<ResultOf<F>> }>
+      : Refused<{ result: Faults<Sent<ResultOf<F>, Stream>> }>
     : Refused<{ payload: Faults<PayloadOf<F>> }>
   : Refused<'write it as a function with at most one parameter: (payload: P) => Result'>;
 

@@ -11,8 +11,11 @@ import type { QueryOptions } from '../../features/queries/api/queries.ts';
 import type { Ring, RingOptions } from '../../features/ring/api/ring.ts';
 import type { ReceivedMessage, ServiceMessage } from '../../features/kit/received-message.ts';
 import type { Receiver, SendOptions } from '../../features/send/api/send.ts';
-import type { ServiceSendOptions } from '../../features/services/api/calls/callers.ts';
-import type { ServeOptions } from '../../features/services/api/calls/servers.ts';
+import type {
+  ServiceSendOptions,
+  ServiceStreamOptions,
+} from '../../features/services/api/callers.ts';
+import type { ServeOptions } from '../../features/services/api/servers.ts';
 import type { Offer } from '../../features/services/api/offers.ts';
 import type { Services } from '../../features/services/api/services.ts';
 import type { TopicListener } from '../../features/topics/api/topic-notice.ts';
@@ -52,7 +55,7 @@ export interface TypedCluster<C extends Contract<C>> extends Cluster {
   send<N extends NameIn<Messages<C>>>(
     member: Receiver | undefined,
     name: N,
-    ...rest: Rest<Messages<C>[N], SendOptions>
+    ...rest: SendRest<Messages<C>[N], SendOptions>
   ): Promise<ResultOf<Messages<C>[N]>>;
 
   ring(name: string, options?: RingOptions): TypedRing<Messages<C>>;
@@ -101,11 +104,11 @@ export interface TypedRing<S> extends Ring {
   send<N extends NameIn<S>>(
     key: string,
     name: N,
-    ...rest: Rest<S[N], SendOptions>
+    ...rest: SendRest<S[N], SendOptions>
   ): Promise<ResultOf<S[N]>>;
 }
 
-/** {@link Services} whose `serve` and `send` accept only the contract's `messages`. */
+/** {@link Services} whose `serve`, `send` and `stream` accept only the contract's `messages`. */
 export interface TypedServices<S> extends Services {
   /** @internal */
   serve(this: never): never;
@@ -119,8 +122,15 @@ export interface TypedServices<S> extends Services {
   send(this: never): never;
   send<N extends NameIn<S>>(
     name: N,
-    ...rest: Rest<S[N], ServiceSendOptions>
+    ...rest: SendRest<S[N], ServiceSendOptions>
   ): Promise<ResultOf<S[N]>>;
+
+  /** @internal */
+  stream(this: never): never;
+  stream<N extends NameIn<S>>(
+    name: N,
+    ...rest: Rest<S[N], ServiceStreamOptions>
+  ): AsyncIterableIterator<ItemOf<ResultOf<S[N]>>>;
 }
 
 /**
@@ -147,6 +157,8 @@ type NameIn<S> = S extends unknown ? keyof S & string : never;
 type PayloadOf<F> = F extends (...args: infer A) => unknown ? A[0] : never;
 type ResultOf<F> = F extends (...args: never) => infer R ? Awaited<R> : never;
 
+type ItemOf<R> = R extends AsyncIterable<infer Item> ? Item : Exclude<R, void>;
+
 type Caches<C> = Section<C, 'caches'>;
 type Topics<C> = Section<C, 'topics'>;
 type Messages<C> = Section<C, 'messages'>;
@@ -157,6 +169,11 @@ type Rest<F, Options> =
   undefined extends PayloadOf<F>
     ? [payload?: PayloadOf<F>, options?: Options]
     : [payload: PayloadOf<F>, options?: Options];
+
+/** A result of `any` or `never` doesn't count as a stream. */
+type SendRest<F, Options> = [ItemOf<ResultOf<F>>] extends [ResultOf<F>]
+  ? Rest<F, Options>
+  : [payload: { readonly refused: 'this message returns a stream: use `services.stream`' }];
 
 /** A table, because the compiler would otherwise widen a result such as `'on'` to `string`. */
 type Handlers<S> = {

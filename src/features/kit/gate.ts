@@ -7,18 +7,24 @@ export interface Gate {
   readonly isWithdrawn: boolean;
   /** Calls `start` or `refuse`, now or later. */
   enter(entrant: Entrant): void;
+  /** Called at most once, if the entrant's handler is still running at its deadline. */
+  handleTimeout(entrant: Entrant): void;
   /** Called once for each entrant: when its handler has finished, or when it will never start. */
   exit(entrant: Entrant, outcome: Outcome): void;
 }
 
 export interface Entrant {
   readonly from: string;
+  /** True if the gate has promised it a slot, even if that has expired. */
+  readonly hasTurn: boolean;
+  /** True while its handler waits for a free instance of a service. */
+  isBlocked(): boolean;
   start(): void;
   /** The caller gets QUEUE_FULL. */
   refuse(): void;
 }
 
-/** `failed`: the handler threw or timed out. `aborted`: it never started, or obeyed a cancel. */
+/** `failed`: the handler threw. `aborted`: it never started, or its signal has aborted. */
 export type Outcome = 'returned' | 'failed' | 'aborted';
 
 /** The handlers of a node's messages. */

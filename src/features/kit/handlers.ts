@@ -41,7 +41,9 @@ export interface HandlerError {
 
 /** Shortens the message so that it fits into an answer. */
 export function encodeError(error: unknown): Uint8Array {
-  const { code, message } = (error ?? {}) as { code?: unknown; message?: unknown };
+  const { cause, code: own, message } = Object(error) as Record<string, unknown>;
+  // A handler that lets a nested call's failure through passes on the code of the first error.
+  const code = own === 'HANDLER_FAILED' ? (Object(cause).code ?? own) : own;
   const text = String(message ?? error);
   const writer = new ByteWriter();
   writer.text(text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text);

@@ -1,6 +1,7 @@
 /** Lets other features make calls, and choose their receivers. */
 import type { HearsayError } from '../../core/index.ts';
 import type { AbortSignalLike } from '../../membership/api/node-handle.ts';
+import type { TurnContext } from './job.ts';
 
 /**
  * Chooses the receivers of one call, which tries them in turn. Each promise resolves to the name of
@@ -16,6 +17,8 @@ export interface Route {
    */
   after(error: HearsayError, wasSent: boolean): Promise<string> | undefined;
   handleAnswer(): void;
+  /** Describes the request that follows. */
+  context?(): TurnContext;
 }
 
 export interface RoutedCall {
@@ -25,15 +28,25 @@ export interface RoutedCall {
   readonly bytes: number;
 }
 
+export interface CallOptions {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignalLike | undefined;
+}
+
 export interface Messenger {
-  /** True if this node's leave may be waiting for the calls that it makes now. */
-  readonly isForDrain: boolean;
   send(
     to: string,
     name: string,
     payload: unknown,
-    options: { readonly timeoutMs: number; readonly signal?: AbortSignalLike | undefined },
+    options: CallOptions,
     route?: Route,
   ): Promise<unknown>;
+  /** Like `send`, but yields the items of the result. The call starts with the first `next()`. */
+  stream(
+    name: string,
+    payload: unknown,
+    options: CallOptions,
+    route: Route,
+  ): AsyncIterableIterator<unknown>;
   notify(to: string, name: string, payload: unknown, options: object): unknown;
 }

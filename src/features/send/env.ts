@@ -27,6 +27,10 @@ export type DirectEvent =
   | { readonly type: 'direct-aborted'; readonly number: number; readonly why: AbortCause }
   /** The deadline of the `direct-received` with this number has passed without a reply. */
   | { readonly type: 'direct-expired'; readonly number: number }
+  /** The caller has read enough for more items of the `direct-received` with this number. */
+  | { readonly type: 'direct-credited'; readonly number: number }
+  /** The next item for a request of this node. Call `credit` once it has been read. */
+  | { readonly type: 'direct-item'; readonly id: number; readonly value: Uint8Array }
   /** A request of this node has its reply, or will get none. */
   | {
       readonly type: 'direct-ended';

@@ -1,20 +1,23 @@
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
+import type { TurnContext } from '../kit/job.ts';
 
 /** Identifies a request, or a message about it. */
 export interface DirectHeader {
   /** Chosen by the sender of the request. `NO_REPLY_ID` if it wants no reply. */
   readonly id: number;
-  readonly kind: 'request' | ReplyKind | CancelCause;
+  readonly kind: 'request' | ReplyKind | CancelCause | 'item' | 'credit';
   /** Name of the handler in a request, and `REPLY_NAME` in a reply. */
   readonly name: string;
   /** Only in a request that wants a reply. */
   readonly context?: CallContext | undefined;
+  /** Only in an item, a credit, and a reply that follows items. See `StreamWindow`. */
+  readonly position?: number | undefined;
 }
 
 /**
- * - `leaving`: the receiver starts no more handlers. That is the outcome of one request, and changes
- *   nothing in the sender's view of the member. The phase can't replace it: an announcement may be
- *   lost, and doesn't say which handlers still ran.
+ * - `leaving`: the receiver starts no more handlers. That is the outcome of one request, and
+ *   changes nothing in the sender's view of the member. The phase can't replace it: an announcement
+ *   may be lost, and doesn't say which handlers still ran.
  * - `forbidden`: the role of the sender forbids the message.
  * - `dropped`: the handler has run, but there was no room for its result.
  */
@@ -31,10 +34,19 @@ export type ReplyKind =
 /** The caller no longer waits for the request. */
 export type CancelCause = 'cancelled' | 'timeout' | 'unreachable';
 
-export interface CallContext {
+export interface CallContext extends TurnContext {
   /** True if the sender's leave may be waiting for the reply. */
   readonly isForDrain: boolean;
+  /** True if the caller takes items before the reply. */
+  readonly isStream: boolean;
 }
+
+export const PLAIN_CALL: CallContext = {
+  isForDrain: false,
+  isStream: false,
+  hasTurn: false,
+  ageMs: 0,
+};
 
 /** Part of a request or reply. Sent over a channel. */
 export interface Fragment extends DirectHeader {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { NodeId } from '../../core/index.ts';
 import { decodeError } from '../kit/handlers.ts';
 import { NO_VALUE } from '../kit/payload.ts';
-import { REPLY_NAME, type DirectPayload } from './messages.ts';
+import { PLAIN_CALL, REPLY_NAME, type DirectPayload } from './messages.ts';
 import { OldFormat } from './old-format.ts';
 
 const PEER = '00000000000000aa' as NodeId;
@@ -31,13 +31,17 @@ test.each([
 test('0.8 recognizes a dropped result by its text', () => {
   expect(decodeError(written({ kind: 'dropped' })[0]!.bytes)).toEqual({
     code: 'RESULT_DROPPED',
-    text: 'its result was dropped, because too many were waiting or the caller seemed to have crashed',
+    text:
+      'its result was dropped, because too many were waiting ' +
+      'or the caller seemed to have crashed',
   });
 });
 
 test('a note marks only the next request as needed by a drain', () => {
   const reader = new OldFormat();
-  const sent = [true, false].flatMap((isForDrain) => written({ context: { isForDrain } }));
+  const sent = [true, false].flatMap((isForDrain) =>
+    written({ context: { ...PLAIN_CALL, isForDrain } }),
+  );
   expect(sent.map(({ context }) => context)).toEqual([undefined, undefined, undefined]);
   const read = sent.flatMap((each) => reader.read(PEER, each) ?? []);
   expect(read.map(({ context }) => context?.isForDrain)).toEqual([true, undefined]);
@@ -45,7 +49,7 @@ test('a note marks only the next request as needed by a drain', () => {
 
 test.each([
   [{ kind: 'answered', name: REPLY_NAME }, true],
-  [{ context: { isForDrain: false } }, true],
+  [{ context: PLAIN_CALL }, true],
   [{ kind: 'answered' }, false],
   [{ name: REPLY_NAME }, false],
 ] as const)('after %j, a member gets the new format: %s', (fields, isUpgraded) => {

@@ -12,7 +12,7 @@
 import { ByteReader, ByteWriter, equalBytes, type NodeId } from '../../core/index.ts';
 import { encodeError } from '../kit/handlers.ts';
 import { NO_VALUE } from '../kit/payload.ts';
-import { isCancel, NO_REPLY_ID, REPLY_NAME, type DirectPayload } from './messages.ts';
+import { isCancel, NO_REPLY_ID, PLAIN_CALL, REPLY_NAME, type DirectPayload } from './messages.ts';
 
 export class OldFormat {
   readonly #upgraded = new Set<NodeId>();
@@ -21,7 +21,8 @@ export class OldFormat {
 
   /** Returns the payloads that stand for this one. Undefined if the member reads it as it is. */
   write(to: NodeId, payload: DirectPayload): DirectPayload[] | undefined {
-    if (this.#upgraded.has(to)) return undefined;
+    // Streams only exist between upgraded members.
+    if (this.#upgraded.has(to) || payload.position !== undefined) return undefined;
     const { context, kind } = payload;
     if (isCancel(kind)) return [noteOf(kind, payload)];
     if (context !== undefined) {
@@ -42,7 +43,8 @@ export class OldFormat {
     }
     if (context !== undefined) this.#upgraded.add(from);
     const isForDrain = this.#draining.size > 0 && this.#draining.delete(from);
-    return isForDrain && context === undefined ? { ...payload, context: { isForDrain } } : payload;
+    if (!isForDrain || context !== undefined) return payload;
+    return { ...payload, context: { ...PLAIN_CALL, isForDrain } };
   }
 
   forget(nodeId: NodeId): void {
@@ -59,7 +61,7 @@ export function fromOldAnswer(payload: DirectPayload): DirectPayload | undefined
     const request = new ByteReader(bytes).varint();
     return { ...payload, id: request, kind: name, name: '', bytes: NO_VALUE };
   }
-  if (kind === 'answered') return payload;
+  if (bytes.length === 0 || kind === 'answered' || kind === 'item') return payload;
   const old = OLD_REPLIES.find((each) => each.oldKind === kind && equalBytes(each.bytes, bytes));
   return old === undefined ? payload : { ...payload, kind: old.kind, bytes: NO_VALUE };
 }
@@ -78,7 +80,8 @@ const OLD_REPLIES = [
     oldKind: 'failed',
     bytes: encodeError({
       message:
-        'its result was dropped, because too many were waiting or the caller seemed to have crashed',
+        'its result was dropped, because too many were waiting ' +
+        'or the caller seemed to have crashed',
       code: 'RESULT_DROPPED',
     }),
   },

@@ -2,12 +2,15 @@
 import type { NodeId } from '../../core/index.ts';
 import { SerialMap } from '../../core/limits/serial-map.ts';
 import type { MemberInfo } from '../../membership/members/member-info.ts';
+import type { StreamWindow } from './stream-window.ts';
 
 export interface OpenRequest {
   readonly member: MemberInfo;
   readonly id: number;
   readonly deadlineMs: number;
   readonly bytes: number;
+  /** Only for a stream. */
+  readonly window?: StreamWindow | undefined;
 }
 
 interface Share {

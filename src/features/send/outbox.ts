@@ -1,5 +1,5 @@
 /**
- * Passes payloads to the channels, and keeps the replies and cancels that those can't hold.
+ * Passes payloads to the channels, and keeps the *answers* that those can't hold: all but requests.
  *
  * A channel drops its queue when its member is declared dead or its port refuses. Either can be
  * wrong, and the member would then wait for a result until its deadline. So these payloads are kept
@@ -140,7 +140,7 @@ export class Outbox {
   }
 
   #sendFragments(env: SendEnv, peer: Peer, payload: DirectPayload): void {
-    const { id, kind, name, context, bytes: all, deadlineMs } = payload;
+    const { id, kind, name, context, position, bytes: all, deadlineMs } = payload;
     const { length } = all;
     const remainingMs = Math.max(0, Math.floor(deadlineMs - env.now));
     for (let offset = 0; offset === 0 || offset < length; offset += FRAGMENT_BYTES) {
@@ -151,6 +151,7 @@ export class Outbox {
         kind,
         name,
         context,
+        position,
         remainingMs,
         length,
         offset,
@@ -191,10 +192,10 @@ export function payloadEndingWith(
   deadlineMs: number,
 ): DirectPayload | undefined {
   if (message?.type !== FRAGMENT_TYPE) return undefined;
-  const { id, kind, name, context, length, offset, bytes: part } = message as Fragment;
+  const { id, kind, name, context, position, length, offset, bytes: part } = message as Fragment;
   if (offset + part.length < length) return undefined;
   const bytes = new Uint8Array(part.buffer, part.byteOffset - offset, length);
-  const payload = { id, kind, name, context, bytes, deadlineMs };
+  const payload = { id, kind, name, context, position, bytes, deadlineMs };
   return kind === 'request' ? payload : fromOldAnswer(payload);
 }
 

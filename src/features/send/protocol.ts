@@ -1,7 +1,8 @@
 /**
  * Direct messages: a request to one member, and its reply until a deadline.
  *
- * `Outbox` cuts both into fragments for the member's channel, and `Reassembly` joins them.
+ * `Outbox` cuts both into fragments for the member's channel, and `Reassembly` joins them. If
+ * the caller asks for a stream, items may come before the reply; see `StreamWindow`.
  *
  * A caller that gives up a request sends a cancel. A receiver never gives one up just because the
  * caller was declared dead: that is a guess, and the caller may come back for its result.
@@ -32,6 +33,7 @@ import { OldFormat } from './old-format.ts';
 import { OpenRequests, type OpenRequest } from './open-requests.ts';
 import { Outbox, payloadEndingWith, QUEUED_BYTES_MAX, RETRY_MS } from './outbox.ts';
 import { INCOMPLETE_BYTES_MAX, Reassembly } from './reassembly.ts';
+import { sizeOf, StreamWindow } from './stream-window.ts';
 import { acceptsSender } from '../../membership/node-identity.ts';
 
 export interface DirectRequest {
@@ -92,9 +94,10 @@ export class SendFeature implements Feature {
       throw new HearsayError('MEMBER_UNREACHABLE', text);
     }
     const deadlineMs = env.now + timeoutMs;
+    const window = context?.isStream ? new StreamWindow() : undefined;
     const isAccepted =
       this.#outbox.findRoom(member, payload.length, CHANNEL_BYTES_MAX) &&
-      (id === NO_REPLY_ID || this.#sent.add(id, { member, id, deadlineMs, bytes: 0 }));
+      (id === NO_REPLY_ID || this.#sent.add(id, { member, id, deadlineMs, bytes: 0, window }));
     if (!isAccepted) {
       const text = `send: too many messages are queued for "${to}": wait for some to finish`;
       throw new HearsayError('QUEUE_FULL', text);
@@ -110,8 +113,37 @@ export class SendFeature implements Feature {
     const request = this.#sent.get(id);
     if (request === undefined) return;
     this.#endRequest(env, id, why);
-    const deadlineMs = Math.max(request.deadlineMs, env.now + CANCEL_MS);
-    this.#sendAnswer(env, request.member, { id, kind: why, name: '', bytes: NO_VALUE, deadlineMs });
+    this.#sendCancel(env, request, why);
+  }
+
+  /** Tells the receiver of a request that its stream has been read up to this position. */
+  credit(env: SendEnv, id: number, position: number): void {
+    const request = this.#sent.get(id);
+    if (request?.window === undefined) return;
+    request.window.credit = position;
+    const { deadlineMs, member } = request;
+    this.#sendAnswer(env, member, {
+      id,
+      kind: 'credit',
+      name: '',
+      position,
+      bytes: NO_VALUE,
+      deadlineMs,
+    });
+  }
+
+  /**
+   * Sends an item for the event `direct-received` with this number. Returns false if the next one
+   * must wait for the event `direct-credited`.
+   */
+  sendItem(env: SendEnv, number: number, bytes: Uint8Array): boolean {
+    const request = this.#received.get(number);
+    if (request?.window === undefined) return false;
+    const { deadlineMs, id, member, window } = request;
+    const { position } = window;
+    window.position += sizeOf(bytes);
+    this.#sendAnswer(env, member, { id, kind: 'item', name: '', position, bytes, deadlineMs });
+    return window.hasRoom;
   }
 
   /** Replies to the event `direct-received` with this number. Does nothing after its deadline. */
@@ -138,7 +170,12 @@ export class SendFeature implements Feature {
       if (read !== undefined) this.#handlePayload(env, member, read, waitedMs);
     } else if (payload === 'full' && kind !== 'request') {
       this.#rejected++;
-      this.#handleReply(env, member, id, 'dropped', NO_VALUE);
+      this.#handleAnswer(env, member, {
+        ...fragment,
+        kind: 'dropped',
+        bytes: NO_VALUE,
+        deadlineMs: env.now,
+      });
     } else if (payload === 'full')
       this.#sendBusy(env, { member, id, deadlineMs: env.now + remainingMs, bytes: 0 });
     this.#startTimer(env);
@@ -238,16 +275,18 @@ export class SendFeature implements Feature {
   }
 
   #handlePayload(env: SendEnv, member: MemberInfo, payload: DirectPayload, waitedMs = 0): void {
-    const { id, kind, bytes } = payload;
+    const { id, kind, position = 0 } = payload;
     if (kind === 'request') this.#handleRequest(env, member, payload, waitedMs);
     else if (isCancel(kind)) this.#handleCancel(env, member.nodeId, id, kind);
-    else this.#handleReply(env, member, id, kind, bytes);
+    else if (kind === 'credit') this.#handleCredit(env, member.nodeId, id, position);
+    else this.#handleAnswer(env, member, payload);
   }
 
   #handleRequest(env: SendEnv, member: MemberInfo, payload: DirectPayload, waitedMs: number): void {
     const { id, name, context, bytes, deadlineMs } = payload;
     const number = id === NO_REPLY_ID ? NO_REPLY_ID : ++this.#receivedCount;
-    const request = { member, id, deadlineMs, bytes: bytes.length };
+    const window = context?.isStream ? new StreamWindow() : undefined;
+    const request = { member, id, deadlineMs, bytes: bytes.length, window };
     if (!acceptsSender(env, this.#view, member, 'send', name)) {
       if (id !== NO_REPLY_ID) this.#sendReply(env, request, 'forbidden', NO_VALUE);
       return;
@@ -269,16 +308,31 @@ export class SendFeature implements Feature {
       env.emit({ type: 'direct-aborted', number, why: 'caller-left' });
   }
 
-  #handleReply(
-    env: SendEnv,
-    { name, nodeId }: MemberInfo,
-    id: number,
-    outcome: DirectOutcome,
-    value: Uint8Array,
-  ): void {
-    if (this.#sent.get(id)?.member.nodeId !== nodeId) return;
-    this.#sent.take(id);
-    env.emit({ type: 'direct-ended', id, outcome, value, from: name });
+  /** Handles an item or a reply. */
+  #handleAnswer(env: SendEnv, { name: from, nodeId }: MemberInfo, payload: DirectPayload): void {
+    const { id, position } = payload;
+    const request = this.#sent.get(id);
+    if (request?.member.nodeId !== nodeId) return;
+    const { window } = request;
+    const due = position === undefined ? [payload] : (window?.accept(payload) ?? []);
+    for (const { bytes: value, kind } of due) {
+      if (kind !== 'item') {
+        this.#sent.take(id);
+        // The handler goes on after a dropped item.
+        if (kind === 'dropped' && window) this.#sendCancel(env, request, 'cancelled');
+        return env.emit({ type: 'direct-ended', id, outcome: kind as ReplyKind, value, from });
+      }
+      if (position !== undefined) env.emit({ type: 'direct-item', id, value });
+    }
+  }
+
+  #handleCredit(env: SendEnv, from: NodeId, id: number, position: number): void {
+    const number = this.#received.keyOf(from, id);
+    const window = number === undefined ? undefined : this.#received.get(number)!.window;
+    if (window === undefined) return;
+    const hadRoom = window.hasRoom;
+    window.credit = Math.max(window.credit, Math.min(position, window.position));
+    if (window.hasRoom && !hadRoom) env.emit({ type: 'direct-credited', number: number! });
   }
 
   #handleCancel(env: SendEnv, from: NodeId, id: number, why: CancelCause): void {
@@ -321,17 +375,24 @@ export class SendFeature implements Feature {
       env.emit({ type: 'direct-aborted', number, why });
   }
 
+  #sendCancel(env: SendEnv, request: OpenRequest, why: CancelCause): void {
+    const { id, member } = request;
+    const deadlineMs = Math.max(request.deadlineMs, env.now + CANCEL_MS);
+    this.#sendAnswer(env, member, { id, kind: why, name: '', bytes: NO_VALUE, deadlineMs });
+  }
+
   #sendBusy(env: SendEnv, request: OpenRequest): void {
     this.#rejected++;
     this.#sendReply(env, request, 'busy', NO_VALUE);
   }
 
   #sendReply(env: SendEnv, request: OpenRequest, kind: ReplyKind, bytes: Uint8Array): void {
-    const { id, deadlineMs, member } = request;
-    this.#sendAnswer(env, member, { id, kind, name: REPLY_NAME, bytes, deadlineMs });
+    const { id, deadlineMs, member, window } = request;
+    const position = window?.position || undefined;
+    this.#sendAnswer(env, member, { id, kind, name: REPLY_NAME, position, bytes, deadlineMs });
   }
 
-  /** Sends a reply or a cancel. Unlike a request, it has no caller that could take an error. */
+  /** Unlike a request, an answer has no caller that could take an error. */
   #sendAnswer(env: SendEnv, member: MemberInfo, payload: DirectPayload): void {
     if (this.#isSelf(member)) this.#handlePayload(env, member, payload);
     else if (!this.#outbox.sendOrKeep(env, member, payload)) this.#startTimer(env);

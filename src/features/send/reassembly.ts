@@ -9,14 +9,22 @@ export class Reassembly {
 
   /** Returns the payload with its last fragment, and `full` with the first if there is no room. */
   add(sender: NodeId, fragment: Fragment, now: number): DirectPayload | 'full' | undefined {
-    const { id, kind, name, context, remainingMs, length, offset, bytes } = fragment;
+    const { id, kind, name, context, position, remainingMs, length, offset, bytes } = fragment;
     if (offset === 0 || remainingMs === 0) this.#delete(sender);
     if (remainingMs === 0) return undefined;
     if (offset === 0) {
       const deadlineMs = now + remainingMs;
-      if (bytes.length === length) return { id, kind, name, context, deadlineMs, bytes };
+      if (bytes.length === length) return { id, kind, name, context, position, deadlineMs, bytes };
       if (this.bytes + length > INCOMPLETE_BYTES_MAX) return 'full';
-      const payload = { id, kind, name, context, deadlineMs, bytes: new Uint8Array(length) };
+      const payload = {
+        id,
+        kind,
+        name,
+        context,
+        position,
+        deadlineMs,
+        bytes: new Uint8Array(length),
+      };
       this.#incomplete.set(sender, { payload, filled: 0 });
       this.bytes += length;
     }

@@ -3,20 +3,23 @@ import { decodeError } from '../../kit/handlers.ts';
 import type { DirectOutcome } from '../env.ts';
 import type { DirectRequest } from '../protocol.ts';
 
+type Call = Pick<DirectRequest, 'name' | 'timeoutMs' | 'to'> & { readonly isStream: boolean };
+
 /** Returns the error for a call that has ended without a result. */
 export function callError(
-  { name, timeoutMs, to }: Pick<DirectRequest, 'name' | 'timeoutMs' | 'to'>,
+  { isStream, name, timeoutMs, to }: Call,
   outcome: Exclude<DirectOutcome, 'answered'>,
   value: Uint8Array,
   abortReason?: unknown,
 ): HearsayError {
+  const what = `${isStream ? 'stream' : 'send'} "${name}"${to && ` to ${to}`}`;
   if (outcome === 'failed') {
     const { code, text } = decodeError(value);
     const cause = { message: text, ...(code !== undefined && { code }) };
-    const message = `send "${name}" to ${to}: the handler failed: ${text}`;
-    return new HearsayError('HANDLER_FAILED', message, { cause });
+    return new HearsayError('HANDLER_FAILED', `${what}: the handler failed: ${text}`, { cause });
   }
   const unknown = 'the handler may have run';
+  const late = isStream ? 'the stream did not end' : 'no reply';
   const errors = {
     'too-large': [
       'MESSAGE_TOO_LARGE',
@@ -39,9 +42,9 @@ export function callError(
       'the handler ran, but its result was dropped, because too many were waiting or the caller ' +
         'seemed to have crashed',
     ],
-    timeout: ['SEND_TIMEOUT', `no reply within ${timeoutMs} ms (\`timeoutMs\`); ${unknown}`],
+    timeout: ['SEND_TIMEOUT', `${late} within ${timeoutMs} ms (\`timeoutMs\`); ${unknown}`],
   } as const;
   const [code, text] = errors[outcome];
   const options = outcome === 'cancelled' ? { cause: abortReason } : undefined;
-  return new HearsayError(code, `send "${name}"${to && ` to ${to}`}: ${text}`, options);
+  return new HearsayError(code, `${what}: ${text}`, options);
 }

@@ -1,22 +1,24 @@
 /** Runs the handlers for received messages, and lets a leave wait for them. */
 import { badArgument, checkName, isObject } from '../../../core/arguments.ts';
-import { HearsayError } from '../../../core/index.ts';
+import { HearsayError, UsageError } from '../../../core/index.ts';
 import { SerialMap } from '../../../core/limits/serial-map.ts';
 import { describeError } from '../../../core/logger.ts';
 import { isTraced } from '../../../membership/api/diagnostics.ts';
-import { isAbortError, type SubscribeOptions } from '../../../membership/api/subscription.ts';
+import type { SubscribeOptions } from '../../../membership/api/subscription.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import type { Entrant, Gate, Gates, Outcome } from '../../kit/gate.ts';
 import { encodeError, Handlers, handlerTakenError } from '../../kit/handlers.ts';
 import { ADAPTER_PREFIX, decodePayload, encodePayload } from '../../kit/payload.ts';
 import { NO_VALUE, OWN_PREFIX } from '../../kit/payload.ts';
 import type { MessageHandler } from '../../kit/received-message.ts';
-import { DIRECT_NAME_BYTES_MAX, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
+import { DIRECT_MS_MAX, DIRECT_NAME_BYTES_MAX, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
 import type { ReplyKind } from '../messages.ts';
 import type { SendFeature } from '../protocol.ts';
 import { Drain } from './drain.ts';
-import { LateCalls } from './late-calls.ts';
+import { isStream, OutStream } from './out-stream.ts';
 import { ReceivedCall, type DirectReceived, type Reply } from './received-call.ts';
+import { StartOrder } from './start-order.ts';
+import { YieldingQueue } from './yielding-queue.ts';
 
 /** Handlers of the library itself, by their reserved name. */
 export type BuiltInHandlers = Readonly<Record<string, MessageHandler<unknown>>>;
@@ -26,7 +28,9 @@ export class ReceiveApi implements Gates {
   readonly #builtIn: BuiltInHandlers;
   readonly #handlers: Handlers<MessageHandler<unknown>>;
   readonly #gates = new Map<string, Gate>();
-  readonly #late: LateCalls;
+  readonly #order: StartOrder;
+  /** Calls that a gate has let in. */
+  readonly #admitted: YieldingQueue;
   /** Names of `notify` that have arrived without a handler. */
   readonly #unhandled = new Set<string>();
   /** Calls that can still get a reply, by number. */
@@ -34,18 +38,20 @@ export class ReceiveApi implements Gates {
   #runningCount = 0;
   /** Number of handlers that are still running although their call has timed out, by name. */
   #overdue = new Map<string, number>();
-  #queue: ReceivedCall[] = [];
   #reply: Reply | undefined;
   #drain: Drain | undefined;
+  #isLeaving = false;
 
   constructor(handle: FeatureHandle<SendFeature>, builtIn: BuiltInHandlers = {}) {
     this.#handle = handle;
     this.#builtIn = builtIn;
     this.#handlers = new Handlers(Object.entries(builtIn));
-    this.#late = new LateCalls(handle.node);
+    this.#order = new StartOrder(handle.node, (call, heldMs) => this.#start(call, heldMs));
+    this.#admitted = new YieldingQueue(handle.node.platform);
     const { events } = handle;
     events.on('direct-received', (event) => this.#queueMessage(event));
     events.on('direct-aborted', ({ number, why }) => this.#abort(this.#open.get(number), why));
+    events.on('direct-credited', ({ number }) => this.#open.get(number)?.stream?.handleCredit());
     events.on('direct-expired', ({ number }) => this.#handleExpired(number));
     events.on('departed', () => this.#warnOfRunning(this.#overdue.keys().next().value));
     events.on('instance-ended', () => this.#handleEnd());
@@ -61,9 +67,9 @@ export class ReceiveApi implements Gates {
     return this.#drain?.needsCalls === true;
   }
 
-  /** See `LateCalls.afterHeld`. */
+  /** See `StartOrder.afterHeld`. */
   afterHeld(from: string, step: () => void): void {
-    this.#late.afterHeld(from, step);
+    this.#order.afterHeld(from, step);
   }
 
   /** @throws UsageError HANDLER_TAKEN or BAD_OPTION */
@@ -95,6 +101,18 @@ export class ReceiveApi implements Gates {
     else this.#gates.set(name, gate);
   }
 
+  /** Call when `leave()` begins. Calls then only wait at a gate if a leave may need them. */
+  handleLeave(): void {
+    this.#isLeaving = true;
+    for (const call of this.#calls) this.#refuseIfNeedless(call);
+  }
+
+  /** Call after the drain. A hung handler may never free the slot that they wait for. */
+  refuseWaiting(): void {
+    for (const call of this.#calls)
+      if (call.stage === 'at-gate') this.#finish(call, 'leaving', NO_VALUE);
+  }
+
   /**
    * Refuses new calls from now on. Resolves when the running handlers have finished, or cuts them
    * off after `timeoutMs`.
@@ -112,29 +130,19 @@ export class ReceiveApi implements Gates {
     if (this.#drain?.isDone === true) this.#drain = undefined;
   }
 
-  get #running(): ReceivedCall[] {
-    const calls = this.#open.keys().map((number) => this.#open.get(number)!);
-    return calls.filter(({ isRunning }) => isRunning);
+  get #calls(): ReceivedCall[] {
+    return this.#open.keys().map((number) => this.#open.get(number)!);
   }
 
-  /** Starts handlers in a microtask, because they may call any method of the cluster. */
+  get #running(): ReceivedCall[] {
+    return this.#calls.filter(({ isRunning }) => isRunning);
+  }
+
   #queueMessage(event: DirectReceived): void {
     const call = new ReceivedCall(event, (this.#reply ??= this.#replyOfInstance()));
     if (event.number !== NO_REPLY_ID) this.#open.add(event.number, call);
-    if (this.#late.note(event)) {
-      const { platform } = this.#handle.node;
-      const atMs = platform.now();
-      return this.afterHeld(event.from, () => this.#start(call, platform.now() - atMs));
-    }
-    if (this.#queue.push(call) > 1) return;
-    void Promise.resolve().then(this.#startQueued);
+    this.#order.add(call);
   }
-
-  readonly #startQueued = (): void => {
-    const queue = this.#queue;
-    this.#queue = [];
-    for (const call of queue) this.#start(call, 0);
-  };
 
   #replyOfInstance(): Reply {
     const complete = this.#handle.later({ whileLeaving: true });
@@ -151,22 +159,40 @@ export class ReceiveApi implements Gates {
       return this.#finish(call, 'no-handler', NO_VALUE);
     }
     // Nothing limits the notifications that could wait at a gate.
-    if (number === NO_REPLY_ID || call.isUnwanted) return this.#run(call, gate.handler, heldMs);
+    if (number === NO_REPLY_ID || call.isUnwanted || !this.#handle.isRunning)
+      this.#run(call, gate.handler, heldMs);
+    else this.#enter(call, gate, heldMs);
+  }
+
+  #enter(call: ReceivedCall, gate: Gate, heldMs: number): void {
     const { platform } = this.#handle.node;
     const sinceMs = platform.now() - heldMs;
     const entrant: Entrant = {
       from: call.event.from,
-      start: () => this.#run(call, gate.handler, platform.now() - sinceMs),
+      hasTurn: call.event.context?.hasTurn === true,
+      isBlocked: () => call.job !== undefined && call.job.waiting > 0,
+      start: () => {
+        call.stage = 'admitted';
+        this.#admitted.run(() => this.#run(call, gate.handler, platform.now() - sinceMs));
+      },
       refuse: () => this.#finish(call, 'busy', NO_VALUE),
     };
-    call.exitGate = (outcome) => gate.exit(entrant, outcome);
+    call.stage = 'at-gate';
+    call.passage = { gate, entrant };
     gate.enter(entrant);
+    if (this.#isLeaving) this.#refuseIfNeedless(call);
+  }
+
+  #refuseIfNeedless(call: ReceivedCall): void {
+    const { context, from } = call.event;
+    const mayBeNeeded = from === this.#handle.node.name || context?.isForDrain === true;
+    if (call.stage === 'at-gate' && !mayBeNeeded) this.#finish(call, 'leaving', NO_VALUE);
   }
 
   #run(call: ReceivedCall, handler: MessageHandler<unknown>, heldMs: number): void {
     if (call.event.number !== NO_REPLY_ID && !this.#admit(call))
       return this.#finish(call, 'leaving', NO_VALUE);
-    call.hasStarted = true;
+    call.stage = 'started';
     let result: unknown;
     try {
       result = this.#call(handler, call, Math.max(0, Math.round(call.event.leftMs - heldMs)));
@@ -193,21 +219,38 @@ export class ReceiveApi implements Gates {
   }
 
   #call(handler: MessageHandler<unknown>, call: ReceivedCall, leftMs: number): unknown {
-    const { node } = this.#handle;
-    const { from, name } = call.event;
+    const { name: node, platform } = this.#handle.node;
+    const { context, from, name } = call.event;
+    if (call.isRunning) {
+      const now = platform.now();
+      const startMs = now - Math.min(context?.ageMs ?? 0, DIRECT_MS_MAX);
+      call.job = { startMs, deadlineMs: now + leftMs, progressMs: now, waiting: 0 };
+      if (context?.isStream) call.stream = this.#openStream(call);
+    }
     const payload = decodePayload(call.event.payload);
-    const tracer = node.platform.tracing?.receive;
-    if (!tracer?.hasSubscribers || !isTraced(name))
-      return handler(call.messageWith(payload, leftMs));
-    return tracer.trace({ node: node.name, name, from, payload }, (context) =>
-      handler(call.messageWith(context.payload, leftMs)),
+    const tracer = platform.tracing?.receive;
+    if (!tracer?.hasSubscribers || !isTraced(name)) return call.run(handler, payload, leftMs);
+    return tracer.trace({ node, name, from, payload }, (traced) =>
+      call.run(handler, traced.payload, leftMs),
     );
+  }
+
+  #openStream({ abortReason, event }: ReceivedCall): OutStream {
+    const complete = this.#handle.later({ whileLeaving: true });
+    const stream = new OutStream(this.#handle.node.platform, (item) => {
+      let hasRoom = false;
+      complete((send, env) => (hasRoom = send.sendItem(env, event.number, item)));
+      return hasRoom;
+    });
+    if (abortReason !== undefined) stream.abort(abortReason);
+    return stream;
   }
 
   #answer(call: ReceivedCall, handler: object, result: unknown): void {
     if (call.event.number === NO_REPLY_ID) return;
     let value: Uint8Array;
     try {
+      if (isStream(result)) throw new UsageError('VALUE_UNUSABLE', NO_STREAM);
       value = encodePayload('result', result, PAYLOAD_LIMIT);
     } catch (error) {
       const isTooLarge = error instanceof HearsayError && error.code === PAYLOAD_LIMIT.code;
@@ -221,12 +264,12 @@ export class ReceiveApi implements Gates {
     const { node } = this.#handle;
     if (number === NO_REPLY_ID)
       return node.listeners.errors.add(`notify "${name}"`, handler, error);
-    const hasObeyed = call.cause !== undefined && isAbortError(error, call.abortReason);
-    if (!hasObeyed)
+    // After an abort, each client library throws an error of its own.
+    if (call.cause === undefined)
       node.logger.warn(`the handler for message "${name}" failed: ${describeError(error)}`);
     // The caller learns that this node has left, which tells it more than the handler's error.
-    if (hasObeyed && call.cause === 'cut-off') return this.#close(call, 'aborted');
-    this.#finish(call, kind, encodeError(error), hasObeyed ? 'aborted' : 'failed');
+    if (call.cause === 'cut-off') return this.#close(call, 'aborted');
+    this.#finish(call, kind, encodeError(error), 'failed');
   }
 
   #finish(call: ReceivedCall, kind: ReplyKind, value: Uint8Array, outcome?: Outcome): void {
@@ -238,13 +281,12 @@ export class ReceiveApi implements Gates {
     const { number } = call.event;
     if (this.#open.get(number) === call) this.#open.take(number);
     this.#stopAwaiting(call);
-    call.onClose?.();
-    call.exitGate?.(call.cause === 'timeout' && call.hasStarted ? 'failed' : outcome);
+    call.close(outcome);
   }
 
   #abort(call: ReceivedCall | undefined, cause: NonNullable<ReceivedCall['cause']>): void {
-    call?.abort(cause);
-    if (call?.exitGate !== undefined && !call.hasStarted) this.#finish(call, 'busy', NO_VALUE);
+    call?.abort(cause, this.#handle.node.platform.now());
+    if (call?.stage === 'at-gate') this.#finish(call, 'busy', NO_VALUE);
   }
 
   #stopAwaiting(call: ReceivedCall): void {
@@ -273,7 +315,7 @@ export class ReceiveApi implements Gates {
     const running = this.#running;
     for (const call of running) {
       this.#handle.feature!.cutOff(call.event.number);
-      call.abort('cut-off');
+      this.#abort(call, 'cut-off');
       this.#stopAwaiting(call);
     }
     if (running.length === 0) return;
@@ -282,14 +324,14 @@ export class ReceiveApi implements Gates {
   }
 
   #handleEnd(): void {
-    for (const number of this.#open.keys()) {
-      const call = this.#open.get(number)!;
+    for (const call of this.#calls) {
       this.#abort(call, 'stopped');
       this.#stopAwaiting(call);
     }
     this.#open = new SerialMap();
     this.#overdue = new Map();
     this.#drain = this.#reply = undefined;
+    this.#isLeaving = false;
   }
 
   #warnOfRunning(name: string | undefined): void {
@@ -312,5 +354,6 @@ export class ReceiveApi implements Gates {
   }
 }
 
+const NO_STREAM = 'its result is a stream: read it with `services.stream`';
 /** A program has few wrong names, but other members can make them up. */
 const UNHANDLED_MAX = 32;

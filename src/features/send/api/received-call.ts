@@ -1,10 +1,12 @@
 /** A received message from its arrival until its handler has finished, and its abort signal. */
 import { HearsayError } from '../../../core/index.ts';
 import { createAbortController, type Signal } from '../../../membership/api/node-handle.ts';
-import type { Outcome } from '../../kit/gate.ts';
-import type { ReceivedMessage } from '../../kit/received-message.ts';
+import type { Entrant, Gate, Outcome } from '../../kit/gate.ts';
+import { GRACE_MS, jobs, type Job } from '../../kit/job.ts';
+import type { MessageHandler } from '../../kit/received-message.ts';
 import type { AbortCause, DirectEvent } from '../env.ts';
 import { isCancel, type ReplyKind } from '../messages.ts';
+import type { OutStream } from './out-stream.ts';
 
 export type DirectReceived = Extract<DirectEvent, { type: 'direct-received' }>;
 export type Reply = (number: number, kind: ReplyKind, value: Uint8Array) => void;
@@ -16,16 +18,20 @@ export class ReceivedCall {
   readonly reply: Reply;
   /** True while a handler of the application owes its result. */
   isRunning = false;
-  hasStarted = false;
+  stage: 'new' | 'at-gate' | 'admitted' | 'started' | 'closed' = 'new';
   /** The latest reason to abort the handler. */
   cause: Cause | undefined;
-  /** Set while the call is at a gate, or has passed one. Tells the gate that the call is over. */
-  exitGate: ((outcome: Outcome) => void) | undefined;
+  /** Set if its name has a gate. */
+  passage: { readonly gate: Gate; readonly entrant: Entrant } | undefined;
+  /** Set while a handler of the application runs. */
+  job: Job | undefined;
+  stream: OutStream | undefined;
   /** Called when the handler has finished. */
   onClose: (() => void) | undefined;
   /** Created on first use, because it costs more than the rest of a call. */
   #controller: ReturnType<typeof createAbortController> | undefined;
   #reason: HearsayError | undefined;
+  #hasTimedOut = false;
 
   constructor(event: DirectReceived, reply: Reply) {
     this.event = event;
@@ -45,6 +51,7 @@ export class ReceivedCall {
   get signal(): Signal {
     if (this.#controller === undefined) {
       this.#controller = createAbortController();
+      if (this.job !== undefined) jobs.set(this.#controller.signal, this.job);
       if (this.cause !== undefined) this.#controller.abort(this.abortReason);
     }
     return this.#controller.signal;
@@ -58,9 +65,14 @@ export class ReceivedCall {
     return (this.#reason ??= new HearsayError('ABORTED', text));
   }
 
-  abort(cause: Cause): void {
+  abort(cause: Cause, now: number): void {
+    if (this.#isTimeout(cause, now)) {
+      this.#hasTimedOut = true;
+      this.passage?.gate.handleTimeout(this.passage.entrant);
+    }
     if (this.isGivenUp) return;
     this.cause = cause;
+    this.stream?.abort(this.abortReason!);
     const controller = this.#controller;
     if (controller === undefined) return;
     // In a microtask, because its listeners may call any method of the cluster.
@@ -68,10 +80,28 @@ export class ReceivedCall {
     void Promise.resolve().then(() => controller.abort(reason));
   }
 
-  /** Returns the argument of the handler. */
-  messageWith(payload: unknown, leftMs: number): ReceivedMessage<unknown> {
+  /** Call it when the handler has finished, or will never start. */
+  close(outcome: Outcome): void {
+    this.stage = 'closed';
+    // Later calls with its signal stand alone.
+    this.job = undefined;
+    if (this.#controller !== undefined) jobs.delete(this.#controller.signal);
+    this.onClose?.();
+    this.passage?.gate.exit(this.passage.entrant, this.cause === undefined ? outcome : 'aborted');
+  }
+
+  /** Calls the handler. For a stream, the result is a promise that settles after the last item. */
+  run(handler: MessageHandler<unknown>, payload: unknown, leftMs: number): unknown {
     const { from, name } = this.event;
-    return MessageWithSignal.from({ name, payload, from, leftMs }, this);
+    const result = handler(MessageWithSignal.from({ name, payload, from, leftMs }, this));
+    return this.stream === undefined ? result : this.stream.pipe(result);
+  }
+
+  /** A nested call is cancelled at its job's deadline, just before its own. */
+  #isTimeout(cause: Cause, now: number): boolean {
+    if (this.job === undefined || this.#hasTimedOut || this.stream?.isWaitingForReader)
+      return false;
+    return cause === 'timeout' || now > this.job.deadlineMs - 2 * GRACE_MS;
   }
 }
 

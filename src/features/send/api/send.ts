@@ -8,11 +8,18 @@ import { givenSignal, onAbort } from '../../../membership/api/subscription.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import { decodePayload, encodePayload, NO_VALUE } from '../../kit/payload.ts';
 import { PendingCalls } from '../../kit/pending-calls.ts';
-import type { Messenger, Route } from '../../kit/route.ts';
+import type { CallOptions, Messenger, Route } from '../../kit/route.ts';
 import type { DirectEvent } from '../env.ts';
-import { DIRECT_NAME_BYTES_MAX, NO_REPLY_ID, PAYLOAD_LIMIT } from '../messages.ts';
+import {
+  DIRECT_NAME_BYTES_MAX,
+  NO_REPLY_ID,
+  PAYLOAD_LIMIT,
+  PLAIN_CALL,
+  type CallContext,
+} from '../messages.ts';
 import type { DirectRequest, SendFeature } from '../protocol.ts';
 import { callError } from './call-error.ts';
+import { InStream } from './in-stream.ts';
 import type { ReceiveApi } from './receive.ts';
 
 /** Options for `cluster.send`. `cluster.notify` only takes `timeoutMs`. */
@@ -39,21 +46,20 @@ export class SendApi implements Messenger {
   readonly #handle: FeatureHandle<SendFeature>;
   readonly #calls: PendingCalls<SendFeature, DirectEnded>;
   readonly #receive: Receiving;
+  /** By the id of their open request. */
+  readonly #streams = new Map<number, InStream>();
 
   constructor(handle: FeatureHandle<SendFeature>, receive: Receiving) {
     this.#handle = handle;
     this.#receive = receive;
     this.#calls = new PendingCalls(handle, 'send');
+    handle.events.on('direct-item', ({ id, value }) => this.#streams.get(id)?.push(value));
     handle.events.on('direct-ended', (event) => {
       const resolve = (): void => this.#calls.resolve(event.id, event);
       // A result must not overtake the progress that its handler has reported.
       if (event.from === undefined) resolve();
       else receive.afterHeld(event.from, resolve);
     });
-  }
-
-  get isForDrain(): boolean {
-    return this.#receive.needsCalls;
   }
 
   get openCalls(): number {
@@ -67,15 +73,36 @@ export class SendApi implements Messenger {
     content: unknown,
     options: SendOptions,
     route?: Route,
+    stream?: InStream,
   ): Promise<unknown> {
     const { node } = this.#handle;
     const tracer = node.platform.tracing?.send;
     if (!tracer?.hasSubscribers || !isTraced(name))
-      return this.#send(member, name, content, options, route);
+      return this.#send(member, name, content, options, route, stream);
     const to = typeof member === 'string' ? member : (member?.name ?? '');
     return tracer.trace({ node: node.name, name, to, payload: content }, (context) =>
-      this.#send(member, name, context.payload, options, route, context),
+      this.#send(member, name, context.payload, options, route, stream, context),
     );
+  }
+
+  stream(
+    name: string,
+    content: unknown,
+    { signal, timeoutMs }: CallOptions,
+    route: Route,
+  ): AsyncIterableIterator<unknown> {
+    const stream: InStream = new InStream({
+      signal,
+      start: (stop) => this.send('', name, content, { timeoutMs, signal: stop }, route, stream),
+      abortedError: () =>
+        callError(
+          { name, timeoutMs, to: '', isStream: true },
+          'cancelled',
+          NO_VALUE,
+          signal!.reason,
+        ),
+    });
+    return stream.iterator(this.#handle.node.wrapPromise);
   }
 
   /** See `Cluster.notify`. */
@@ -109,7 +136,8 @@ export class SendApi implements Messenger {
     content: unknown,
     options: SendOptions,
     route?: Route,
-    context?: { to: string },
+    stream?: InStream,
+    trace?: { to: string },
   ): Promise<unknown> {
     let to = receiverOf('send', member);
     const timeoutMs = checkedTimeout('send', name, options);
@@ -117,17 +145,24 @@ export class SendApi implements Messenger {
     const payload = encodePayload('send', content, PAYLOAD_LIMIT);
     const { platform } = this.#handle.node;
     const deadlineMs = route === undefined ? 0 : platform.now() + timeoutMs;
+    const isStream = stream !== undefined;
     let leftMs = timeoutMs;
     for (let next = route?.first({ deadlineMs, signal, bytes: payload.length }); ;) {
       if (next !== undefined) {
         to = await next;
         leftMs = Math.max(1, deadlineMs - platform.now());
-        if (context !== undefined) context.to = to;
+        if (trace !== undefined) trace.to = to;
       }
       let ended: Pick<DirectEnded, 'outcome' | 'value'> = CANCELLED;
       try {
-        if (!signal?.aborted)
-          ended = await this.#request({ to, name, payload, timeoutMs: leftMs }, signal);
+        if (!signal?.aborted) {
+          const context = this.#contextOf(route, isStream);
+          ended = await this.#request(
+            { to, name, payload, timeoutMs: leftMs, context },
+            signal,
+            stream,
+          );
+        }
       } catch (error) {
         next = route?.after(error as HearsayError, false);
         if (next === undefined) throw error;
@@ -137,25 +172,48 @@ export class SendApi implements Messenger {
         route?.handleAnswer();
         return decodePayload(ended.value);
       }
-      const error = callError({ name, timeoutMs, to }, ended.outcome, ended.value, signal?.reason);
+      const error = callError(
+        { name, timeoutMs, to, isStream },
+        ended.outcome,
+        ended.value,
+        signal?.reason,
+      );
       next = route?.after(error, true);
       if (next === undefined) throw error;
     }
   }
 
+  #contextOf(route: Route | undefined, isStream: boolean): CallContext {
+    const { ageMs, hasTurn } = route?.context?.() ?? PLAIN_CALL;
+    return { isForDrain: this.#receive.needsCalls, isStream, hasTurn, ageMs };
+  }
+
   #request(
-    { to, name, payload, timeoutMs }: Omit<DirectRequest, 'id'>,
+    { to, name, payload, timeoutMs, context }: Omit<DirectRequest, 'id'>,
     signal: AbortSignalLike | undefined,
+    stream: InStream | undefined,
   ): Promise<DirectEnded> {
-    const context = { isForDrain: this.isForDrain };
-    let unlisten: (() => void) | undefined;
+    let release: (() => void) | undefined;
     const ended = this.#calls.start((feature, env, id) => {
       feature.send(env, { id, to, name, payload, timeoutMs, context });
-      if (signal === undefined) return;
-      const complete = this.#handle.later({ whileLeaving: true });
-      unlisten = onAbort(signal, () => complete((send, now) => send.cancel(now, id, 'cancelled')));
+      if (signal !== undefined) release = this.#watch(id, signal, stream);
     });
-    return unlisten === undefined ? ended : ended.finally(unlisten);
+    return release === undefined ? ended : ended.finally(release);
+  }
+
+  /** Connects a request with its signal and its stream. Returns a function that undoes that. */
+  #watch(id: number, signal: AbortSignalLike, stream: InStream | undefined): () => void {
+    const complete = this.#handle.later({ whileLeaving: true });
+    const unlisten = onAbort(signal, () =>
+      complete((send, env) => send.cancel(env, id, 'cancelled')),
+    );
+    if (stream === undefined) return unlisten;
+    stream.sendCredit = (position) => complete((send, env) => send.credit(env, id, position));
+    this.#streams.set(id, stream);
+    return () => {
+      unlisten();
+      this.#streams.delete(id);
+    };
   }
 }
 

@@ -72,7 +72,7 @@ export class Catalog {
   /** Sorted by member. */
   instancesOf(service: string): readonly ServiceInstance[] {
     this.#refresh(service);
-    return this.#tables.get(service)?.instances ?? [];
+    return this.#tables.get(service)?.instances ?? NONE;
   }
 
   /** Sorted by service, then by member. */
@@ -174,5 +174,7 @@ export class Catalog {
   }
 }
 
+/** Always the same list, because readers compare lists by identity. */
+const NONE: readonly ServiceInstance[] = [];
 /** These change members or their state without an event for each. */
 const SCAN_EVENTS = ['joined', 'slept', 'instance-opened', 'instance-ended'] as const;

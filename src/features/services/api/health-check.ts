@@ -62,7 +62,7 @@ export class HealthCheck {
     this.#options = options;
     this.#platform = platform;
     this.#onChange = onChange;
-    this.stop();
+    this.reset();
   }
 
   start(): void {
@@ -94,9 +94,13 @@ export class HealthCheck {
     this.#run(() => isOver || check({ signal: controller.signal }), end);
   }
 
-  /** Ends the checks, and forgets their results. */
+  /** Ends the checks. The last result still holds. */
   stop(): void {
     this.#stop();
+  }
+
+  /** Forgets the results. */
+  reset(): void {
     this.#contradictions = 0;
     this.why = this.#options.check && UNCHECKED;
   }

@@ -91,7 +91,10 @@ export class Offers {
     this.#now = now;
     this.#node = node;
     this.#store = store;
-    node.events.on('instance-ended', () => this.#pause());
+    node.events.on('instance-ended', () => {
+      this.#pause();
+      for (const { health } of this.#instances) health.reset();
+    });
   }
 
   /** See `Services.offer`. */

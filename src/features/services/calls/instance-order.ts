@@ -2,9 +2,10 @@
  * The order in which one caller asks the instances of a service. It's random by weight, so callers
  * spread out, and it's kept for a while, so each caller reuses a few connections.
  */
-import type { Random } from '../../../../core/index.ts';
-import { ln } from '../../../../core/logarithm.ts';
-import type { ServiceInstance } from '../../instance.ts';
+import type { Random } from '../../../core/index.ts';
+import { ln } from '../../../core/logarithm.ts';
+import type { ServiceInstance } from '../instance.ts';
+import type { Obstacle } from './turns.ts';
 
 export class Candidate {
   readonly member: string;
@@ -20,6 +21,8 @@ export class Candidate {
   restUntilMs = -Infinity;
   /** True if it gets one call in spite of its rest. */
   isPardoned = false;
+  /** From its last answer. */
+  obstacle: Obstacle | undefined;
 
   constructor(member: string, draw: number) {
     this.member = member;

@@ -1,18 +1,19 @@
 /** The services that this node runs with `serve`, and its answers to questions for a turn. */
-import { badArgument, checkCount, checkFunction } from '../../../../core/arguments.ts';
-import { checkOptionNames, isObject } from '../../../../core/arguments.ts';
-import { UsageError } from '../../../../core/index.ts';
-import { isTraced } from '../../../../membership/api/diagnostics.ts';
-import type { NodeHandle } from '../../../../membership/api/node-handle.ts';
-import { givenSignal, untilAborted } from '../../../../membership/api/subscription.ts';
-import type { SubscribeOptions } from '../../../../membership/api/subscription.ts';
-import type { Tags } from '../../../../membership/members/member-info.ts';
-import type { Gates } from '../../../kit/gate.ts';
-import type { MessageHandler, ReceivedMessage } from '../../../kit/received-message.ts';
-import { checkServiceName, OFFER_OPTIONS } from '../offers.ts';
-import type { Offer, OfferOptions, Offers } from '../offers.ts';
-import { Slots } from './slots.ts';
-import { PATIENCE_MS_MAX, TURN_QUESTION, UNUSED_TURNS, type TurnAnswer } from './turns.ts';
+import { badArgument, checkCount, checkFunction } from '../../../core/arguments.ts';
+import { checkOptionNames, isObject } from '../../../core/arguments.ts';
+import { UsageError } from '../../../core/index.ts';
+import { isTraced } from '../../../membership/api/diagnostics.ts';
+import type { NodeHandle } from '../../../membership/api/node-handle.ts';
+import { givenSignal, untilAborted } from '../../../membership/api/subscription.ts';
+import type { SubscribeOptions } from '../../../membership/api/subscription.ts';
+import type { Tags } from '../../../membership/members/member-info.ts';
+import type { Gate, Gates } from '../../kit/gate.ts';
+import type { MessageHandler, ReceivedMessage } from '../../kit/received-message.ts';
+import { checkServiceName, OFFER_OPTIONS } from './offers.ts';
+import type { Offer, OfferOptions, Offers } from './offers.ts';
+import { hostOf } from './node-host.ts';
+import { Slots } from '../calls/slots.ts';
+import { PATIENCE_MS_MAX, TURN_QUESTION, UNUSED_TURNS, type TurnAnswer } from '../calls/turns.ts';
 
 /** Options for `cluster.services.serve`: those of `offer`, but without an address. */
 export interface ServeOptions extends Omit<OfferOptions, 'port' | 'host'>, SubscribeOptions {
@@ -28,10 +29,16 @@ export interface ServerParts {
   readonly maySend: (member: string, name: string) => boolean;
 }
 
+/** A handler behind its slots. */
+class Served extends Slots implements Gate {
+  handler!: MessageHandler<unknown>;
+  isWithdrawn = false;
+}
+
 export class Servers {
   readonly #parts: ServerParts;
   /** A withdrawn service stays until it's idle, in case it's served again. */
-  readonly #slots = new Map<string, Slots>();
+  readonly #slots = new Map<string, Served>();
   /** Services that were just withdrawn, each with the function that cancels its removal. */
   readonly #lingering = new Map<string, () => void>();
   #isLeaving = false;
@@ -45,6 +52,7 @@ export class Servers {
       this.#slots.get(service)?.release(from, Number(count));
     });
     node.events.on('instance-opened', () => (this.#isLeaving = false));
+    node.events.on('instance-ended', () => this.#slots.forEach((slots) => slots.cancelWarnings()));
     node.calls.served = this.#slots;
   }
 
@@ -69,7 +77,7 @@ export class Servers {
     // No call can arrive before the end of this function.
     const offer = offers.add(name, { ...offerOptions, port: 0 });
     // The calls of a withdrawn handler still count toward the limit.
-    const slots = this.#slots.get(name) ?? new Slots(node, handler, concurrency);
+    const slots = this.#slots.get(name) ?? new Served(hostOf(node), name, concurrency);
     Object.assign(slots, { handler, concurrency, isWithdrawn: false });
     this.#slots.set(name, slots);
     this.#lingering.get(name)?.();
@@ -94,7 +102,7 @@ export class Servers {
 
   #handleQuestion({ from, payload }: ReceivedMessage<unknown>): TurnAnswer | Promise<TurnAnswer> {
     const { maySend, node, offers } = this.#parts;
-    const [service, wanted, patienceMs, ageMs, isForced, where] = Array.isArray(payload)
+    const [service, wanted, patienceMs, priorityMs, isForced, where] = Array.isArray(payload)
       ? payload
       : [];
     const isForDrain = isObject(where) && offers.takesCalls(service, where as Tags);
@@ -104,17 +112,18 @@ export class Servers {
     const slots = this.#slots.get(service);
     // A forbidden call gets its error, but no reservation.
     if (slots?.isWithdrawn !== false || !maySend(from, service)) return 'unlimited';
-    return slots.ask({
+    const question = {
       from,
       wanted: Math.max(1, wholeUpTo(wanted, Number.MAX_SAFE_INTEGER)),
       patienceMs: wholeUpTo(patienceMs, PATIENCE_MS_MAX),
-      sinceMs: node.platform.now() - wholeUpTo(ageMs, Number.MAX_SAFE_INTEGER),
+      sinceMs: node.platform.now() - (Number.isSafeInteger(priorityMs) ? priorityMs : 0),
       isForced: isForced === 1,
-    });
+    };
+    return slots.ask(question) ?? new Promise((resolve) => slots.hold(question, resolve));
   }
 
   /** Calls that are on their way to a withdrawn service still run, for a moment. */
-  #removeLater(name: string, slots: Slots): void {
+  #removeLater(name: string, slots: Served): void {
     const { gates, node } = this.#parts;
     const remove = (): void => {
       this.#lingering.get(name)?.();

@@ -1,15 +1,14 @@
 /** The slots of one served name: its running calls, reserved turns and held questions. */
-import type { NodeHandle } from '../../../../membership/api/node-handle.ts';
-import type { Entrant, Gate, Outcome } from '../../../kit/gate.ts';
-import type { MessageHandler } from '../../../kit/received-message.ts';
+import type { Entrant, Outcome } from '../../kit/gate.ts';
 import { Breaker } from './breaker.ts';
-import type { TurnAnswer } from './turns.ts';
+import type { Host } from './hosts.ts';
+import type { Obstacle, TurnAnswer } from './turns.ts';
 
 export interface Question {
   readonly from: string;
   readonly wanted: number;
   readonly patienceMs: number;
-  /** Time at which its call began to wait, by this node's clock. */
+  /** Its arrival time minus its priority. The lowest comes first. */
   readonly sinceMs: number;
   readonly isForced: boolean;
 }
@@ -21,14 +20,15 @@ interface Reservation {
   readonly cancel: () => void;
 }
 
-export class Slots implements Gate {
-  handler: MessageHandler<unknown>;
+export class Slots {
   concurrency: number;
-  isWithdrawn = false;
-  readonly #platform: NodeHandle['platform'];
+  readonly #host: Host;
+  readonly #service: string;
   readonly #breaker = new Breaker();
   /** With their start times, oldest first. */
   readonly #running = new Map<Entrant, number>();
+  /** Running calls that have timed out. Each has the function that cancels its warning. */
+  readonly #overdue = new Map<Entrant, () => void>();
   /** Calls with a turn that wait for a slot. Each has the function that cancels its refusal. */
   readonly #queued = new Map<Entrant, (() => void) | undefined>();
   /** Calls of `cluster.send`, which have not asked for a turn, with their arrival times. */
@@ -40,12 +40,14 @@ export class Slots implements Gate {
   #meanMs = Infinity;
   /** Average time from a turn to its call, which is a round trip. */
   #roundTripMs = 0;
+  /** The caller that got the last turn. */
+  #lastFrom = '';
   #isStarting = false;
   #onIdle: (() => void) | undefined;
 
-  constructor({ platform }: NodeHandle, handler: MessageHandler<unknown>, concurrency: number) {
-    this.#platform = platform;
-    this.handler = handler;
+  constructor(host: Host, service: string, concurrency: number) {
+    this.#host = host;
+    this.#service = service;
     this.concurrency = concurrency;
   }
 
@@ -57,19 +59,21 @@ export class Slots implements Gate {
     return this.#queued.size + this.#unannounced.size;
   }
 
-  /** Answers as soon as there is room, or with 0 when the patience is over. */
-  ask(question: Question): TurnAnswer | Promise<TurnAnswer> {
+  /** Returns undefined if the question should be held. */
+  ask(question: Question): TurnAnswer | undefined {
     const answer = this.#answer(question);
-    if (answer !== 0 || question.patienceMs < 1) return answer;
-    return new Promise((resolve) => {
-      const end = (later: TurnAnswer): void => {
-        cancel();
-        this.#held.delete(question);
-        resolve(later);
-      };
-      const cancel = this.#platform.after(question.patienceMs, () => end(0));
-      this.#held.set(question, end);
-    });
+    return answer !== 0 || question.patienceMs < 1 ? answer : undefined;
+  }
+
+  /** Answers as soon as there is room, or when the patience is over. */
+  hold(question: Question, answer: (answer: TurnAnswer) => void): void {
+    const end = (later: TurnAnswer): void => {
+      cancel();
+      this.#held.delete(question);
+      answer(later);
+    };
+    const cancel = this.#host.after(question.patienceMs, () => end(this.#obstacle ?? 0));
+    this.#held.set(question, end);
   }
 
   /** Frees turns that a caller doesn't need. */
@@ -91,18 +95,18 @@ export class Slots implements Gate {
   }
 
   enter(entrant: Entrant): void {
-    const now = this.#platform.now();
+    const now = this.#host.now();
     const turn = this.#takeTurn(entrant.from);
-    if (turn === undefined) this.#unannounced.set(entrant, now);
+    if (turn !== undefined) this.#roundTripMs += (now - turn.atMs - this.#roundTripMs) / 10;
+    if (turn === undefined && !entrant.hasTurn) this.#unannounced.set(entrant, now);
     else {
-      this.#roundTripMs += (now - turn.atMs - this.#roundTripMs) / 10;
       // A turn promises a short wait. If an earlier call takes long, another instance is better.
       const mustWait = this.#running.size + this.#queued.size >= this.concurrency;
       const waitMs = Math.max(
         BOUNCE_MS,
         2 * this.#roundTripMs + 2 * Math.min(this.#meanMs, 10 * this.#roundTripMs),
       );
-      const cancel = mustWait ? this.#platform.after(waitMs, () => entrant.refuse()) : undefined;
+      const cancel = mustWait ? this.#host.after(waitMs, () => entrant.refuse()) : undefined;
       this.#queued.set(entrant, cancel);
     }
     this.#advance();
@@ -111,22 +115,43 @@ export class Slots implements Gate {
   exit(entrant: Entrant, outcome: Outcome): void {
     const startMs = this.#running.get(entrant);
     this.#running.delete(entrant);
+    this.#overdue.get(entrant)?.();
+    this.#overdue.delete(entrant);
     this.#dequeue(entrant);
-    if (startMs !== undefined) this.#note(outcome, startMs);
+    if (startMs !== undefined) this.#note(entrant, outcome, startMs);
     this.#advance();
   }
 
-  #note(outcome: Outcome, startMs: number): void {
-    const now = this.#platform.now();
-    if (outcome === 'failed') this.#breaker.handleFailure(now);
+  handleTimeout(entrant: Entrant): void {
+    this.#breaker.handleFailure(entrant.from, this.#host.now());
+    const warn = (): void =>
+      this.#host.warn(`a handler for the service "${this.#service}" ${HUNG}`);
+    this.#overdue.set(entrant, this.#host.after(HUNG_MS, warn));
+  }
+
+  /** Call when the node has stopped. */
+  cancelWarnings(): void {
+    for (const cancel of this.#overdue.values()) cancel();
+  }
+
+  #note({ from }: Entrant, outcome: Outcome, startMs: number): void {
+    const now = this.#host.now();
+    if (outcome === 'failed') this.#breaker.handleFailure(from, now);
     if (outcome !== 'returned') return;
-    this.#breaker.handleSuccess();
+    this.#breaker.handleSuccess(from);
     if (this.#meanMs === Infinity) this.#meanMs = now - startMs + 4 * SHORT_MS;
     this.#meanMs += (now - startMs - this.#meanMs) / 10;
   }
 
   get #taken(): number {
     return this.#running.size + this.#queued.size + this.#reserved;
+  }
+
+  get #obstacle(): Obstacle | undefined {
+    if (2 * this.#overdue.size >= this.concurrency) return 'hung';
+    let blocked = 0;
+    for (const entrant of this.#running.keys()) if (entrant.isBlocked()) blocked++;
+    return 2 * blocked >= this.concurrency ? 'blocked' : undefined;
   }
 
   #advance(): void {
@@ -143,9 +168,7 @@ export class Slots implements Gate {
   #giveSlot(): boolean {
     const [queued] = this.#queued.keys();
     if (queued !== undefined && this.#running.size < this.concurrency) return this.#start(queued);
-    let oldest: Question | undefined;
-    for (const each of this.#held.keys())
-      if (!oldest || each.sinceMs < oldest.sinceMs) oldest = each;
+    const oldest = this.#oldestQuestion();
     const [[unannounced, sinceMs = Infinity] = []] = this.#unannounced;
     const answer = oldest !== undefined && oldest.sinceMs <= sinceMs ? this.#answer(oldest) : 0;
     if (answer !== 0) {
@@ -155,9 +178,23 @@ export class Slots implements Gate {
     return unannounced !== undefined && this.#taken < this.concurrency && this.#start(unannounced);
   }
 
+  /** A caller with a backlog always has the oldest call, so after a turn it counts as new. */
+  #oldestQuestion(): Question | undefined {
+    let oldest: Question | undefined;
+    let oldestMs = Infinity;
+    for (const each of this.#held.keys()) {
+      const { from, sinceMs } = each;
+      const ms = from === this.#lastFrom ? Math.max(sinceMs, this.#host.now()) : sinceMs;
+      if (ms < oldestMs) [oldest, oldestMs] = [each, ms];
+    }
+    return oldest;
+  }
+
   #start(entrant: Entrant): true {
     this.#dequeue(entrant);
-    this.#running.set(entrant, this.#platform.now());
+    const now = this.#host.now();
+    this.#running.set(entrant, now);
+    this.#breaker.handleStart(now);
     entrant.start();
     return true;
   }
@@ -169,12 +206,12 @@ export class Slots implements Gate {
   }
 
   #answer({ from, isForced, sinceMs, wanted }: Question): TurnAnswer {
-    const now = this.#platform.now();
-    const restMs = Math.ceil(this.#breaker.restUntilMs - now);
-    if (restMs > 0 && !isForced) return { restMs };
-    const isOnTrial = this.#breaker.isTripped && !isForced;
-    const limit = isOnTrial ? 1 : this.concurrency + this.#extra(now, now - sinceMs);
-    const count = Math.min(wanted, limit - this.#taken);
+    const now = this.#host.now();
+    const restMs = isForced ? undefined : this.#breaker.restFor(from, now);
+    if (restMs) return { restMs };
+    const free = this.concurrency + this.#extra(now, Math.abs(now - sinceMs)) - this.#taken;
+    // After a rest, there is one trial call.
+    const count = Math.min(restMs === undefined ? wanted : 1 - this.#reserved, free);
     if (count <= 0) return 0;
     const expire = (): void => {
       this.#reservations.delete(reservation);
@@ -185,10 +222,11 @@ export class Slots implements Gate {
       from,
       atMs: now,
       count,
-      cancel: this.#platform.after(RESERVATION_MS, expire),
+      cancel: this.#host.after(RESERVATION_MS, expire),
     };
     this.#reservations.add(reservation);
     this.#reserved += count;
+    this.#lastFrom = from;
     return count;
   }
 
@@ -223,6 +261,10 @@ export class Slots implements Gate {
   }
 }
 
+const HUNG =
+  'still holds a slot long after its call timed out: pass its `signal` to all that it awaits';
+/** Most handlers that ignore their signal have ended by then. */
+const HUNG_MS = 30_000;
 /** New calls queue here only if their expected wait is shorter than this, or a round trip. */
 const SHORT_MS = 15;
 /** Enough to hide a round trip, and small enough for one batch. */

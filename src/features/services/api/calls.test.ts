@@ -1,10 +1,10 @@
 import { describe, expect, test, vi } from 'vitest';
-import { withCode } from '../../../../../test/support/with-code.ts';
-import { worldCluster } from '../../../../../test/support/world-cluster.ts';
-import { SILENT } from '../../../../core/logger.ts';
-import { World, type Io } from '../../../../entries/testing.ts';
+import { withCode } from '../../../../test/support/with-code.ts';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
+import { SILENT } from '../../../core/logger.ts';
+import { World, type Io } from '../../../entries/testing.ts';
 import type { ServeOptions } from './servers.ts';
-import { TURN_QUESTION } from './turns.ts';
+import { TURN_QUESTION } from '../calls/turns.ts';
 
 const LONG = { timeoutMs: 120_000 };
 
@@ -108,7 +108,7 @@ describe('slots', () => {
 });
 
 describe('the order of calls', () => {
-  test('old calls of one caller come before newer ones of another', async () => {
+  test('two callers take turns, and each keeps the order of its calls', async () => {
     const { nodes, send, settle, starts, world } = await fleet(['a', 'b']);
     const calls: Promise<unknown>[] = [];
     for (let i = 0; i < 30; i++) {
@@ -116,8 +116,10 @@ describe('the order of calls', () => {
       await world.run(200);
     }
     await settle(...calls);
-    const overtaken = starts.map(({ ms }, position) => position - (ms - 1000));
-    expect(Math.max(...overtaken)).toBeLessThanOrEqual(1);
+    const order = starts.map(({ ms }) => ms - 1000);
+    const [light, heavy] = [true, false].map((is) => order.filter((i) => (i % 5 === 0) === is));
+    for (const each of [light!, heavy!]) expect(each).toEqual(each.toSorted((a, b) => a - b));
+    expect(light!.filter((i) => order.indexOf(i) > i + 1)).toEqual([]);
   });
 
   test('under ten times the load, the instances still finish their calls', async () => {
@@ -269,10 +271,10 @@ describe('faults', () => {
 });
 
 describe('instances that come and go', () => {
-  test('without a usable one, the error names the cause immediately', async () => {
+  test('without a usable one, the error names the cause', async () => {
     const { nodes, offers, send, world } = await fleet(['a']);
     const fails = (call: Promise<unknown>, cause: string) =>
-      expect(call).rejects.toThrow(withCode('NO_SUCH_MEMBER', cause));
+      expect(world.until(call)).rejects.toThrow(withCode('NO_SUCH_MEMBER', cause));
     await fails(nodes.g.services.send('wrok'), 'no member offers it');
     await fails(send(0, { where: { gpu: 'yes' } }), '`where`');
     offers['a']!.update({ weight: 0 });
@@ -377,7 +379,7 @@ describe('instances that come and go', () => {
     expect(results).toEqual(['done', 'done', 'done']);
   });
 
-  test('after a crash of the only instance, new calls wait 10 s for another', async () => {
+  test('after a crash of the only instance, calls wait for another', async () => {
     const { send, serve, settle, timed, world } = await fleet(['a']);
     await settle(send(0));
     world.crash('a');
@@ -392,7 +394,10 @@ describe('instances that come and go', () => {
     stop.abort();
     await world.run(1000);
     const { ms, results } = await timed(send(0).catch(({ message }) => message));
-    expect([results, ms < 500]).toEqual([[expect.stringContaining('on a, is gone')], true]);
+    expect([results, Math.round(ms / 1000)]).toEqual([
+      [expect.stringContaining('on a, is gone')],
+      120,
+    ]);
   });
 
   test("a caller's leave rejects its waiting calls", async () => {

@@ -1,16 +1,15 @@
 /** The offers that have lately disappeared, which tell a restart from a misspelled name. */
-import { BoundedMap } from '../../../../core/index.ts';
-import { START_MS, type OwnerHistory } from '../../../kit/owner-history.ts';
-import { entriesIn, SERVICE_PREFIX, type ServiceEntry } from '../../instance.ts';
-import type { States } from '../catalog.ts';
-
-export interface FormerOffer {
-  readonly member: string;
-  /** True if its member has just left or failed. Otherwise it has withdrawn the offer. */
-  readonly isGone: boolean;
-}
+import { BoundedMap } from '../../../core/index.ts';
+import { isLive } from '../../../membership/api/member.ts';
+import type { NodeHandle } from '../../../membership/api/node-handle.ts';
+import type { Tags } from '../../../membership/members/member-info.ts';
+import { START_MS, type OwnerHistory } from '../../kit/owner-history.ts';
+import type { FormerOffer } from '../calls/hosts.ts';
+import { entriesIn, SERVICE_PREFIX, takesCalls, type ServiceEntry } from '../instance.ts';
+import type { States } from './catalog.ts';
 
 export class FormerOffers {
+  readonly #node: NodeHandle;
   readonly #states: States;
   readonly #history: OwnerHistory;
   /** The last value of each deleted offer as JSON, by service and member. */
@@ -18,7 +17,8 @@ export class FormerOffers {
     SERVICES_MAX,
   );
 
-  constructor(states: States, history: OwnerHistory) {
+  constructor(node: NodeHandle, states: States, history: OwnerHistory) {
+    this.#node = node;
     this.#states = states;
     this.#history = history;
     states.onChange(({ json, key, name }) => {
@@ -32,7 +32,10 @@ export class FormerOffers {
     });
   }
 
-  of(service: string, matches: (entry: ServiceEntry) => boolean, now: number): FormerOffer[] {
+  of(service: string, where: Tags): FormerOffer[] {
+    const { last, platform } = this.#node;
+    const now = platform.now();
+    const matches = (entry: ServiceEntry): boolean => takesCalls(entry, where);
     const { gone } = this.#history;
     const isGone = (member: string): boolean =>
       now < (gone.get(member)?.atMs ?? -Infinity) + START_MS;
@@ -46,7 +49,11 @@ export class FormerOffers {
       // A large value isn't at hand, so it may have matched.
       if (json === undefined || entriesIn(parsed(json))?.some(matches)) members.push(member);
     }
-    return members.map((member) => ({ member, isGone: isGone(member) }));
+    return members.map((member) => {
+      if (isGone(member)) return { member, fate: 'gone' };
+      const listed = last!.member(member);
+      return { member, fate: listed !== undefined && isLive(listed) ? 'withdrawn' : 'old' };
+    });
   }
 
   forget(service: string, member: string): void {

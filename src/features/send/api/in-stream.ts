@@ -1,0 +1,87 @@
+/** The caller's end of a streamed result: an iterator over the items of one call. */
+import { Fifo } from '../../../core/limits/fifo.ts';
+import { createAbortController } from '../../../membership/api/node-handle.ts';
+import type { AbortSignalLike, WrapPromise } from '../../../membership/api/node-handle.ts';
+import { onAbort } from '../../../membership/api/subscription.ts';
+import { decodePayload } from '../../kit/payload.ts';
+import { CREDIT_SIZE, sizeOf } from '../stream-window.ts';
+
+export interface StreamedCall {
+  readonly signal: AbortSignalLike | undefined;
+  /** Makes the call. It settles after the last `push`. */
+  start(signal: AbortSignalLike): Promise<unknown>;
+  abortedError(): Error;
+}
+
+export class InStream {
+  /** Reports the position up to which the items have been read. Set for each request. */
+  sendCredit: ((position: number) => void) | undefined;
+  readonly #call: StreamedCall;
+  readonly #unread = new Fifo<Uint8Array>();
+  readonly #stop = createAbortController();
+  #position = 0;
+  #credit = 0;
+  #hasEnded = false;
+  #isClosed = false;
+  #wake: (() => void) | undefined;
+
+  constructor(call: StreamedCall) {
+    this.#call = call;
+  }
+
+  push(item: Uint8Array): void {
+    this.#unread.push(item);
+    this.#wake?.();
+  }
+
+  iterator(wrap: WrapPromise): AsyncIterableIterator<unknown> {
+    const items = this.#read();
+    const iterator: AsyncIterableIterator<unknown> = {
+      next: () => wrap(items.next()),
+      // A generator's own `return` would wait for the next item.
+      return: () => {
+        this.#isClosed = true;
+        this.#stop.abort(undefined);
+        return items.return();
+      },
+      [Symbol.asyncIterator]: () => iterator,
+    };
+    return iterator;
+  }
+
+  async *#read(): AsyncGenerator<unknown, void> {
+    const { signal } = this.#call;
+    const result = this.#start();
+    while (!this.#isClosed) {
+      if (signal?.aborted) throw this.#call.abortedError();
+      if (this.#unread.length > 0) yield this.#take();
+      else if (!this.#hasEnded) await new Promise<void>((resolve) => (this.#wake = resolve));
+      else {
+        const plain = await result;
+        if (plain !== undefined) yield plain;
+        return;
+      }
+    }
+  }
+
+  #start(): Promise<unknown> {
+    const { signal } = this.#call;
+    const unlisten = onAbort(signal, () => this.#stop.abort(signal!.reason));
+    const result = this.#call.start(this.#stop.signal);
+    const end = (): void => {
+      unlisten();
+      this.#hasEnded = true;
+      this.#wake?.();
+    };
+    result.then(end, end);
+    return result;
+  }
+
+  #take(): unknown {
+    const item = this.#unread.shift()!;
+    this.#position += sizeOf(item);
+    if (this.#position >= this.#credit + CREDIT_SIZE)
+      this.sendCredit!((this.#credit = this.#position));
+    return decodePayload(item);
+  }
+}

@@ -1,0 +1,212 @@
+/** Runs the calls of `services.send` and `services.stream` through the scheduler in `../calls`. */
+import { checkCount, checkOptionNames, checkText, checkTimeout } from '../../../core/arguments.ts';
+import { countDuration, notRunningError, stoppedError, Xoshiro128 } from '../../../core/index.ts';
+import type { HearsayError } from '../../../core/index.ts';
+import type { AbortSignalLike, NodeHandle } from '../../../membership/api/node-handle.ts';
+import { givenSignal, onAbort } from '../../../membership/api/subscription.ts';
+import { checkTags } from '../../../membership/contract/config.ts';
+import type { Tags } from '../../../membership/members/member-info.ts';
+import { jobs, type TurnContext } from '../../kit/job.ts';
+import type { CallOptions, Messenger, Route, RoutedCall } from '../../kit/route.ts';
+import { Dispatcher } from '../calls/dispatcher.ts';
+import type { CallerHost } from '../calls/hosts.ts';
+import { ServiceCall, timeoutWithin, type CallPlan } from '../calls/service-call.ts';
+import { TURN_QUESTION, UNUSED_TURNS, type TurnAnswer } from '../calls/turns.ts';
+import type { Catalog } from './catalog.ts';
+import type { FormerOffers } from './former-offers.ts';
+import { hostOf } from './node-host.ts';
+import { checkServiceName } from './offers.ts';
+
+/** Options for `cluster.services.stream`. */
+export interface ServiceStreamOptions {
+  /** Calls only instances that were served or offered with all of these `tags`. */
+  readonly where?: Tags | undefined;
+  /**
+   * Calls with the same key go to the same instance while it stays healthy, and wait for it if it's
+   * busy. A key may move when an instance is added.
+   */
+  readonly key?: string | undefined;
+  /**
+   * Time for the whole call, from its wait for an instance to its last item: 1 to 600,000 ms.
+   * Default: 10,000.
+   */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * Cancels the call. If it's still waiting, it never starts. In a handler, pass the handler's own
+   * `signal`: the call then shares its deadline, and goes before newer work.
+   */
+  readonly signal?: AbortSignalLike | undefined;
+}
+
+/** Options for `cluster.services.send`. */
+export interface ServiceSendOptions extends ServiceStreamOptions {
+  /**
+   * How many times to repeat a call whose instance failed or left before it answered. The handler
+   * may have run, so it must be idempotent. Default: 0.
+   */
+  readonly retries?: number | undefined;
+}
+
+export interface CallerParts {
+  readonly node: NodeHandle;
+  readonly catalog: Catalog;
+  readonly former: FormerOffers;
+  readonly messenger: Messenger;
+}
+
+export class Callers {
+  readonly #parts: CallerParts;
+  readonly #host: CallerHost & { isLeaving: boolean };
+  /** That of the running instance. */
+  #dispatcher: Dispatcher | undefined;
+
+  constructor(parts: CallerParts) {
+    this.#parts = parts;
+    this.#host = callerHostOf(parts);
+    parts.node.events.on('instance-ended', () => {
+      this.#dispatcher?.failAll(stoppedError('services.send'));
+      this.#dispatcher = undefined;
+      this.#host.isLeaving = false;
+    });
+  }
+
+  /** See `Services.send`. */
+  async send(name: string, payload: unknown, options: ServiceSendOptions): Promise<unknown> {
+    checkOptionNames('services.send', options, SEND_OPTIONS);
+    return this.#parts.messenger.send(
+      '',
+      name,
+      payload,
+      ...this.#plan('services.send', name, options),
+    );
+  }
+
+  /** See `Services.stream`. */
+  stream(
+    name: string,
+    payload: unknown,
+    options: ServiceStreamOptions,
+  ): AsyncIterableIterator<unknown> {
+    checkOptionNames('services.stream', options, STREAM_OPTIONS);
+    return this.#parts.messenger.stream(
+      name,
+      payload,
+      ...this.#plan('services.stream', name, options),
+    );
+  }
+
+  /** Call when `leave()` begins. */
+  handleLeave(): void {
+    this.#host.isLeaving = this.#parts.node.last?.phase === 'running';
+  }
+
+  #plan(what: string, service: string, options: ServiceSendOptions): [CallOptions, Route] {
+    const { node } = this.#parts;
+    checkServiceName(service);
+    const { key, retries = 0, timeoutMs = TIMEOUT_MS, where = ANY } = options;
+    const signal = givenSignal(what, options);
+    if (where !== ANY) checkTags(where, undefined, 'where');
+    if (key !== undefined) checkText(`${what}: key`, key);
+    checkCount(`${what}: retries`, retries, 0);
+    checkTimeout(what, timeoutMs);
+    if (node.last?.phase !== 'running') throw notRunningError(what);
+    if (this.#dispatcher === undefined) {
+      this.#dispatcher = new Dispatcher(this.#host, new Xoshiro128(1, node.last.self.nodeId));
+      node.calls.serviceQueues = this.#dispatcher.groups;
+    }
+    const parent = signal && jobs.get(signal);
+    const plan = { service, where: where === ANY ? ANY : { ...where }, key, retries, parent };
+    return [
+      { timeoutMs: timeoutWithin(parent, timeoutMs, node.platform.now()), signal },
+      new TurnRoute(node, this.#dispatcher, plan),
+    ];
+  }
+}
+
+/** Turns the waits of a `ServiceCall` into promises. */
+class TurnRoute implements Route {
+  readonly #node: NodeHandle;
+  readonly #instance: NodeHandle['last'];
+  readonly #dispatcher: Dispatcher;
+  readonly #plan: CallPlan;
+  #call!: ServiceCall;
+  #signal: AbortSignalLike | undefined;
+
+  constructor(node: NodeHandle, dispatcher: Dispatcher, plan: CallPlan) {
+    this.#node = node;
+    this.#instance = node.last;
+    this.#dispatcher = dispatcher;
+    this.#plan = plan;
+  }
+
+  first({ bytes, deadlineMs, signal }: RoutedCall): Promise<string> {
+    this.#call = new ServiceCall(this.#dispatcher, this.#plan, deadlineMs, bytes);
+    this.#signal = signal;
+    return this.#nextTurn();
+  }
+
+  after(error: HearsayError, wasSent: boolean): Promise<string> | undefined {
+    return this.#call.handleError(error, wasSent) ? this.#nextTurn() : undefined;
+  }
+
+  handleAnswer(): void {
+    this.#call.handleResult();
+  }
+
+  context(): TurnContext {
+    const { calls, platform } = this.#node;
+    countDuration(calls.serviceWaits, platform.now() - this.#call.startMs);
+    return this.#call.context;
+  }
+
+  #nextTurn(): Promise<string> {
+    if (this.#instance!.phase !== 'running') return Promise.reject(stoppedError('services.send'));
+    if (this.#signal?.aborted) return Promise.resolve('');
+    return new Promise((resolve, reject) => {
+      const unlisten = onAbort(this.#signal, () => this.#call.cancel());
+      this.#call.wait({
+        resolve: (member) => (unlisten(), resolve(member)),
+        reject: (error) => (unlisten(), reject(error)),
+      });
+    });
+  }
+}
+
+function callerHostOf({ catalog, former, messenger, node }: CallerParts): CallerHost {
+  return {
+    ...hostOf(node),
+    isLeaving: false,
+    instancesOf: (service) => catalog.instancesOf(service),
+    formerOffers: (service, where) => former.of(service, where),
+    forgetOffer: (service, member) => former.forget(service, member),
+    isAlive: (member) => node.last!.member(member)?.status === 'alive',
+    ask(member, question, end) {
+      messenger.send(member, TURN_QUESTION, question, { timeoutMs: QUESTION_MS }).then(
+        (answer) => end(answer as TurnAnswer),
+        ({ code }: HearsayError) => end(ANSWERS[code]),
+      );
+    },
+    returnTurns(member, service, count) {
+      try {
+        messenger.notify(member, UNUSED_TURNS, [service, count], {});
+      } catch {
+        // This node has left. The turns expire.
+      }
+    },
+    // The questions must not run in the async context of one of the calls.
+    defer: (run) => void node.detach(() => Promise.resolve().then(run)),
+  };
+}
+
+/** What the errors of a question mean. */
+const ANSWERS: Partial<Record<string, TurnAnswer>> = {
+  NO_HANDLER: 'unlimited',
+  MEMBER_LEAVING: 'leaving',
+};
+const STREAM_OPTIONS = ['where', 'key', 'timeoutMs', 'signal'];
+const SEND_OPTIONS = [...STREAM_OPTIONS, 'retries'];
+const ANY: Tags = {};
+/** The same as for `ring.send`, which also waits. */
+const TIMEOUT_MS = 10_000;
+/** An open question keeps a frozen instance from being asked again until it's declared dead. */
+const QUESTION_MS = 15_000;
