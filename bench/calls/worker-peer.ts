@@ -12,6 +12,7 @@ const STEPS = {
     const cluster = await joinCluster(options);
     cluster.receive('sync', ({ payload }) => payload);
     cluster.receive('async', async ({ payload }) => payload);
+    cluster.services.serve('echo', async ({ payload }) => payload, { concurrency: 100 });
     return cluster.self.address;
   },
   cpuMs,
