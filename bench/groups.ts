@@ -37,6 +37,7 @@ import { agents } from './services/agents.ts';
 import { haproxy, nginx } from './services/proxies.ts';
 import { speed } from './sim/speed.ts';
 import { stateHealing } from './state/state.ts';
+import { streams } from './streams/streams.ts';
 import type { Bench } from './support/measurement.ts';
 import { systems } from './systems/systems.ts';
 import { eventHealing } from './topics/events-healing.ts';
@@ -55,6 +56,7 @@ export const PUBLISHED: Groups = {
   import: importCost,
   brokers,
   'work-queue': workQueue,
+  streams,
   cache: caches,
   locks,
   'exact-limit': exactLimits,

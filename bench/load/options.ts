@@ -23,14 +23,15 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
   --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
   --members N,…     locks: numbers of processes; fleet (40), fleet-packed (100),
                     lost-machines-real (5): one number
-  --rounds N        brokers, locks, cache, work-queue: rounds after the warm-up (6, 7, 9, 5);
+  --rounds N        brokers, locks, cache: rounds after the warm-up (6, 7, 9);
+                    work-queue, streams (5);
                     fleet, application, rest (3); fleet-packed, application-12 (1);
                     lost-machines-real (3);
                     import (15); reality (6); joins, join-costs: seeds (5);
                     fleet-events: starts (5); lock-recovery: trials (3); released, calls: pairs
   --seconds N       length of a round (application 180, rest 30, brokers 0.5, locks 0.25),
                     or of soak and lock-faults (600); phase limit: fleet (120), fleet-packed (90)
-  --profile FOLDER  application, rest, brokers, locks, soak, work-queue:
+  --profile FOLDER  application, rest, brokers, locks, soak, work-queue, streams:
                     writes a CPU profile of each process`;
 
 type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined };

@@ -29,7 +29,8 @@ export const BENCH_TABLES = {
   footprint,
   startup,
   brokers: brokersTable,
-  'work-queue': workQueue,
+  'work-queue': () => roundsTable('handler', linesOf('work-queue', /, concurrency /)),
+  streams: () => roundsTable('load', linesOf('streams')),
   cache,
   locks,
   'lock-recovery': lockRecovery,
@@ -139,13 +140,13 @@ function ownAndRedis(line) {
   return [/^hearsay/, /^Redis/].map((system) => namedFigure(line, system) ?? '–');
 }
 
-function workQueue() {
-  const lines = linesOf('work-queue', /, concurrency /);
+/** A row for each line `case; measure`, and a column for each of its named figures. */
+function roundsTable(firstHead, lines) {
   const rows = lines.map((line) => [
     ...line.what.split('; '),
     ...Object.values(namedFigures(line)),
   ]);
-  const head = ['handler', 'measure', ...Object.keys(namedFigures(lines[0]))];
+  const head = [firstHead, 'measure', ...Object.keys(namedFigures(lines[0]))];
   const [rounds] = lines[0].on.split(':');
   return `Each figure is the median of ${rounds}.\n\n${figureTable(head, rows, 2)}`;
 }
