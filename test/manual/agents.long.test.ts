@@ -5,28 +5,43 @@ import { describePage, sampleWith, type Sample } from './samples.ts';
 
 const PAGE = 'docs/recipes/agents.md';
 
-function start(sample: Sample, count: number) {
-  writeFileSync(join(sample.folder, 'network.mjs'), sampleWith(PAGE, '// network.mjs'));
-  return Array.from({ length: count }, () => sample.start());
+function starter(sample: Sample) {
+  writeFileSync(join(sample.folder, 'roles.mjs'), sampleWith(PAGE, '// roles.mjs'));
+  return (file: string, ...args: string[]) =>
+    sample.start({ code: sampleWith(PAGE, `// ${file}`), args, env: { PORT: '0' } });
 }
 
 describePage(PAGE, {
-  '// network.mjs': async (sample) => {
-    const after = `await ask(cluster, 'fly').catch((error) => console.log(error.message));`;
-    await sample.start({ after }).line(/^services.send "fly": no member offers it/);
+  '// roles.mjs': 'test/manual/agents.long.test.ts',
+  '// agent.mjs': 'test/manual/agents.long.test.ts',
+
+  '// gateway.mjs': async (sample) => {
+    const start = starter(sample);
+    const gateway = start('gateway.mjs');
+    await gateway.line(/^\d+$/);
+    const port = gateway.lines.find((line) => /^\d+$/.test(line));
+    const ask = (words: number) =>
+      fetch(`http://127.0.0.1:${port}/?chat=7&q=${'x+'.repeat(words)}end`);
+    const early = ask(0);
+    start('agent.mjs', 'planner');
+    const first = start('agent.mjs', 'worker');
+    expect(await (await early).text()).toMatch(/^\S+ has 2 facts on end \n$/);
+
+    const drained = await ask(10);
+    const stopped = first.kill('SIGTERM');
+    expect(await drained.text()).toMatch(/on (x ){10}end \n$/);
+    await stopped;
+
+    const second = start('agent.mjs', 'worker');
+    const cut = await ask(200);
+    await second.kill();
+    await expect(cut.text()).rejects.toThrow('terminated');
+    await gateway.kill('SIGTERM');
+    expect([await first.ended(), await gateway.ended()]).toEqual([0, 0]);
   },
-  '// agent.mjs': async (sample) => {
-    const [first, second] = start(sample, 2);
-    await first!.line(new RegExp(`^HELLO from ${second!.child.pid}$`));
-    await second!.kill('SIGTERM');
-    await first!.line(new RegExp(`^HELLO from ${first!.child.pid}$`), first!.lines.length);
-    expect([await second!.ended(), first!.lines.filter((line) => line.includes('Error'))]).toEqual([
-      0,
-      [],
-    ]);
-  },
+
   '// deploy.test.mjs': async (sample) => {
-    const [app] = start(sample, 1);
-    expect([await app!.ended(), app!.lines]).toEqual([0, []]);
+    const app = starter(sample)('deploy.test.mjs');
+    expect([await app.ended(), app.lines]).toEqual([0, []]);
   },
 });

@@ -1,4 +1,5 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { channel, subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { expectSoon } from '../../../test/adapters/web-servers.ts';
 import { withCode } from '../../../test/support/with-code.ts';
@@ -96,6 +97,23 @@ test('service calls are counted while they run or wait, and traced once each', a
   ]);
   const trace = [{ node: 'a', name: 'work', to: 'b' }, expect.any(String)];
   expect(traced.mock.calls).toMatchObject([trace, trace, trace]);
+});
+
+test('a stream runs inside the trace of its call, and counts until its last item', async () => {
+  const store = new AsyncLocalStorage<string>();
+  const started = channel('tracing:hearsay:receive:start');
+  started.bindStore(store, (call) => (call as { name: string }).name);
+  onTestFinished(() => void started.unbindStore(store));
+  const a = await start('a');
+  const b = await start('b', a);
+  b.services.serve('write', async function* () {
+    yield store.getStore();
+    yield* await lines(createMetrics(b), 'hearsay_service_calls_running');
+    yield store.getStore();
+  });
+  const items: unknown[] = [];
+  for await (const item of a.services.stream('write', 0, { timeoutMs: 60_000 })) items.push(item);
+  expect(items).toEqual(['write', 'hearsay_service_calls_running{service="write"} 1', 'write']);
 });
 
 test('each member of a group answers for it, and its messages are not traced', async () => {

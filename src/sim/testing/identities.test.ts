@@ -34,6 +34,19 @@ test('a service call needs the right to send its name', async () => {
   expect(() => b.services.serve('own', () => {})).toThrow(withCode('NOT_PERMITTED'));
 });
 
+test('a stream needs that right too, and its handler needs none', async () => {
+  const { world, a, b } = await start({ a: { send: [] }, b: { send: ['allowed'] } });
+  const items = Array.from({ length: 2000 }, (_, i) => i);
+  for (const name of ['allowed', 'other']) a.services.serve(name, () => items.values());
+  const read = async (name: string) => {
+    const all: unknown[] = [];
+    for await (const item of b.services.stream(name)) all.push(item);
+    return all;
+  };
+  expect(await world.until(read('allowed'))).toEqual(items);
+  await expect(world.until(read('other'))).rejects.toThrow(withCode('NOT_PERMITTED'));
+});
+
 test('calls beyond the role fail, and all others work', async () => {
   const role = { publish: ['logs'], write: ['b/*'], evict: false };
   const { world, a, b } = await start({ a: true, b: role });
