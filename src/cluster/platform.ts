@@ -87,6 +87,8 @@ export interface Platform extends LockPlatform {
    * call that would resolve at once awaits it, so that a loop of such calls lets input through.
    */
   yieldIfBusy?(): Promise<void> | undefined;
+  /** Call it in a microtask. Calls `callback` once none is left, which is sooner than `after`. */
+  afterMicrotasks?(callback: () => void): void;
   /** Calls `run` outside the async context of the caller, as `after` does with its callback. */
   readonly detach?: Detach;
   /** Returns a function that calls `run` with the stores of this caller, but outside its locks. */

@@ -373,6 +373,10 @@ export class LiveCluster implements Platform {
     return this.#turn.yieldIfBusy();
   }
 
+  afterMicrotasks(callback: () => void): void {
+    process.nextTick(callback);
+  }
+
   async #openHost(start: NodeInstanceOptions, dir: DataDir | undefined): Promise<LiveHost> {
     const { name, cluster, preset, tuning, insecure, transport } = this.options;
     const advertise = await this.#seedSource.advertised.resolve();

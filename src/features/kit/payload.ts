@@ -16,6 +16,11 @@ export function encodePayload(what: string, content: unknown, limit: PayloadLimi
     content instanceof Uint8Array
       ? encodeValue({ kind: 'bytes', bytes: content })
       : pool.encode(JSON_KIND + toJsonText(what, content));
+  return withinLimit(what, encoded, limit);
+}
+
+/** @throws UsageError with the code of the limit */
+export function withinLimit(what: string, encoded: Uint8Array, limit: PayloadLimit): Uint8Array {
   const bytes = encoded.length - 1;
   if (bytes <= limit.bytesMax) return encoded;
   const text = `${what}: ${bytes} bytes exceeds the ${limit.bytesMax}-byte limit for a ${limit.of}`;

@@ -29,7 +29,7 @@ export type DirectEvent =
   | { readonly type: 'direct-expired'; readonly number: number }
   /** The caller has read enough for more items of the `direct-received` with this number. */
   | { readonly type: 'direct-credited'; readonly number: number }
-  /** The next item for a request of this node. Call `credit` once it has been read. */
+  /** The next items for a request of this node. Call `credit` once they have been read. */
   | { readonly type: 'direct-item'; readonly id: number; readonly value: Uint8Array }
   /** A request of this node has its reply, or will get none. */
   | {

@@ -22,12 +22,12 @@ interface Share {
 
 export class OpenRequests {
   bytes = 0;
+  /** No request expires before this time. */
+  earliestMs = Infinity;
   readonly #requests = new SerialMap<OpenRequest>();
   readonly #shares = new Map<NodeId, Share>();
   readonly #countMax: number;
   readonly #bytesMax: number;
-  /** No request expires before this time. */
-  #earliestMs = Infinity;
 
   constructor(countMax: number, bytesMax: number) {
     this.#countMax = countMax;
@@ -68,7 +68,7 @@ export class OpenRequests {
     share.bytes += bytes;
     this.bytes += bytes;
     this.#requests.add(key, request);
-    this.#earliestMs = Math.min(this.#earliestMs, deadlineMs);
+    this.earliestMs = Math.min(this.earliestMs, deadlineMs);
     return true;
   }
 
@@ -85,13 +85,13 @@ export class OpenRequests {
 
   /** The keys of the requests whose deadline is over. The caller must take them. */
   expired(now: number): number[] {
-    if (now < this.#earliestMs) return [];
+    if (now < this.earliestMs) return [];
     const keys: number[] = [];
-    this.#earliestMs = Infinity;
+    this.earliestMs = Infinity;
     for (const key of this.#requests.keys()) {
       const { deadlineMs } = this.get(key)!;
       if (deadlineMs <= now) keys.push(key);
-      else this.#earliestMs = Math.min(this.#earliestMs, deadlineMs);
+      else this.earliestMs = Math.min(this.earliestMs, deadlineMs);
     }
     return keys;
   }

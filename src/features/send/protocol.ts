@@ -133,10 +133,10 @@ export class SendFeature implements Feature {
   }
 
   /**
-   * Sends an item for the event `direct-received` with this number. Returns false if the next one
+   * Sends items for the event `direct-received` with this number. Returns false if the next ones
    * must wait for the event `direct-credited`.
    */
-  sendItem(env: SendEnv, number: number, bytes: Uint8Array): boolean {
+  sendItems(env: SendEnv, number: number, bytes: Uint8Array): boolean {
     const request = this.#received.get(number);
     if (request?.window === undefined) return false;
     const { deadlineMs, id, member, window } = request;
@@ -403,9 +403,11 @@ export class SendFeature implements Feature {
   }
 
   #startTimer(env: SendEnv): void {
-    const open = this.#sent.size + this.#received.size + this.#departed.size;
-    if (open + this.#reassembly.bytes > 0) this.#checks.set(env, CHECK_MS);
-    else if (this.#outbox.hasKept) this.#checks.set(env, RETRY_MS);
+    if (this.#departed.size + this.#reassembly.bytes > 0) this.#checks.set(env, CHECK_MS);
+    else if (this.#sent.size + this.#received.size > 0) {
+      const untilMs = Math.min(this.#sent.earliestMs, this.#received.earliestMs) - env.now;
+      this.#checks.set(env, Math.max(CHECK_MS, Math.min(untilMs, RETRY_MS / 2)));
+    } else if (this.#outbox.hasKept) this.#checks.set(env, RETRY_MS);
   }
 
   #endRequestsTo(env: SendEnv, nodeId: NodeId): void {

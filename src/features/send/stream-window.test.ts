@@ -24,11 +24,11 @@ test('items come out once and in order, however they are shuffled and repeated',
 
 test('a sender that ignores the window gets nothing stored beyond it', () => {
   const window = new StreamWindow();
-  const inOrder = Array.from({ length: 2000 }, (_, i) => window.accept(item(512 * i, 0)));
-  expect(inOrder.flat()).toHaveLength(512);
+  const inOrder = Array.from({ length: 2000 }, (_, i) => window.accept(item(300 * i, 0)));
+  expect(inOrder.flat()).toHaveLength(874);
 
   const overlapped = new StreamWindow();
-  for (let i = 1; i <= 10; i++) overlapped.accept(item(512 + i, 2 ** 20));
-  overlapped.accept(item(512, 0));
+  for (let i = 1; i <= 10; i++) overlapped.accept(item(300 + i, 2 ** 20));
+  overlapped.accept(item(300, 0));
   expect(overlapped.accept(item(0, 0))).toHaveLength(1);
 });

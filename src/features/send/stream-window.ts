@@ -1,13 +1,14 @@
 /**
  * The order and the flow control of one streamed result, at either end.
  *
- * As in TCP, the *position* of an item is the size of all items before it, and the reply has the
+ * As in TCP, the *position* of a payload is the size of all items before it, and the reply has the
  * position after the last one. The handler may be one window ahead of the position that the caller
  * has read, which the caller reports in a *credit*.
  *
  * `Outbox` treats items and credits like replies, so they survive a caller that is declared dead.
  * They may then arrive twice or out of order.
  */
+import { countItems } from './items.ts';
 import { DIRECT_BYTES_MAX, type DirectPayload } from './messages.ts';
 
 export class StreamWindow {
@@ -46,12 +47,12 @@ export class StreamWindow {
   }
 }
 
-/** Includes the memory that even an empty item takes, so a window holds at most 512 items. */
-export function sizeOf(item: Uint8Array): number {
-  return item.length + 512;
+/** Includes the memory that even an empty item takes, so a window holds under 900 items. */
+export function sizeOf(items: Uint8Array): number {
+  return items.length + 300 * countItems(items);
 }
 
-/** Bounds the memory of a stalled stream, and allows 5,000 tokens a second across an ocean. */
+/** Bounds the memory of a stalled stream, and allows 8,000 tokens a second across an ocean. */
 const WINDOW_SIZE = 256 * 1024;
 /** The caller sends a credit after it has read this much, so that the handler needn't stop. */
 export const CREDIT_SIZE = WINDOW_SIZE / 2;

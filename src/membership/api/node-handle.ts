@@ -30,6 +30,7 @@ export interface NodeHandle {
     wallMs?(): number;
     readonly tracing?: Tracing;
     yieldIfBusy?(): Promise<void> | undefined;
+    afterMicrotasks?(callback: () => void): void;
     keepContext?(): <R>(run: () => R) => R;
     readonly syncDisk?: (() => Promise<void>) | undefined;
     readonly isBuild?: boolean;

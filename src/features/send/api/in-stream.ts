@@ -3,7 +3,7 @@ import { Fifo } from '../../../core/limits/fifo.ts';
 import { createAbortController } from '../../../membership/api/node-handle.ts';
 import type { AbortSignalLike, WrapPromise } from '../../../membership/api/node-handle.ts';
 import { onAbort } from '../../../membership/api/subscription.ts';
-import { decodePayload } from '../../kit/payload.ts';
+import { decodeItems } from '../items.ts';
 import { CREDIT_SIZE, sizeOf } from '../stream-window.ts';
 
 export interface StreamedCall {
@@ -29,8 +29,8 @@ export class InStream {
     this.#call = call;
   }
 
-  push(item: Uint8Array): void {
-    this.#unread.push(item);
+  push(items: Uint8Array): void {
+    this.#unread.push(items);
     this.#wake?.();
   }
 
@@ -52,9 +52,11 @@ export class InStream {
   async *#read(): AsyncGenerator<unknown, void> {
     const { signal } = this.#call;
     const result = this.#start();
-    while (!this.#isClosed) {
+    let items: unknown[] = [];
+    for (let index = 0; !this.#isClosed;) {
       if (signal?.aborted) throw this.#call.abortedError();
-      if (this.#unread.length > 0) yield this.#take();
+      if (index < items.length) yield items[index++];
+      else if (this.#unread.length > 0) [items, index] = [this.#take(), 0];
       else if (!this.#hasEnded) await new Promise<void>((resolve) => (this.#wake = resolve));
       else {
         const plain = await result;
@@ -77,11 +79,11 @@ export class InStream {
     return result;
   }
 
-  #take(): unknown {
-    const item = this.#unread.shift()!;
-    this.#position += sizeOf(item);
+  #take(): unknown[] {
+    const items = this.#unread.shift()!;
+    this.#position += sizeOf(items);
     if (this.#position >= this.#credit + CREDIT_SIZE)
       this.sendCredit!((this.#credit = this.#position));
-    return decodePayload(item);
+    return decodeItems(items);
   }
 }

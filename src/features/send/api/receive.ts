@@ -237,9 +237,9 @@ export class ReceiveApi implements Gates {
 
   #openStream({ abortReason, event }: ReceivedCall): OutStream {
     const complete = this.#handle.later({ whileLeaving: true });
-    const stream = new OutStream(this.#handle.node.platform, (item) => {
+    const stream = new OutStream(this.#handle.node.platform, (items) => {
       let hasRoom = false;
-      complete((send, env) => (hasRoom = send.sendItem(env, event.number, item)));
+      complete((send, env) => (hasRoom = send.sendItems(env, event.number, items)));
       return hasRoom;
     });
     if (abortReason !== undefined) stream.abort(abortReason);

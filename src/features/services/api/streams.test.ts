@@ -62,7 +62,7 @@ describe('items', () => {
   });
 
   test.each([
-    [0, 513],
+    [0, 1000],
     [1_000_000, 2],
   ])('with %i bytes each, a stalled reader gets at most %i made', async (bytes, madeMax) => {
     const { seen, stream, world } = await counting();
@@ -74,6 +74,7 @@ describe('items', () => {
   test.each([
     ['an error', () => Promise.reject(Object.assign(new Error('no'), { code: 'LIMIT' })), 'LIMIT'],
     ['a large item', () => new Uint8Array(2 ** 20 + 1), 'MESSAGE_TOO_LARGE'],
+    ['a large text', () => 'é'.repeat(2 ** 19), 'MESSAGE_TOO_LARGE'],
     ["an item that isn't JSON", () => new Map(), 'VALUE_UNUSABLE'],
   ])('%s follows the items before it, and frees the slot', async (_, last, code) => {
     const { nodes, read, sleep, world } = await counting();
@@ -87,6 +88,30 @@ describe('items', () => {
         700,
         code,
       ]);
+  });
+
+  test('all types and sizes keep their order', async () => {
+    const { nodes, world } = await counting();
+    const large = 'é'.repeat(2 ** 19 - 1);
+    const some = [
+      1,
+      null,
+      undefined,
+      [2],
+      Uint8Array.of(3),
+      'ü',
+      large,
+      {},
+      large,
+      new Uint8Array(2 ** 20),
+    ];
+    nodes.a.services.serve('mixed', () => [...some, ...some].values());
+    const collect = async () => {
+      const items: unknown[] = [];
+      for await (const item of nodes.g.services.stream('mixed')) items.push(item);
+      return items;
+    };
+    expect(await world.until(collect())).toEqual([...some, ...some]);
   });
 
   test('a plain result is one item, and `send` to a generator names the fix', async () => {
