@@ -1,5 +1,6 @@
 /** Overloads, broken instances, keys, late services and leaves. */
 import { describe, expect, test } from 'vitest';
+import { measureGoodput } from '../../../../test/services/overload.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { SILENT } from '../../../core/logger.ts';
@@ -50,19 +51,7 @@ describe('an overload', () => {
     [3, 2000],
     [1, 9000],
   ])('leaves results near the capacity for %i steps of %i ms', async (steps, stepMs) => {
-    const { nodes, servePlan, world } = await team(['a', 'b'], { concurrency: 4 });
-    servePlan(steps, 1000);
-    const gapMs = (steps * stepMs) / 8;
-    let results = 0;
-    for (let i = 0; i < 4 * 200; i++) {
-      if (i === 4 * 100) results = 0;
-      nodes.g.services.send('plan', stepMs, { timeoutMs: 15_000 }).then(
-        () => results++,
-        () => {},
-      );
-      await world.run(gapMs / 4);
-    }
-    expect(results).toBeGreaterThanOrEqual(90);
+    expect(await measureGoodput({ steps, stepMs, times: 4 }, 1)).toBeGreaterThan(0.9);
   });
 
   test('of the workers is not blamed on the concurrency of their planner', async () => {
