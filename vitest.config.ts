@@ -24,7 +24,7 @@ const longAlone = [
 /** Slow tests whose processes only compute, so that they can wait for the CPU. */
 const batch = [
   'test/adapters/rate-limit-redis.long.test.ts',
-  'test/lab/live/{application,counters,joins,subjects,sweep-parts}.long.test.ts',
+  'test/lab/live/{application,calls,counters,joins,subjects,sweep-parts}.long.test.ts',
   'src/lab/cli/commands/{converge,search}.long.test.ts',
 ];
 /** Slow tests in network namespaces, and recipes. They mostly wait, so many of them run at once. */

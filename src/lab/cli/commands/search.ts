@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
+import { CALLS } from '../../verify/application/calls/call-scenario.ts';
 import { COUNTERS } from '../../verify/application/counters/counter-scenario.ts';
 import { JOINS } from '../../verify/application/joins/join-scenario.ts';
 import { PROGRAM_SEARCHES } from '../../verify/application/program-searches.ts';
@@ -28,8 +29,8 @@ import { saveFinding, shrinkOptions } from '../search/search-findings.ts';
 import type { SavedFinding, SearchFlags, SearchResult } from '../search/search-findings.ts';
 
 const SETS: readonly unknown[] = [...FAULT_SETS, ...PROGRAM_SEARCHES.keys()];
-/** One run has dozens of joins or reads, so the number of seeds would hide how many fail. */
-const COUNTED = new Set<unknown>([JOINS, COUNTERS]);
+/** One run has dozens of joins, reads or calls, so the number of seeds would hide how many fail. */
+const COUNTED = new Set<unknown>([JOINS, COUNTERS, CALLS]);
 const SEEDS_MAX = 10_000_000;
 /** Larger clusters are slow and have shown no other bugs. */
 const NODES_MAX = 1_000;
@@ -48,6 +49,7 @@ Examples:
   hearsay sim search --faults application --seeds 2000
   hearsay sim search --faults joins --seeds 200
   hearsay sim search --faults counters --seeds 200
+  hearsay sim search --faults calls --seeds 200
   hearsay sim search --design heartbeat --nodes 5
   hearsay sim search --design ./agent.mjs`;
 
@@ -76,7 +78,8 @@ export function registerSearch(sim: Command): void {
           'aged: a cluster that remembers thousands of departed members; ' +
           'application: deploys of a program that uses discovery; ' +
           'joins: faults during a mass start; ' +
-          'counters: map writes under locks, singletons and jobs. ' +
+          'counters: map writes under locks, singletons and jobs; ' +
+          'calls: service calls and streams under overloads, deploys and faults. ' +
           `For your own protocol, pass none or any of: ${FAULT_NAMES.join(', ')}`,
       ).default('all'),
     )

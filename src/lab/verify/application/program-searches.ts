@@ -3,6 +3,8 @@ import type { Outcome } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { APPLICATION, applicationScenario } from './application-scenario.ts';
 import type { ApplicationOptions } from './application-scenario.ts';
+import { CALLS, callScenario } from './calls/call-scenario.ts';
+import { runCalls } from './calls/run-calls.ts';
 import { COUNTERS, counterScenario } from './counters/counter-scenario.ts';
 import { runCounters } from './counters/run-counters.ts';
 import { JOINS, joinScenario } from './joins/join-scenario.ts';
@@ -18,4 +20,5 @@ export const PROGRAM_SEARCHES: ReadonlyMap<string, ProgramSearch> = new Map([
   [APPLICATION, { scenario: applicationScenario, run: runApplication }],
   [JOINS, { scenario: joinScenario, run: runJoins }],
   [COUNTERS, { scenario: counterScenario, run: runCounters }],
+  [CALLS, { scenario: callScenario, run: runCalls }],
 ]);
