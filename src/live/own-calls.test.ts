@@ -47,6 +47,13 @@ test('a stream to the own process lets the event loop run', async () => {
   expect(counter.turns).toBeGreaterThan(COUNT / 4);
 });
 
+test('a slow reader lets the event loop run', async () => {
+  const [node, counter] = [await alone(), turnCounter()];
+  node.services.serve('burst', () => Array.from({ length: COUNT }).keys());
+  for await (const _ of node.services.stream('burst', 0, LONG)) counter.work();
+  expect(counter.turns).toBeGreaterThan(COUNT / 4);
+});
+
 test('a result stays behind the notifications of its handler', async () => {
   const [node, counter] = [await alone(), turnCounter()];
   let count = 0;

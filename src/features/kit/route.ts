@@ -41,7 +41,7 @@ export interface Messenger {
     options: CallOptions,
     route?: Route,
   ): Promise<unknown>;
-  /** Like `send`, but yields the items of the result. The call starts with the first `next()`. */
+  /** Like `send`, but yields the items of the result. */
   stream(
     name: string,
     payload: unknown,

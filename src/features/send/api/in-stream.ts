@@ -1,7 +1,7 @@
 /** The caller's end of a streamed result: an iterator over the items of one call. */
 import { Fifo } from '../../../core/limits/fifo.ts';
 import { createAbortController } from '../../../membership/api/node-handle.ts';
-import type { AbortSignalLike, WrapPromise } from '../../../membership/api/node-handle.ts';
+import type { AbortSignalLike, NodeHandle } from '../../../membership/api/node-handle.ts';
 import { onAbort } from '../../../membership/api/subscription.ts';
 import { decodeItems } from '../items.ts';
 import { CREDIT_SIZE, sizeOf } from '../stream-window.ts';
@@ -34,10 +34,11 @@ export class InStream {
     this.#wake?.();
   }
 
-  iterator(wrap: WrapPromise): AsyncIterableIterator<unknown> {
-    const items = this.#read();
+  /** Makes the call, and returns its items. */
+  open({ platform, wrapPromise }: NodeHandle): AsyncIterableIterator<unknown> {
+    const items = this.#read(this.#start(), platform);
     const iterator: AsyncIterableIterator<unknown> = {
-      next: () => wrap(items.next()),
+      next: () => wrapPromise(items.next()),
       // A generator's own `return` would wait for the next item.
       return: () => {
         this.#isClosed = true;
@@ -49,13 +50,18 @@ export class InStream {
     return iterator;
   }
 
-  async *#read(): AsyncGenerator<unknown, void> {
+  async *#read(
+    result: Promise<unknown>,
+    platform: NodeHandle['platform'],
+  ): AsyncGenerator<unknown, void> {
     const { signal } = this.#call;
-    const result = this.#start();
     let items: unknown[] = [];
     for (let index = 0; !this.#isClosed;) {
       if (signal?.aborted) throw this.#call.abortedError();
-      if (index < items.length) yield items[index++];
+      // A slow loop would otherwise read a whole window without leaving the microtask queue.
+      const pause = platform.yieldIfBusy?.();
+      if (pause !== undefined) await pause;
+      else if (index < items.length) yield items[index++];
       else if (this.#unread.length > 0) [items, index] = [this.#take(), 0];
       else if (!this.#hasEnded) await new Promise<void>((resolve) => (this.#wake = resolve));
       else {

@@ -1,16 +1,17 @@
 /** The handler's end of a streamed result. It asks for items as fast as the caller reads them. */
-import { isObject } from '../../../core/arguments.ts';
 import type { NodeHandle } from '../../../membership/api/node-handle.ts';
 import { toJsonText } from '../../kit/content.ts';
 import { encodePayload, withinLimit } from '../../kit/payload.ts';
 import { encodeJsonItems } from '../items.ts';
 import { PAYLOAD_LIMIT } from '../messages.ts';
+import { isStream, openSource, type Source } from './source.ts';
 
 export class OutStream {
   readonly #platform: NodeHandle['platform'];
   readonly #send: (items: Uint8Array) => boolean;
   /** Small items that have followed another one without a pause. There is room for them. */
   #batch: string[] = [];
+  #source: Source | undefined;
   #isInBurst = false;
   #hasRoom = true;
   #abortReason: Error | undefined;
@@ -30,8 +31,10 @@ export class OutStream {
   async pipe(returned: unknown): Promise<unknown> {
     const result = await returned;
     if (!isStream(result)) return result;
+    this.#source = openSource(result);
+    if (this.#abortReason !== undefined) this.#source.close();
     try {
-      for await (const item of result) {
+      for await (const item of this.#source.items) {
         const encoded = encodeItem(item);
         if (typeof encoded !== 'string') this.#flush();
         if (!this.#hasRoom) await this.#untilRoom();
@@ -58,6 +61,7 @@ export class OutStream {
   abort(reason: Error): void {
     this.#abortReason = reason;
     this.#batch = [];
+    this.#source?.close();
     this.#resume?.();
   }
 
@@ -98,12 +102,6 @@ function encodeItem(item: unknown): string | Uint8Array {
   return text.length <= SMALL_LENGTH_MAX
     ? text
     : withinLimit('item', encodeJsonItems([text]), PAYLOAD_LIMIT);
-}
-
-/** True for async iterables and generators. An array is a plain result. */
-export function isStream(value: unknown): value is AsyncIterable<unknown> {
-  if (!isObject(value)) return false;
-  return Symbol.asyncIterator in value || (Symbol.iterator in value && 'next' in value);
 }
 
 /** Enough to share the cost of a message, and few enough to keep the reader busy meanwhile. */

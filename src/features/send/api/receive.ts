@@ -15,8 +15,9 @@ import { DIRECT_MS_MAX, DIRECT_NAME_BYTES_MAX, NO_REPLY_ID, PAYLOAD_LIMIT } from
 import type { ReplyKind } from '../messages.ts';
 import type { SendFeature } from '../protocol.ts';
 import { Drain } from './drain.ts';
-import { isStream, OutStream } from './out-stream.ts';
+import { OutStream } from './out-stream.ts';
 import { ReceivedCall, type DirectReceived, type Reply } from './received-call.ts';
+import { isStream, openSource } from './source.ts';
 import { StartOrder } from './start-order.ts';
 import { YieldingQueue } from './yielding-queue.ts';
 
@@ -250,7 +251,10 @@ export class ReceiveApi implements Gates {
     if (call.event.number === NO_REPLY_ID) return;
     let value: Uint8Array;
     try {
-      if (isStream(result)) throw new UsageError('VALUE_UNUSABLE', NO_STREAM);
+      if (isStream(result)) {
+        openSource(result).close();
+        throw new UsageError('VALUE_UNUSABLE', NO_STREAM);
+      }
       value = encodePayload('result', result, PAYLOAD_LIMIT);
     } catch (error) {
       const isTooLarge = error instanceof HearsayError && error.code === PAYLOAD_LIMIT.code;

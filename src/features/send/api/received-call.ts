@@ -72,12 +72,11 @@ export class ReceivedCall {
     }
     if (this.isGivenUp) return;
     this.cause = cause;
-    this.stream?.abort(this.abortReason!);
     const controller = this.#controller;
-    if (controller === undefined) return;
+    const reason = (controller ?? this.stream) && this.abortReason!;
     // In a microtask, because its listeners may call any method of the cluster.
-    const reason = this.abortReason;
-    void Promise.resolve().then(() => controller.abort(reason));
+    if (controller !== undefined) void Promise.resolve().then(() => controller.abort(reason));
+    this.stream?.abort(reason!);
   }
 
   /** Call it when the handler has finished, or will never start. */

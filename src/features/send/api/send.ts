@@ -1,9 +1,13 @@
 /** Sends messages to one member. */
 import { checkName, checkOptionNames, checkTimeout, isObject } from '../../../core/arguments.ts';
-import { HearsayError, UsageError } from '../../../core/index.ts';
+import { HearsayError, stoppedError, UsageError } from '../../../core/index.ts';
 import { isTraced } from '../../../membership/api/diagnostics.ts';
 import type { Member } from '../../../membership/api/member.ts';
-import { noteUnconfirmedWrite, type AbortSignalLike } from '../../../membership/api/node-handle.ts';
+import {
+  hasLeft,
+  noteUnconfirmedWrite,
+  type AbortSignalLike,
+} from '../../../membership/api/node-handle.ts';
 import { givenSignal, onAbort } from '../../../membership/api/subscription.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import { decodePayload, encodePayload, NO_VALUE } from '../../kit/payload.ts';
@@ -102,7 +106,7 @@ export class SendApi implements Messenger {
           signal!.reason,
         ),
     });
-    return stream.iterator(this.#handle.node.wrapPromise);
+    return stream.open(this.#handle.node);
   }
 
   /** See `Cluster.notify`. */
@@ -172,6 +176,8 @@ export class SendApi implements Messenger {
         route?.handleAnswer();
         return decodePayload(ended.value);
       }
+      // The leave of this node has aborted the handler.
+      if (ended.outcome === 'failed' && hasLeft(this.#handle.node)) throw stoppedError('send');
       const error = callError(
         { name, timeoutMs, to, isStream },
         ended.outcome,

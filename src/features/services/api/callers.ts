@@ -64,7 +64,8 @@ export class Callers {
     this.#parts = parts;
     this.#host = callerHostOf(parts);
     parts.node.events.on('instance-ended', () => {
-      this.#dispatcher?.failAll(stoppedError('services.send'));
+      for (const queue of this.#dispatcher?.queues() ?? [])
+        queue.failAll(stoppedError('services.send'));
       this.#dispatcher = undefined;
       this.#host.isLeaving = false;
     });
@@ -98,6 +99,7 @@ export class Callers {
   /** Call when `leave()` begins. */
   handleLeave(): void {
     this.#host.isLeaving = this.#parts.node.last?.phase === 'running';
+    for (const queue of this.#dispatcher?.queues() ?? []) queue.schedule();
   }
 
   #plan(what: string, service: string, options: ServiceSendOptions): [CallOptions, Route] {
@@ -177,6 +179,7 @@ function callerHostOf({ catalog, former, messenger, node }: CallerParts): Caller
     ...hostOf(node),
     isLeaving: false,
     instancesOf: (service) => catalog.instancesOf(service),
+    follow: (service, listener) => catalog.follow(service, listener),
     formerOffers: (service, where) => former.of(service, where),
     forgetOffer: (service, member) => former.forget(service, member),
     isAlive: (member) => node.last!.member(member)?.status === 'alive',

@@ -50,9 +50,8 @@ export class FormerOffers {
       if (json === undefined || entriesIn(parsed(json))?.some(matches)) members.push(member);
     }
     return members.map((member) => {
-      if (isGone(member)) return { member, fate: 'gone' };
       const listed = last!.member(member);
-      return { member, fate: listed !== undefined && isLive(listed) ? 'withdrawn' : 'old' };
+      return { member, isGone: isGone(member), isLive: listed !== undefined && isLive(listed) };
     });
   }
 

@@ -54,6 +54,52 @@ describe('an overload', () => {
     expect(await measureGoodput({ steps, stepMs, times: 4 }, 1)).toBeGreaterThan(0.9);
   });
 
+  test.each(['a shorter nested timeout', 'callers that cancel'])(
+    'is noticed with %s',
+    async (how) => {
+      const { nodes, send, world } = await team(['a', 'b'], { concurrency: 4 });
+      const { services } = nodes.p;
+      services.serve('plan', ({ signal }) => services.send('work', 2000, { signal }), {
+        concurrency: 1000,
+      });
+      const giveUp = () => {
+        const stop = new AbortController();
+        world.at(world.elapsedMs + 15_000, () => stop.abort());
+        return send(2000, { timeoutMs: 60_000, signal: stop.signal });
+      };
+      let results = 0;
+      for (let i = 0; i < 800; i++) {
+        if (i === 400) results = 0;
+        const call =
+          how === 'callers that cancel'
+            ? giveUp()
+            : nodes.g.services.send('plan', 0, { timeoutMs: 60_000 });
+        call.then(
+          () => results++,
+          () => {},
+        );
+        await world.run(125);
+      }
+      expect(results).toBeGreaterThan(0.9 * 200);
+    },
+  );
+
+  test.each([
+    ['a slow handler', 1, 0],
+    ['an overload that is long over', 5, 600_000],
+  ])('is not inferred from %s', async (_, count, pauseMs) => {
+    const { burst, send, world } = await team(['a']);
+    await burst(count, 20_000);
+    await world.run(pauseMs);
+    const order: number[] = [];
+    for (let i = 0; i < 8; i++) {
+      void send(1000).then(() => order.push(i));
+      await world.run(300);
+    }
+    await world.run(10_000);
+    expect(order).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
+  });
+
   test('of the workers is not blamed on the concurrency of their planner', async () => {
     const { nodes, send, servePlan, world } = await team(['a']);
     servePlan(1, 1);

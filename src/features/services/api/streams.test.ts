@@ -1,3 +1,5 @@
+import { EventEmitter, on } from 'node:events';
+import { PassThrough } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
@@ -114,6 +116,14 @@ describe('items', () => {
     expect(await world.until(collect())).toEqual([...some, ...some]);
   });
 
+  test('the payload is read when the call is made', async () => {
+    const { read, stream } = await counting();
+    const order = { count: 1 };
+    const items = stream(order);
+    order.count = 2;
+    expect(await read(items)).toEqual([1, 'end']);
+  });
+
   test('a plain result is one item, and `send` to a generator names the fix', async () => {
     const { nodes, read, world } = await counting();
     const { services } = nodes.a;
@@ -145,6 +155,26 @@ describe('an early end', () => {
       await world.run(50);
       expect(seen.open).toBe(0);
     }
+  });
+
+  test.each([
+    ['a Node.js stream', () => new PassThrough()],
+    ['a web stream', () => new ReadableStream()],
+    ['`events.on`', () => on(new EventEmitter(), 'item')],
+  ])('%s that is idle frees its slot', async (_, source) => {
+    const { nodes, read, world } = await counting();
+    nodes.a.services.serve('idle', ({ payload }) => (payload ? source() : 0));
+    expect(await read(nodes.g.services.stream('idle', true, { timeoutMs: 2000 }))).toEqual([
+      0,
+      'SEND_TIMEOUT',
+    ]);
+    expect(await world.until(nodes.g.services.send('idle', false))).toBe(0);
+  });
+
+  test("the reader's own leave is not blamed on the handler", async () => {
+    const { nodes, read, stream, world } = await counting();
+    world.at(world.elapsedMs + 500, () => void nodes.g.leave());
+    expect((await read(stream({ count: 1000, gapMs: 1 })))[1]).toBe('NOT_RUNNING');
   });
 
   test('`return()` ends a `next()` that is waiting', async () => {

@@ -45,7 +45,7 @@ export class CallQueue {
 
   add(call: WaitingCall): void {
     this.#waiting.add(call);
-    this.#schedule();
+    this.schedule();
   }
 
   remove(call: WaitingCall): void {
@@ -74,12 +74,12 @@ export class CallQueue {
     if (end === 'refusal') candidate.skipUntilMs = this.#host.now() + SKIP_MS;
     if (this.#waiting.size === 0) return;
     this.#freed.add(candidate);
-    this.#schedule();
+    this.schedule();
   }
 
-  /** A wait or a turn has ended without a result. */
-  handleLoss(call: WaitingCall): void {
-    this.#waiting.handleLoss(call, this.#host.now());
+  /** See `WaitingCalls.handleLoss`. */
+  handleLoss(call: WaitingCall, waitEndMs: number): void {
+    this.#waiting.handleLoss(call, waitEndMs, this.#host.now());
   }
 
   /** Says why a call has waited for its whole timeout. */
@@ -90,8 +90,8 @@ export class CallQueue {
     return noTurnError(wait, candidates, this.#host.now());
   }
 
-  /** Deferred, so that calls and answers that come together share their questions. */
-  #schedule(): void {
+  /** Looks for turns soon, so that calls and answers that come together share their questions. */
+  schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#host.defer(() => {
@@ -146,7 +146,15 @@ export class CallQueue {
       if (candidate === undefined) break;
       this.#ask(candidate, isForced);
     }
-    if (this.#asked.size === 0) this.#cancelPoll = host.after(POLL_MS, () => this.#schedule());
+    if (this.#asked.size === 0) this.#poll();
+  }
+
+  /** Without any instance, it only has to notice a new one, and the time for the warning. */
+  #poll(): void {
+    const { length } = this.#order.candidates;
+    const stops = [this.#host.after(length > 0 ? POLL_MS : EMPTY_POLL_MS, () => this.schedule())];
+    if (length === 0) stops.push(this.#host.follow(this.supply.service, () => this.schedule()));
+    this.#cancelPoll = () => stops.splice(0).forEach((stop) => stop());
   }
 
   /** If all instances fail, the input is more likely to blame than they are. */
@@ -179,14 +187,14 @@ export class CallQueue {
       candidate.question = 'overdue';
       if (!this.#asked.delete(candidate)) return;
       this.#hasMetSilence = true;
-      this.#schedule();
+      this.schedule();
     });
     this.#host.ask(candidate.member, question, (answer) => {
       cancel();
       candidate.question = 'none';
       this.#asked.delete(candidate);
       this.#handleAnswer(candidate, answer, question);
-      this.#schedule();
+      this.schedule();
     });
   }
 
@@ -201,7 +209,7 @@ export class CallQueue {
       ((now - call.startMs) * this.#breadth) / AGE_DIVISOR,
     );
     // A held question hides the calls that come after it, which matters once calls go stale.
-    const heldMsMax = Math.max(HELD_MS_MIN, this.#waiting.freshMsOf(call) / 4);
+    const heldMsMax = Math.max(HELD_MS_MIN, this.#waiting.freshMsOf(call, now) / 4);
     const patienceMs = Math.floor(
       Math.min(PATIENCE_MS_MAX, heldMsMax, asksAll ? Infinity : shareMs),
     );
@@ -273,7 +281,8 @@ const HELD_MS_MIN = 10;
 /** A misspelled name shouldn't go unnoticed until the timeout. Most restarts are quicker. */
 const WARN_MS = 3000;
 const SKIP_MS = 200;
-/** Interval of the checks for a new instance, while there is none to ask. */
+/** Interval of the checks for an instance to ask, while all rest or are skipped. */
 const POLL_MS = 50;
+const EMPTY_POLL_MS = WARN_MS / 2 + POLL_MS;
 /** After so many resting instances in a row, the others probably rest too. */
 const RESTING_MAX = 16;

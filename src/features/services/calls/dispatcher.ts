@@ -1,5 +1,5 @@
 /** All waiting calls of a node. It finds the queue for each, and limits their number. */
-import type { HearsayError, Random } from '../../../core/index.ts';
+import type { Random } from '../../../core/index.ts';
 import type { Tags } from '../../../membership/members/member-info.ts';
 import { CallQueue } from './call-queue.ts';
 import type { CallerHost } from './hosts.ts';
@@ -19,6 +19,8 @@ export class Dispatcher {
   readonly #random: Random;
   #count = 0;
   #bytes = 0;
+  /** Number of groups at which the idle ones are dropped. */
+  #groupsMax = GROUPS_MIN;
 
   constructor(host: CallerHost, random: Random) {
     this.host = host;
@@ -40,7 +42,10 @@ export class Dispatcher {
     const id = JSON.stringify([service, where]);
     let group = this.groups.get(id);
     if (group === undefined) {
-      removeIdle(this.groups, () => this.groups.size >= GROUPS_MAX);
+      if (this.groups.size >= this.#groupsMax) {
+        removeIdle(this.groups, () => true);
+        this.#groupsMax = Math.max(GROUPS_MIN, 2 * this.groups.size);
+      }
       group = new QueueGroup(new Supply(this.host, service, where));
       this.groups.set(id, group);
     }
@@ -55,9 +60,8 @@ export class Dispatcher {
     return queue;
   }
 
-  failAll(error: HearsayError): void {
-    for (const { queues } of this.groups.values())
-      for (const queue of queues.values()) queue.failAll(error);
+  *queues(): Iterable<CallQueue> {
+    for (const { queues } of this.groups.values()) yield* queues.values();
   }
 }
 
@@ -87,5 +91,5 @@ function removeIdle<K>(
 /** As many calls as may be open to one member, and as many bytes. */
 const WAITING_MAX = 65_536;
 const WAITING_BYTES_MAX = 128 * 2 ** 20;
-/** Idle groups beyond this number are dropped, because a `where` may contain an id. */
-const GROUPS_MAX = 256;
+/** So many idle groups are kept. There may be no end of them, because a `where` may have an id. */
+const GROUPS_MIN = 256;

@@ -16,6 +16,8 @@ export interface CallerHost extends Host {
   readonly isLeaving: boolean;
   /** Returns the same list until it changes. */
   instancesOf(service: string): readonly ServiceInstance[];
+  /** Calls `listener` when that list changes. Returns a function that ends this. */
+  follow(service: string, listener: () => void): () => void;
   formerOffers(service: string, where: Tags): readonly FormerOffer[];
   /** The member has said that it no longer offers the service, and isn't leaving. */
   forgetOffer(service: string, member: string): void;
@@ -30,6 +32,7 @@ export interface CallerHost extends Host {
 
 export interface FormerOffer {
   readonly member: string;
-  /** `gone`: its member has just left or failed. `withdrawn`: it's live. `old`: neither. */
-  readonly fate: 'gone' | 'withdrawn' | 'old';
+  /** True if its member has just left or failed. It may have restarted since. */
+  readonly isGone: boolean;
+  readonly isLive: boolean;
 }

@@ -25,13 +25,17 @@ export class ServiceCall implements WaitingCall {
   index = 0;
   readonly job: Job;
   readonly startMs: number;
-  readonly #deadlineMs: number;
+  readonly deadlineMs: number;
+  readonly timeoutMs: number;
+  /** `deadlineMs`, plus the grace of a nested call. */
+  readonly #endMs: number;
   readonly #bytes: number;
   readonly #dispatcher: Dispatcher;
   readonly #plan: CallPlan;
   #queue!: CallQueue;
   #retries: number;
   #turn: Candidate | undefined;
+  #turnMs = 0;
   #waiter: Waiter | undefined;
   #cancelTimeout: (() => void) | undefined;
   /** Set once the handler may have run. No later error may claim that it didn't. */
@@ -46,7 +50,10 @@ export class ServiceCall implements WaitingCall {
     }
     const startMs = (this.startMs = dispatcher.host.now());
     this.job = plan.parent ?? { startMs, deadlineMs, progressMs: startMs, waiting: 0 };
-    this.#deadlineMs = deadlineMs;
+    this.#endMs = deadlineMs;
+    const limit = deadlineMs < this.job.deadlineMs ? { startMs, deadlineMs } : this.job;
+    this.deadlineMs = limit.deadlineMs;
+    this.timeoutMs = limit.deadlineMs - limit.startMs;
     this.#bytes = bytes;
     this.#dispatcher = dispatcher;
     this.#plan = plan;
@@ -61,8 +68,8 @@ export class ServiceCall implements WaitingCall {
   wait(waiter: Waiter): void {
     const { host } = this.#dispatcher;
     this.#waiter = waiter;
-    this.#cancelTimeout = host.after(Math.max(0, this.#deadlineMs - host.now()), () =>
-      this.fail(this.#queue.timeoutError(this.#deadlineMs - this.startMs)),
+    this.#cancelTimeout = host.after(Math.max(0, this.#endMs - host.now()), () =>
+      this.fail(this.#queue.timeoutError(this.#endMs - this.startMs)),
     );
     this.#dispatcher.countWait(1, this.#bytes);
     this.job.waiting++;
@@ -79,18 +86,18 @@ export class ServiceCall implements WaitingCall {
 
   start(candidate: Candidate): void {
     this.#turn = candidate;
-    this.job.progressMs = this.#dispatcher.host.now();
+    this.job.progressMs = this.#turnMs = this.#dispatcher.host.now();
     this.#endWait().resolve(candidate.member);
   }
 
   fail(error: HearsayError): void {
-    this.#queue.handleLoss(this);
+    this.#queue.handleLoss(this, this.#dispatcher.host.now());
     this.#endWait().reject(error.code === 'NOT_RUNNING' ? error : (this.#doubt ?? error));
   }
 
   /** Ends the wait. */
   cancel(): void {
-    this.#queue.handleLoss(this);
+    this.#queue.handleLoss(this, this.#dispatcher.host.now());
     this.#endWait().resolve('');
   }
 
@@ -109,7 +116,10 @@ export class ServiceCall implements WaitingCall {
     const isLost = error.code === 'MEMBER_UNREACHABLE';
     const isRefused = REFUSALS.includes(error.code) || (isLost && !wasSent);
     this.#endTurn(isRefused || isLost ? 'refusal' : 'error');
-    this.#queue.handleLoss(this);
+    if (error.code === 'SEND_TIMEOUT' || error.code === 'ABORTED')
+      this.#queue.handleLoss(this, this.#turnMs);
+    if (error.code === 'SEND_TIMEOUT' && this.#endMs > this.deadlineMs)
+      throw new HearsayError(error.code, `service "${this.#plan.service}": ${JOB_TIMEOUT}`);
     if (error.code === 'NO_HANDLER' && this.#lacksHandlerEverywhere(member))
       throw this.#doubt ?? error;
     if (isRefused) return true;
@@ -146,5 +156,7 @@ export function timeoutWithin(job: Job | undefined, timeoutMs: number, now: numb
   return Math.min(timeoutMs, Math.max(0, Math.ceil(job.deadlineMs - now)) + GRACE_MS);
 }
 
+const JOB_TIMEOUT =
+  'no reply by the deadline of the handler whose `signal` this call got; it may have run';
 /** Errors that say that the handler didn't run, and that another instance may take the call. */
 const REFUSALS = ['MEMBER_LEAVING', 'NO_SUCH_MEMBER', 'NO_HANDLER', 'QUEUE_FULL'];

@@ -57,11 +57,8 @@ export class Supply {
     const offers = this.#host.formerOffers(this.service, this.where);
     this.#lastMember = offers.at(-1)?.member ?? this.#lastMember;
     const isStarting = this.#tagged.some(({ why }) => why === UNCHECKED);
-    if (isStarting || offers.some(({ fate }) => fate === 'gone'))
-      this.expectedMs = this.#host.now();
-    return offers.flatMap(({ fate, member }) =>
-      fate === 'withdrawn' ? { member, weight: 1 } : [],
-    );
+    if (isStarting || offers.some(({ isGone }) => isGone)) this.expectedMs = this.#host.now();
+    return offers.flatMap(({ isLive, member }) => (isLive ? { member, weight: 1 } : []));
   }
 
   /** A former instance is only asked again while its member says that it's leaving. */

@@ -6,6 +6,10 @@ import type { Candidate } from './instance-order.ts';
 export interface WaitingCall extends HeapItem {
   readonly job: Job;
   readonly startMs: number;
+  /** Its own deadline or that of its job, whichever comes first. */
+  readonly deadlineMs: number;
+  /** The timeout that ends at `deadlineMs`. */
+  readonly timeoutMs: number;
   /** Both remove it from its queue. */
   start(candidate: Candidate): void;
   fail(error: HearsayError): void;
@@ -16,16 +20,17 @@ export interface WaitingCall extends HeapItem {
 /**
  * Decides which waiting call gets the next turn: that of the oldest job, so that begun work ends.
  *
- * In a lasting overload, every job would then start too late. So once a call has run out of time,
- * those whose job has stood still for long are *stale*. They only get turns that are left over, and
- * the one with the most time left comes first. Compare the adaptive LIFO in Maurer, "Fail at Scale"
- * (2015).
+ * In a lasting overload, every job would then start too late. So once a call has waited long in
+ * vain, those whose job has stood still for long are *stale*. They only get turns that are left
+ * over, and the one with the most time left comes first. Compare the adaptive LIFO in Maurer, "Fail
+ * at Scale" (2015).
  */
 export class WaitingCalls implements Iterable<WaitingCall> {
   readonly #fresh = new Heap<WaitingCall>();
   readonly #stale = new Heap<WaitingCall>();
-  /** Results since a call has run out of time. */
-  #results = Infinity;
+  /** Results since a call has waited in vain. */
+  #results = 0;
+  #overloadEndMs = -Infinity;
 
   get size(): number {
     return this.#fresh.items.length + this.#stale.items.length;
@@ -50,7 +55,7 @@ export class WaitingCalls implements Iterable<WaitingCall> {
     for (let call; (call = this.#fresh.items[0]);) {
       if (!this.#isStale(call, now)) return call;
       this.#fresh.delete(call);
-      this.#stale.add(call, -call.job.deadlineMs);
+      this.#stale.add(call, -call.deadlineMs);
     }
     return this.#stale.items[0];
   }
@@ -60,35 +65,36 @@ export class WaitingCalls implements Iterable<WaitingCall> {
     const { startMs } = call.job;
     if (this.#isStale(call, now)) return startMs - now;
     // In an overload its wait doesn't count, or this caller would outrank all others.
-    return (this.#isOverloaded ? call.startMs : now) - startMs;
+    return (this.#isOverloaded(now) ? call.startMs : now) - startMs;
   }
 
   /** How long the call's job may stand still before the call is stale. */
-  freshMsOf({ job }: WaitingCall): number {
-    return this.#isOverloaded ? tenthOf(job) : Infinity;
+  freshMsOf({ timeoutMs }: WaitingCall, now: number): number {
+    return this.#isOverloaded(now) ? LONG_SHARE * timeoutMs : Infinity;
   }
 
   handleResult(): void {
     this.#results++;
   }
 
-  /** A call has no result. It needn't be a timeout, because a nested call is aborted instead. */
-  handleLoss({ job }: WaitingCall, now: number): void {
-    if (now > job.deadlineMs - tenthOf(job)) this.#results = 0;
+  /** A call has timed out or was cancelled. If it started early, its handler is to blame. */
+  handleLoss({ job, timeoutMs }: WaitingCall, waitEndMs: number, now: number): void {
+    if (waitEndMs - job.startMs <= LONG_SHARE * timeoutMs) return;
+    this.#results = 0;
+    this.#overloadEndMs = Math.max(this.#overloadEndMs, now + CALM_TIMEOUTS * timeoutMs);
   }
 
-  get #isOverloaded(): boolean {
-    return this.#results < CALM_RESULTS;
+  #isOverloaded(now: number): boolean {
+    return this.#results < CALM_RESULTS && now < this.#overloadEndMs;
   }
 
   #isStale(call: WaitingCall, now: number): boolean {
-    return now - Math.max(call.startMs, call.job.progressMs) > this.freshMsOf(call);
+    return now - Math.max(call.startMs, call.job.progressMs) > this.freshMsOf(call, now);
   }
 }
 
-function tenthOf({ deadlineMs, startMs }: Job): number {
-  return (deadlineMs - startMs) / 10;
-}
-
-/** After so many results in a row, the overload is probably over. */
+/** A wait is long if it takes this share of the timeout. */
+const LONG_SHARE = 0.1;
+/** After so many results or timeout periods without a loss, the overload is probably over. */
 const CALM_RESULTS = 16;
+const CALM_TIMEOUTS = 6;
