@@ -17,8 +17,8 @@ export interface Entrant {
   readonly from: string;
   /** True if the gate has promised it a slot, even if that has expired. */
   readonly hasTurn: boolean;
-  /** True while its handler waits for a free instance of a service. */
-  isBlocked(): boolean;
+  /** The service for which its handler is waiting to get a turn. */
+  waitsFor(): string | undefined;
   start(): void;
   /** The caller gets QUEUE_FULL. */
   refuse(): void;

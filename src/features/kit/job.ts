@@ -7,8 +7,9 @@ export interface Job {
   readonly deadlineMs: number;
   /** Last time at which one of its calls got a turn or ended. */
   progressMs: number;
-  /** Its calls that wait for a turn. */
+  /** Its calls that wait for a turn, and the service of the last one. */
   waiting: number;
+  service?: string;
 }
 
 /** What the receiver of a call learns about its scheduling. */

@@ -171,7 +171,7 @@ export class ReceiveApi implements Gates {
     const entrant: Entrant = {
       from: call.event.from,
       hasTurn: call.event.context?.hasTurn === true,
-      isBlocked: () => call.job !== undefined && call.job.waiting > 0,
+      waitsFor: () => (call.job?.waiting ? call.job.service : undefined),
       start: () => {
         call.stage = 'admitted';
         this.#admitted.run(() => this.#run(call, gate.handler, platform.now() - sinceMs));

@@ -107,10 +107,24 @@ describe('an overload', () => {
     await world.run(1000);
     void nodes.g.services.send('plan', 0, LONG);
     await expect(world.until(nodes.g.services.send('plan', 0))).rejects.toThrow(
-      /\(1 blocked\).*another service, so add instances of that one$/,
+      /\(1 blocked\).*waiting for, "work"$/,
     );
     await expect(world.until(send(0))).rejects.toThrow(/\(1 busy\).*`concurrency`/);
   });
+});
+
+test('a planner whose slots keep turning over is still reported as blocked', async () => {
+  const { nodes, servePlan, world } = await team(['a'], { concurrency: 4 });
+  servePlan(1, 20);
+  const errors = new Set<string>();
+  for (let i = 0; i < 600; i++) {
+    nodes.g.services.send('plan', 200).catch(({ code, message }) => {
+      if (code === 'QUEUE_FULL') errors.add(/\(.*\)/.exec(message)![0]);
+    });
+    await world.run(20);
+  }
+  await world.run(10_000);
+  expect([...errors]).toEqual(['(1 blocked)']);
 });
 
 describe('a nested call', () => {

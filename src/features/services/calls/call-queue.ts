@@ -1,9 +1,10 @@
 /** Calls that wait for the same instances, and the questions that find them turns. */
+import { isObject } from '../../../core/arguments.ts';
 import type { HearsayError, Random } from '../../../core/index.ts';
 import type { CallerHost } from './hosts.ts';
 import { InstanceOrder, type Candidate } from './instance-order.ts';
 import type { Supply, Usable } from './supply.ts';
-import { PATIENCE_MS_MAX, type TurnAnswer, type TurnQuestion } from './turns.ts';
+import { obstacleIn, PATIENCE_MS_MAX, type TurnAnswer, type TurnQuestion } from './turns.ts';
 import { noInstanceError, noTurnError } from './wait-errors.ts';
 import { WaitingCalls, type WaitingCall } from './waiting-calls.ts';
 
@@ -22,6 +23,8 @@ export class CallQueue {
   #usable: readonly Usable[] | undefined;
   /** Since when calls have been waiting without any instance. */
   #emptySinceMs = Infinity;
+  /** Since when calls have been waiting. */
+  #waitingSinceMs = 0;
   #running = 0;
   /** Instances in a row that said they rest. */
   #resting = 0;
@@ -44,6 +47,7 @@ export class CallQueue {
   }
 
   add(call: WaitingCall): void {
+    if (this.#waiting.size === 0) this.#waitingSinceMs = this.#host.now();
     this.#waiting.add(call);
     this.schedule();
   }
@@ -198,7 +202,7 @@ export class CallQueue {
     });
   }
 
-  #questionFor({ isPardoned }: Candidate, isForced: boolean): TurnQuestion {
+  #questionFor({ busyMs, isPardoned }: Candidate, isForced: boolean): TurnQuestion {
     const { candidates, hasLapped } = this.#order;
     const { service, where } = this.supply;
     const now = this.#host.now();
@@ -210,9 +214,9 @@ export class CallQueue {
     );
     // A held question hides the calls that come after it, which matters once calls go stale.
     const heldMsMax = Math.max(HELD_MS_MIN, this.#waiting.freshMsOf(call, now) / 4);
-    const patienceMs = Math.floor(
-      Math.min(PATIENCE_MS_MAX, heldMsMax, asksAll ? Infinity : shareMs),
-    );
+    // Only a question that gets no turn tells why, and in a steady backlog they all get one.
+    const fullMs = now > Math.max(busyMs, this.#waitingSinceMs) + DIAGNOSIS_MS ? 1 : Infinity;
+    const patienceMs = Math.floor(Math.min(PATIENCE_MS_MAX, heldMsMax, asksAll ? fullMs : shareMs));
     const wanted = isPardoned ? 1 : Math.ceil(this.#waiting.size / candidates.length);
     const priorityMs = Math.floor(this.#waiting.priorityOf(call, now));
     const question = [
@@ -228,11 +232,11 @@ export class CallQueue {
   #handleAnswer(candidate: Candidate, answer: TurnAnswer | undefined, asked: TurnQuestion): void {
     const now = this.#host.now();
     const [, wanted, patienceMs, , , where] = asked;
-    if (answer === 'hung' || answer === 'blocked') {
-      candidate.obstacle = answer;
+    const obstacle = obstacleIn(answer);
+    if (obstacle !== undefined || (answer === 0 && patienceMs >= 1)) {
+      Object.assign(candidate, { obstacle, busyMs: now });
       return this.#useTurns(candidate, 0, false);
     }
-    if (answer !== 0 || patienceMs >= 1) candidate.obstacle = undefined;
     const isListed = this.supply.lists(candidate.member);
     if (answer === 'unlimited' && isListed) return this.#useTurns(candidate, wanted, false);
     if (typeof answer === 'number') {
@@ -241,7 +245,7 @@ export class CallQueue {
       if (isListed || where !== undefined) return this.#useTurns(candidate, count, true);
       this.#returnTurns(candidate, count);
     }
-    if (typeof answer === 'object' && answer?.restMs > 0) {
+    if (isObject(answer) && 'restMs' in answer && answer.restMs > 0) {
       candidate.restUntilMs = now + answer.restMs;
       this.#resting++;
       return;
@@ -278,6 +282,8 @@ const BREADTH = 8;
 const ANSWER_MS = 250;
 /** Keeps calls with a very short timeout from flooding an instance with questions. */
 const HELD_MS_MIN = 10;
+/** Interval at which a caller with a backlog finds out why an instance is busy. */
+const DIAGNOSIS_MS = 2000;
 /** A misspelled name shouldn't go unnoticed until the timeout. Most restarts are quicker. */
 const WARN_MS = 3000;
 const SKIP_MS = 200;

@@ -21,8 +21,9 @@ export class Candidate {
   restUntilMs = -Infinity;
   /** True if it gets one call in spite of its rest. */
   isPardoned = false;
-  /** From its last answer. */
+  /** From the last question that it held in vain, with the time of that answer. */
   obstacle: Obstacle | undefined;
+  busyMs = -Infinity;
 
   constructor(member: string, draw: number) {
     this.member = member;

@@ -73,6 +73,7 @@ export class ServiceCall implements WaitingCall {
     );
     this.#dispatcher.countWait(1, this.#bytes);
     this.job.waiting++;
+    this.job.service = this.#plan.service;
     this.#queue = this.#dispatcher.queueOf(this.#plan);
     this.#queue.add(this);
   }

@@ -149,9 +149,8 @@ export class Slots {
 
   get #obstacle(): Obstacle | undefined {
     if (2 * this.#overdue.size >= this.concurrency) return 'hung';
-    let blocked = 0;
-    for (const entrant of this.#running.keys()) if (entrant.isBlocked()) blocked++;
-    return 2 * blocked >= this.concurrency ? 'blocked' : undefined;
+    const services = [...this.#running.keys()].flatMap((entrant) => entrant.waitsFor() ?? []);
+    return 2 * services.length >= this.concurrency ? { waitsFor: services[0]! } : undefined;
   }
 
   #advance(): void {

@@ -55,7 +55,7 @@ export class Supply {
    */
   withdrawn(): Usable[] {
     const offers = this.#host.formerOffers(this.service, this.where);
-    this.#lastMember = offers.at(-1)?.member ?? this.#lastMember;
+    this.#lastMember ??= (offers.findLast(({ isGone }) => isGone) ?? offers.at(-1))?.member;
     const isStarting = this.#tagged.some(({ why }) => why === UNCHECKED);
     if (isStarting || offers.some(({ isGone }) => isGone)) this.expectedMs = this.#host.now();
     return offers.flatMap(({ isLive, member }) => (isLive ? { member, weight: 1 } : []));
@@ -90,7 +90,7 @@ export class Supply {
     if (usable.length === before.length && usable.every(isSame)) return;
     this.#usable = usable;
     this.#members = new Set(usable.map(({ member }) => member));
-    this.#owners = undefined;
+    this.#owners = this.#lastMember = undefined;
   }
 }
 

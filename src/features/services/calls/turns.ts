@@ -1,4 +1,5 @@
 /** The messages with which a caller finds a free instance. ../README.md explains them. */
+import { printable } from '../../../core/printable.ts';
 import type { Tags } from '../../../membership/members/member-info.ts';
 import { OWN_PREFIX } from '../../kit/payload.ts';
 
@@ -41,9 +42,16 @@ export type TurnAnswer =
  * Why at least half of the slots are taken.
  *
  * - `hung`: their handlers are still running after their calls have timed out.
- * - `blocked`: their handlers are waiting for a free instance of a service.
+ * - `waitsFor`: their handlers are waiting for free instances, such as one of this service.
  */
-export type Obstacle = 'hung' | 'blocked';
+export type Obstacle = 'hung' | { readonly waitsFor: string };
+
+/** The answer comes from another member. */
+export function obstacleIn(answer: unknown): Obstacle | undefined {
+  const { waitsFor } = Object(answer) as Record<string, unknown>;
+  if (typeof waitsFor === 'string') return { waitsFor: printable(waitsFor.slice(0, 128)) };
+  return answer === 'hung' ? answer : undefined;
+}
 
 /** A frozen instance delays a call by at most this, plus the time allowed for its answer. */
 export const PATIENCE_MS_MAX = 750;
