@@ -17,6 +17,8 @@ export interface Entrant {
   readonly from: string;
   /** True if the gate has promised it a slot, even if that has expired. */
   readonly hasTurn: boolean;
+  /** True if its caller has no other instance for it. */
+  readonly hasKey: boolean;
   /** The service for which its handler is waiting to get a turn. */
   waitsFor(): string | undefined;
   start(): void;

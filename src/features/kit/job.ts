@@ -16,6 +16,8 @@ export interface Job {
 export interface TurnContext {
   /** True if the receiver has promised the call a slot. */
   readonly hasTurn: boolean;
+  /** True if only this receiver may take it. */
+  readonly hasKey: boolean;
   /** Age of the job, if a handler has made the call. Otherwise 0. */
   readonly ageMs: number;
 }

@@ -4,7 +4,7 @@
  * | part     | bytes                                                                              |
  * | -------- | ---------------------------------------------------------------------------------- |
  * | fragment | kind 1, name, id, remainingMs, length, offset, context?, position?, size and bytes |
- * | context  | flags 1 (isForDrain, isStream, hasTurn), ageMs                                     |
+ * | context  | flags 1 (isForDrain, isStream, hasTurn, hasKey), ageMs                             |
  *
  * `HAS_CONTEXT` and `HAS_POSITION` are added to the kind.
  */
@@ -66,8 +66,11 @@ export const fragmentCodec: FeatureCodec<Fragment> = {
   },
 };
 
-function writeContext({ ageMs, hasTurn, isForDrain, isStream }: CallContext, to: Writer): void {
-  to.u8((isForDrain ? 1 : 0) + (isStream ? 2 : 0) + (hasTurn ? 4 : 0));
+function writeContext(
+  { ageMs, hasKey, hasTurn, isForDrain, isStream }: CallContext,
+  to: Writer,
+): void {
+  to.u8((isForDrain ? 1 : 0) + (isStream ? 2 : 0) + (hasTurn ? 4 : 0) + (hasKey ? 8 : 0));
   to.varint(ageMs);
 }
 
@@ -78,6 +81,7 @@ function readContext(from: Reader): CallContext {
     isForDrain: (flags & 1) > 0,
     isStream: (flags & 2) > 0,
     hasTurn: (flags & 4) > 0,
+    hasKey: (flags & 8) > 0,
     ageMs,
   };
 }

@@ -45,6 +45,7 @@ export const PLAIN_CALL: CallContext = {
   isForDrain: false,
   isStream: false,
   hasTurn: false,
+  hasKey: false,
   ageMs: 0,
 };
 

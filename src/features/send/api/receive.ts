@@ -171,6 +171,7 @@ export class ReceiveApi implements Gates {
     const entrant: Entrant = {
       from: call.event.from,
       hasTurn: call.event.context?.hasTurn === true,
+      hasKey: call.event.context?.hasKey === true,
       waitsFor: () => (call.job?.waiting ? call.job.service : undefined),
       start: () => {
         call.stage = 'admitted';

@@ -176,8 +176,9 @@ export class SendApi implements Messenger {
         route?.handleAnswer();
         return decodePayload(ended.value);
       }
-      // The leave of this node has aborted the handler.
-      if (ended.outcome === 'failed' && hasLeft(this.#handle.node)) throw stoppedError('send');
+      // The leave of this node has aborted the handler, or its wait for a slot.
+      const mayBeAborted = ended.outcome === 'failed' || ended.outcome === 'busy';
+      if (mayBeAborted && hasLeft(this.#handle.node)) throw stoppedError('send');
       const error = callError(
         { name, timeoutMs, to, isStream },
         ended.outcome,
@@ -190,8 +191,8 @@ export class SendApi implements Messenger {
   }
 
   #contextOf(route: Route | undefined, isStream: boolean): CallContext {
-    const { ageMs, hasTurn } = route?.context?.() ?? PLAIN_CALL;
-    return { isForDrain: this.#receive.needsCalls, isStream, hasTurn, ageMs };
+    const { ageMs, hasKey, hasTurn } = route?.context?.() ?? PLAIN_CALL;
+    return { isForDrain: this.#receive.needsCalls, isStream, hasTurn, hasKey, ageMs };
   }
 
   #request(

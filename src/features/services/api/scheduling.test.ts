@@ -4,6 +4,7 @@ import { measureGoodput } from '../../../../test/services/overload.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { SILENT } from '../../../core/logger.ts';
+import { TURN_QUESTION } from '../calls/turns.ts';
 import type { ServeOptions } from './servers.ts';
 
 type Name = 'g' | 'p' | 'a' | 'b';
@@ -189,6 +190,13 @@ describe('the breaker', () => {
     await burst(1, 0);
     for (let i = 0; i < 10; i++) await settle(nodes.p.services.send('work', 'bad', onlyA));
     expect(await burst(32, 8000)).toEqual(['a']);
+  });
+
+  test('ignores the failures of a key', async () => {
+    const { burst, nodes, settle, world } = await team(['a'], { concurrency: 8 });
+    await burst(10, 'bad', { key: 'k' });
+    await world.run(10);
+    expect(await settle(nodes.p.send('a', TURN_QUESTION, ['work', 8, 0, 0, 0]))).toEqual([8]);
   });
 
   test('rests an instance whose handlers hang', async () => {

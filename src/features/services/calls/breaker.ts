@@ -4,12 +4,12 @@
  * rest is longer, until a call succeeds.
  */
 import { BoundedMap } from '../../../core/index.ts';
+import { UsualFailures } from './usual-failures.ts';
 
 export class Breaker {
   #restUntilMs = -Infinity;
   #failures = 0;
-  /** Average number of failures before a success. Some handlers reject much of their input. */
-  #usualFailures = 0;
+  readonly #usual = new UsualFailures();
   /** Length of the last rest; 0 after a success. */
   #restMs = 0;
   /** Callers whose last call succeeded. Bad input from others doesn't keep them away. */
@@ -27,7 +27,7 @@ export class Breaker {
   }
 
   handleSuccess(from: string): void {
-    if (this.#restMs === 0) this.#usualFailures += (this.#failures - this.#usualFailures) / 10;
+    if (this.#restMs === 0) this.#usual.add(this.#failures);
     this.#failures = this.#restMs = 0;
     this.#restUntilMs = -Infinity;
     this.#satisfied.setNewest(from, true);
@@ -36,8 +36,7 @@ export class Breaker {
   handleFailure(from: string, now: number): void {
     // If even a satisfied caller now fails, the instance is to blame.
     if (this.#satisfied.delete(from) && this.#isTripped(now)) this.#satisfied.clear();
-    if (++this.#failures >= FAILURES_MIN + Math.floor(USUAL_FACTOR * this.#usualFailures))
-      this.#rest(now);
+    if (++this.#failures >= FAILURES_MIN + this.#usual.runMax) this.#rest(now);
   }
 
   /** Old failures say nothing about an instance that has had no call since. */
@@ -54,8 +53,6 @@ export class Breaker {
 
 /** Fewer failures in a row are probably caused by bad input. */
 const FAILURES_MIN = 3;
-/** With random failures at any rate, fewer than one run in 500 is this much longer than usual. */
-const USUAL_FACTOR = 8;
 const REST_MS_MIN = 1000;
 const REST_MS_MAX = 30_000;
 const CALLERS_MAX = 1024;

@@ -5,8 +5,12 @@ import type { CallerHost } from './hosts.ts';
 import { InstanceOrder, type Candidate } from './instance-order.ts';
 import type { Supply, Usable } from './supply.ts';
 import { obstacleIn, PATIENCE_MS_MAX, type TurnAnswer, type TurnQuestion } from './turns.ts';
+import { UsualFailures } from './usual-failures.ts';
 import { noInstanceError, noTurnError } from './wait-errors.ts';
 import { WaitingCalls, type WaitingCall } from './waiting-calls.ts';
+
+/** `loss`: a timeout or a cancel. */
+export type TurnEnd = 'result' | 'throw' | 'loss' | 'refusal';
 
 export class CallQueue {
   readonly supply: Supply;
@@ -15,6 +19,7 @@ export class CallQueue {
   readonly #host: CallerHost;
   readonly #order: InstanceOrder;
   readonly #waiting = new WaitingCalls();
+  readonly #usual = new UsualFailures();
   /** Instances whose answer the waiting calls count on. */
   readonly #asked = new Set<Candidate>();
   /** Instances that have just finished a call of this node, and so are probably free. */
@@ -67,14 +72,17 @@ export class CallQueue {
   }
 
   /** A call that got a turn has ended. */
-  handleEnd(candidate: Candidate, end: 'result' | 'error' | 'refusal'): void {
+  handleEnd(candidate: Candidate, end: TurnEnd): void {
     this.#running--;
     candidate.running--;
     if (end === 'result') {
       if (this.#wasForced) this.#pardonAll();
+      this.#usual.add(candidate.throws);
+      candidate.throws = 0;
       candidate.restUntilMs = -Infinity;
       this.#waiting.handleResult();
     }
+    if (end === 'throw') candidate.throws++;
     if (end === 'refusal') candidate.skipUntilMs = this.#host.now() + SKIP_MS;
     if (this.#waiting.size === 0) return;
     this.#freed.add(candidate);
@@ -139,8 +147,10 @@ export class CallQueue {
     const now = host.now();
     const isForced = this.#resting >= RESTING_MAX || this.#restsEverywhere(now);
     this.#wasForced ||= isForced && this.#usable!.length > 0;
-    const mayAsk = ({ isPardoned, question, restUntilMs, skipUntilMs }: Candidate): boolean =>
-      question === 'none' && now >= skipUntilMs && (isForced || isPardoned || now >= restUntilMs);
+    const mayAsk = (candidate: Candidate): boolean =>
+      candidate.question === 'none' &&
+      now >= candidate.skipUntilMs &&
+      (isForced || now >= candidate.restUntilMs || this.#isExcused(candidate));
     const looksIdle = ({ member, running }: Candidate): boolean =>
       running === 0 && host.isAlive(member);
     for (const candidate of this.#freed) if (mayAsk(candidate)) this.#ask(candidate, isForced);
@@ -164,6 +174,11 @@ export class CallQueue {
   /** If all instances fail, the input is more likely to blame than they are. */
   #restsEverywhere(now: number): boolean {
     return this.#order.candidates.every(({ restUntilMs }) => now < restUntilMs);
+  }
+
+  /** True if a rest doesn't apply: to a key, or because this caller's input explains it. */
+  #isExcused({ isPardoned, throws }: Candidate): boolean {
+    return this.#owner !== undefined || isPardoned || throws < this.#usual.runMax;
   }
 
   /** The input has become good again, so the other instances needn't finish their rest. */
@@ -202,7 +217,8 @@ export class CallQueue {
     });
   }
 
-  #questionFor({ busyMs, isPardoned }: Candidate, isForced: boolean): TurnQuestion {
+  #questionFor(candidate: Candidate, isForced: boolean): TurnQuestion {
+    const { busyMs, isPardoned } = candidate;
     const { candidates, hasLapped } = this.#order;
     const { service, where } = this.supply;
     const now = this.#host.now();
@@ -224,7 +240,7 @@ export class CallQueue {
       wanted,
       patienceMs,
       priorityMs,
-      isForced || isPardoned ? 1 : 0,
+      isForced || this.#isExcused(candidate) ? 1 : 0,
     ] as const;
     return this.#host.isLeaving ? [...question, where] : question;
   }

@@ -19,6 +19,8 @@ export class Candidate {
   /** It isn't asked before this time, because it has refused a call or didn't answer. */
   skipUntilMs = -Infinity;
   restUntilMs = -Infinity;
+  /** Calls of this caller whose handler has thrown, since the last result. */
+  throws = 0;
   /** True if it gets one call in spite of its rest. */
   isPardoned = false;
   /** From the last question that it held in vain, with the time of that answer. */

@@ -1,7 +1,7 @@
 /** One call to a service. It waits for a turn, and again if it's then refused. */
 import { HearsayError } from '../../../core/index.ts';
 import { GRACE_MS, type Job, type TurnContext } from '../../kit/job.ts';
-import type { CallQueue } from './call-queue.ts';
+import type { CallQueue, TurnEnd } from './call-queue.ts';
 import type { Dispatcher, Target } from './dispatcher.ts';
 import type { Candidate } from './instance-order.ts';
 import type { WaitingCall } from './waiting-calls.ts';
@@ -61,8 +61,12 @@ export class ServiceCall implements WaitingCall {
   }
 
   get context(): TurnContext {
-    const { parent } = this.#plan;
-    return { hasTurn: true, ageMs: parent ? Math.floor(parent.progressMs - parent.startMs) : 0 };
+    const { key, parent } = this.#plan;
+    return {
+      hasTurn: true,
+      hasKey: key !== undefined,
+      ageMs: parent ? Math.floor(parent.progressMs - parent.startMs) : 0,
+    };
   }
 
   wait(waiter: Waiter): void {
@@ -116,7 +120,8 @@ export class ServiceCall implements WaitingCall {
     if (member === undefined) return false;
     const isLost = error.code === 'MEMBER_UNREACHABLE';
     const isRefused = REFUSALS.includes(error.code) || (isLost && !wasSent);
-    this.#endTurn(isRefused || isLost ? 'refusal' : 'error');
+    const other = error.code === 'HANDLER_FAILED' ? 'throw' : 'loss';
+    this.#endTurn(isRefused || isLost ? 'refusal' : other);
     if (error.code === 'SEND_TIMEOUT' || error.code === 'ABORTED')
       this.#queue.handleLoss(this, this.#turnMs);
     if (error.code === 'SEND_TIMEOUT' && this.#endMs > this.deadlineMs)
@@ -144,7 +149,7 @@ export class ServiceCall implements WaitingCall {
     return this.#waiter!;
   }
 
-  #endTurn(end: 'result' | 'error' | 'refusal'): void {
+  #endTurn(end: TurnEnd): void {
     this.job.progressMs = this.#dispatcher.host.now();
     this.#queue.handleEnd(this.#turn!, end);
     this.#turn = undefined;

@@ -123,7 +123,7 @@ export class Slots {
   }
 
   handleTimeout(entrant: Entrant): void {
-    this.#breaker.handleFailure(entrant.from, this.#host.now());
+    this.#noteFailure(entrant);
     const warn = (): void =>
       this.#host.warn(`a handler for the service "${this.#service}" ${HUNG}`);
     this.#overdue.set(entrant, this.#host.after(HUNG_MS, warn));
@@ -134,11 +134,16 @@ export class Slots {
     for (const cancel of this.#overdue.values()) cancel();
   }
 
-  #note({ from }: Entrant, outcome: Outcome, startMs: number): void {
+  /** A key stays with its instance, so a rest would only keep other calls away. */
+  #noteFailure({ from, hasKey }: Entrant): void {
+    if (!hasKey) this.#breaker.handleFailure(from, this.#host.now());
+  }
+
+  #note(entrant: Entrant, outcome: Outcome, startMs: number): void {
     const now = this.#host.now();
-    if (outcome === 'failed') this.#breaker.handleFailure(from, now);
+    if (outcome === 'failed') this.#noteFailure(entrant);
     if (outcome !== 'returned') return;
-    this.#breaker.handleSuccess(from);
+    this.#breaker.handleSuccess(entrant.from);
     if (this.#meanMs === Infinity) this.#meanMs = now - startMs + 4 * SHORT_MS;
     this.#meanMs += (now - startMs - this.#meanMs) / 10;
   }
@@ -193,7 +198,7 @@ export class Slots {
     this.#dequeue(entrant);
     const now = this.#host.now();
     this.#running.set(entrant, now);
-    this.#breaker.handleStart(now);
+    if (!entrant.hasKey) this.#breaker.handleStart(now);
     entrant.start();
     return true;
   }
