@@ -1,4 +1,5 @@
 /** The slots of one served name: its running calls, reserved turns and held questions. */
+import { BoundedMap } from '../../../core/index.ts';
 import type { Entrant, Outcome } from '../../kit/gate.ts';
 import { Breaker } from './breaker.ts';
 import type { Host } from './hosts.ts';
@@ -40,8 +41,8 @@ export class Slots {
   #meanMs = Infinity;
   /** Average time from a turn to its call, which is a round trip. */
   #roundTripMs = 0;
-  /** The caller that got the last turn. */
-  #lastFrom = '';
+  /** Time of each caller's last turn. */
+  readonly #turnMs = new BoundedMap<string, number>(CALLERS_MAX);
   #isStarting = false;
   #onIdle: (() => void) | undefined;
 
@@ -182,13 +183,13 @@ export class Slots {
     return unannounced !== undefined && this.#taken < this.concurrency && this.#start(unannounced);
   }
 
-  /** A caller with a backlog always has the oldest call, so after a turn it counts as new. */
+  /** A caller with a backlog always has the oldest call, so only the time since its turn counts. */
   #oldestQuestion(): Question | undefined {
     let oldest: Question | undefined;
     let oldestMs = Infinity;
     for (const each of this.#held.keys()) {
       const { from, sinceMs } = each;
-      const ms = from === this.#lastFrom ? Math.max(sinceMs, this.#host.now()) : sinceMs;
+      const ms = Math.max(sinceMs, this.#turnMs.get(from) ?? -Infinity);
       if (ms < oldestMs) [oldest, oldestMs] = [each, ms];
     }
     return oldest;
@@ -230,7 +231,7 @@ export class Slots {
     };
     this.#reservations.add(reservation);
     this.#reserved += count;
-    this.#lastFrom = from;
+    this.#turnMs.setNewest(from, now);
     return count;
   }
 
@@ -273,6 +274,8 @@ const HUNG_MS = 30_000;
 const SHORT_MS = 15;
 /** Enough to hide a round trip, and small enough for one batch. */
 const EXTRA_MAX = 64;
+/** Older turns hardly matter. */
+const CALLERS_MAX = 256;
 const BOUNCE_MS = 100;
 /** A round trip, even across an ocean with a lost packet. Then the caller has probably died. */
 const RESERVATION_MS = 1000;
