@@ -234,7 +234,7 @@ export const SERVICE_BUGS: readonly SearchBug[] = [
     text: "this.cause === undefined ? outcome : 'aborted'",
     instead: 'outcome',
     checkers: ['idle-slot'],
-    firstSeed: 47,
+    firstSeed: 27,
   },
   {
     id: 'cancels-are-logged',

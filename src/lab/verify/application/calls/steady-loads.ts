@@ -83,8 +83,11 @@ export function recovery(plan: CallPlan): void {
     plan.load(WARM_MS + 600, gateway, short);
   } else {
     const bad = plan.pick([{ cancelMs: 100 }, { poison: 1 }]);
-    const load = { forMs: 9000, perSecond: 3, keys: 1, workMs: 1000, ...bad };
-    plan.load(WARM_MS + 500, plan.pick(gateways), load);
+    const aim = plan.pick([
+      { forMs: 9000, perSecond: 3, keys: 1 },
+      { burst: 4, direct: 1 },
+    ]);
+    plan.load(WARM_MS + 500, plan.pick(gateways), { ...aim, ...bad, workMs: 1000 });
   }
   const burst = { burst: 2 * slots, workMs: 12_000, timeoutMs: 30_000 };
   plan.load(WARM_MS + plan.pick([3000, 10_000, 40_000]), gateway, burst);
