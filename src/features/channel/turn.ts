@@ -27,10 +27,14 @@ export class Turn {
     return this.#items === (env.now < this.#burstUntilMs ? this.#burstItems : 1);
   }
 
-  /** Call it when the alarm fires, and then send the remaining items. */
-  end(now: number): void {
+  /**
+   * Call it when the alarm fires, and then send the remaining items.
+   *
+   * @param pauseMs longest pause within a burst
+   */
+  end(now: number, pauseMs = BURST_MS): void {
     this.#end.handleTimer(now);
-    this.#burstUntilMs = this.#items > 2 ? now + BURST_MS : -Infinity;
+    this.#burstUntilMs = this.#items > 2 ? now + pauseMs : -Infinity;
     this.#items = 0;
   }
 }

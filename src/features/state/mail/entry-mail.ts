@@ -179,7 +179,7 @@ export class EntryMail {
 
   handleTimer(env: StateEnv, timer: number): void {
     if (timer === Timer.MailTurn && this.#extendTurn(env)) return;
-    if (timer === Timer.MailTurn) this.#turn.end(env.now);
+    if (timer === Timer.MailTurn) this.#turn.end(env.now, CONFIRMATION_MS);
     else if (this.#checks.handleTimer(env.now))
       for (const receiver of this.#receivers.values()) receiver.checksLeft--;
     if (timer === Timer.MailCheck || this.#unsentBytes > 0 || this.#hasMembersChanged) {
@@ -406,5 +406,7 @@ const KEEP_MS = 10_000;
 const LOOP_WRITES_MIN = 8;
 /** Longest time for which a loop of writes keeps a page open. */
 const EXTENDED_MS_MAX = 20;
+/** A burst goes on once its writes are confirmed, which usually takes less than this. */
+const CONFIRMATION_MS = 20;
 /** Interval at which channels are checked that are being opened. */
 const CHECK_MS = 250;
