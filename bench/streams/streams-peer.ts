@@ -14,7 +14,12 @@ export type PeerSteps = typeof steps;
 process.on('disconnect', () => process.exit());
 const { system } = JSON.parse(process.argv[2]!) as PeerOptions;
 // A process loads only its own client, because other code would add to its heap.
-const { client } = (await import(`./${system}.js`)) as { client: Client };
+const CLIENTS = {
+  hearsay: () => import('./hearsay.ts'),
+  sse: () => import('./sse.ts'),
+  nats: () => import('./nats.ts'),
+};
+const client: Client = (await CLIENTS[system]()).client;
 let read: Read;
 
 const steps = {

@@ -231,7 +231,7 @@ describe('a key', () => {
     expect(await burst(8, 1000, { key: keys[0] })).toEqual([owners[0]]);
     void send(60_000, { ...LONG, key: keys[0] });
     await expect(world.until(send(0, { key: keys[0] }))).rejects.toThrow(
-      withCode('QUEUE_FULL', `the key's instance, on ${owners[0]}`),
+      withCode('QUEUE_FULL', `the key's instance, on ${String(owners[0])}`),
     );
     expect(await burst(1, 0, { key: 7 })).toEqual(['KEY_UNUSABLE']);
   });
