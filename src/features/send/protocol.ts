@@ -159,6 +159,13 @@ export class SendFeature implements Feature {
     if (request !== undefined) this.#cutOff.add(request);
   }
 
+  /** True while a payload of this member has only arrived in part. */
+  isReceiving(name: string): boolean {
+    const { roster } = this.#view;
+    const info = roster.info(roster.slot(name));
+    return info !== undefined && this.#reassembly.has(info.nodeId);
+  }
+
   handleMessage(env: SendEnv, from: Peer, fragment: Fragment, waitedMs = 0): void {
     const { roster } = this.#view;
     const member = roster.info(roster.slotOfPeer(from));

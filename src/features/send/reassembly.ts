@@ -39,6 +39,10 @@ export class Reassembly {
     return payload;
   }
 
+  has(sender: NodeId): boolean {
+    return this.#incomplete.has(sender);
+  }
+
   removeExpired(now: number): void {
     for (const [sender, { payload }] of this.#incomplete) {
       if (payload.deadlineMs > now) continue;

@@ -9,7 +9,9 @@
 import { BoundedMap } from '../../../core/index.ts';
 import { isTraced } from '../../../membership/api/diagnostics.ts';
 import type { NodeHandle } from '../../../membership/api/node-handle.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import { NO_REPLY_ID } from '../messages.ts';
+import type { SendFeature } from '../protocol.ts';
 import type { DirectReceived } from './received-call.ts';
 
 interface Hold {
@@ -19,13 +21,15 @@ interface Hold {
 }
 
 export class LateCalls {
+  readonly #handle: FeatureHandle<SendFeature>;
   readonly #platform: NodeHandle['platform'];
   readonly #holds = new Map<string, Hold>();
   /** Arrival of each sender's last late call. */
   readonly #lateMs = new BoundedMap<string, number>(SENDERS_MAX);
 
-  constructor({ platform }: NodeHandle) {
-    this.#platform = platform;
+  constructor(handle: FeatureHandle<SendFeature>) {
+    this.#handle = handle;
+    this.#platform = handle.node.platform;
   }
 
   /** Call it for each message. Returns true if the message must wait. */
@@ -53,6 +57,9 @@ export class LateCalls {
   #open(from: string, startMs: number): Hold {
     const hold: Hold = { endMsMax: startMs + HOLD_MS_MAX, steps: [] };
     const check = (): void => {
+      // A large call may take longer than the pause.
+      if (this.#handle.feature!.isReceiving(from))
+        this.#lateMs.setNewest(from, this.#platform.now());
       const endMs = Math.min(hold.endMsMax, (this.#lateMs.get(from) ?? 0) + PAUSE_MS);
       const restMs = endMs - this.#platform.now();
       if (restMs >= 1) return void this.#platform.after(restMs, check);

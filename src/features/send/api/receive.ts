@@ -47,7 +47,7 @@ export class ReceiveApi implements Gates {
     this.#handle = handle;
     this.#builtIn = builtIn;
     this.#handlers = new Handlers(Object.entries(builtIn));
-    this.#order = new StartOrder(handle.node, (call, heldMs) => this.#start(call, heldMs));
+    this.#order = new StartOrder(handle, (call, heldMs) => this.#start(call, heldMs));
     this.#admitted = new YieldingQueue(handle.node.platform);
     const { events } = handle;
     events.on('direct-received', (event) => this.#queueMessage(event));

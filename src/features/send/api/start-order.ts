@@ -1,6 +1,8 @@
 /** Decides when received messages start, and keeps a result behind its sender's notifications. */
 import type { NodeHandle } from '../../../membership/api/node-handle.ts';
+import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import { NO_REPLY_ID } from '../messages.ts';
+import type { SendFeature } from '../protocol.ts';
 import { LateCalls } from './late-calls.ts';
 import type { ReceivedCall } from './received-call.ts';
 import { YieldingQueue } from './yielding-queue.ts';
@@ -14,10 +16,14 @@ export class StartOrder {
   #ownNotifications = 0;
   #arrived: ReceivedCall[] = [];
 
-  constructor(node: NodeHandle, start: (call: ReceivedCall, heldMs: number) => void) {
+  constructor(
+    handle: FeatureHandle<SendFeature>,
+    start: (call: ReceivedCall, heldMs: number) => void,
+  ) {
+    const { node } = handle;
     this.#node = node;
     this.#start = start;
-    this.#late = new LateCalls(node);
+    this.#late = new LateCalls(handle);
     this.#own = new YieldingQueue(node.platform);
   }
 
