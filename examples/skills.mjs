@@ -32,7 +32,7 @@ async function plan() {
 async function useSkills(expected) {
   for (const [skill, agents] of Object.entries(expected)) {
     for await (const { length } of node.services.watch(skill)) if (length === agents) break;
-    await node.services.send(skill, 'news travels fast').then(
+    await node.services.send(skill, 'news travels fast', { timeoutMs: 2500 }).then(
       (answer) => console.log(`  ${skill}`, answer),
       (error) => console.log(`  ${skill}: ${error.code}`),
     );

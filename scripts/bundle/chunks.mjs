@@ -57,6 +57,7 @@ export const agentGroups = [
     'features/state',
     'features/topics',
     'features/locks',
+    'features/services',
     'cluster',
     'live',
   ].map((folder) => ({
