@@ -89,7 +89,9 @@ export class WaitingCalls implements Iterable<WaitingCall> {
   }
 
   #isStale(call: WaitingCall, now: number): boolean {
-    return now - Math.max(call.startMs, call.job.progressMs) > this.freshMsOf(call, now);
+    // Giving up a begun job wastes its earlier steps, so it may wait longer.
+    const factor = call.job.progressMs > call.job.startMs ? 2 : 1;
+    return now - Math.max(call.startMs, call.job.progressMs) > factor * this.freshMsOf(call, now);
   }
 }
 
