@@ -54,6 +54,8 @@ declare global {
   const index: { isLoaded: boolean }, openRequests: number;
   const renderPage: (id: string, page: number, options: object) => Promise<void>;
   const summarize: (text: string, signal: AbortSignal) => Promise<string>;
+  const model: { tokens(prompt: string, signal: AbortSignal): AsyncIterable<string> };
+  const conversationId: string;
   const tenants: string[], url: string, searchUrl: string;
 }
 `;
