@@ -207,7 +207,7 @@ export const SERVICE_BUGS: readonly SearchBug[] = [
     text: 'Math.max(HELD_MS_MIN,',
     instead: 'Math.max(Infinity,',
     checkers: ['goodput'],
-    firstSeed: 65,
+    firstSeed: 2082,
   },
   {
     id: 'backlog-outranks',
