@@ -110,8 +110,7 @@ export class ReceiveApi implements Gates {
 
   /** Call after the drain. A hung handler may never free the slot that they wait for. */
   refuseWaiting(): void {
-    for (const call of this.#calls)
-      if (call.stage === 'at-gate') this.#finish(call, 'leaving', NO_VALUE);
+    for (const call of this.#calls) if (call.isAtGate) this.#finish(call, 'leaving', NO_VALUE);
   }
 
   /**
@@ -174,12 +173,12 @@ export class ReceiveApi implements Gates {
       hasKey: call.event.context?.hasKey === true,
       waitsFor: () => (call.job?.waiting ? call.job.service : undefined),
       start: () => {
-        call.stage = 'admitted';
+        call.isAtGate = false;
         this.#admitted.run(() => this.#run(call, gate.handler, platform.now() - sinceMs));
       },
       refuse: () => this.#finish(call, 'busy', NO_VALUE),
     };
-    call.stage = 'at-gate';
+    call.isAtGate = true;
     call.passage = { gate, entrant };
     gate.enter(entrant);
     if (this.#isLeaving) this.#refuseIfNeedless(call);
@@ -188,13 +187,12 @@ export class ReceiveApi implements Gates {
   #refuseIfNeedless(call: ReceivedCall): void {
     const { context, from } = call.event;
     const mayBeNeeded = from === this.#handle.node.name || context?.isForDrain === true;
-    if (call.stage === 'at-gate' && !mayBeNeeded) this.#finish(call, 'leaving', NO_VALUE);
+    if (call.isAtGate && !mayBeNeeded) this.#finish(call, 'leaving', NO_VALUE);
   }
 
   #run(call: ReceivedCall, handler: MessageHandler<unknown>, heldMs: number): void {
     if (call.event.number !== NO_REPLY_ID && !this.#admit(call))
       return this.#finish(call, 'leaving', NO_VALUE);
-    call.stage = 'started';
     let result: unknown;
     try {
       result = this.#call(handler, call, Math.max(0, Math.round(call.event.leftMs - heldMs)));
@@ -291,7 +289,7 @@ export class ReceiveApi implements Gates {
 
   #abort(call: ReceivedCall | undefined, cause: NonNullable<ReceivedCall['cause']>): void {
     call?.abort(cause, this.#handle.node.platform.now());
-    if (call?.stage === 'at-gate') this.#finish(call, 'busy', NO_VALUE);
+    if (call?.isAtGate) this.#finish(call, 'busy', NO_VALUE);
   }
 
   #stopAwaiting(call: ReceivedCall): void {

@@ -18,7 +18,8 @@ export class ReceivedCall {
   readonly reply: Reply;
   /** True while a handler of the application owes its result. */
   isRunning = false;
-  stage: 'new' | 'at-gate' | 'admitted' | 'started' | 'closed' = 'new';
+  /** True while it waits for a gate to let it in. */
+  isAtGate = false;
   /** The latest reason to abort the handler. */
   cause: Cause | undefined;
   /** Set if its name has a gate. */
@@ -81,7 +82,7 @@ export class ReceivedCall {
 
   /** Call it when the handler has finished, or will never start. */
   close(outcome: Outcome): void {
-    this.stage = 'closed';
+    this.isAtGate = false;
     // Later calls with its signal stand alone.
     this.job = undefined;
     if (this.#controller !== undefined) jobs.delete(this.#controller.signal);
