@@ -43,10 +43,13 @@ const common = {
   // A test that needs longer hangs, because a busy machine is slower by a factor of ten at most.
   testTimeout: 180_000,
   hookTimeout: 60_000,
+  // The default is one probe interval, which many conditions need by themselves.
+  expect: { poll: { timeout: 10_000 } },
   // Test files share a worker and its loaded modules, which saves half of the time.
   isolate: false,
   // Saves each run from transforming the same sources again.
-  experimental: { fsModuleCache: true, fsModuleCachePath: '.cache/vitest' },
+  fsModuleCache: true,
+  fsModuleCachePath: '.cache/vitest',
 };
 const first = {
   ...common,
@@ -86,18 +89,19 @@ const projects = [
 /** Compiler options change the transformed code, but vitest's cache key leaves them out. */
 const tsconfigInCacheKey: Plugin = {
   name: 'tsconfig-in-cache-key',
-  configureVitest({ project, experimental_defineCacheKeyGenerator: addToCacheKey }) {
+  configureVitest({ project, defineCacheKeyGenerator }) {
     const read = (path: string) => readFileSync(join(project.config.root, path), 'utf8');
     const folders = ['.', 'src', 'web', 'bench'];
     const paths = ['tsconfig.base.json', ...folders.map((folder) => `${folder}/tsconfig.json`)];
     const options = paths.map(read).join('');
-    addToCacheKey(() => options);
+    defineCacheKeyGenerator(() => options);
   },
 };
 
 export default defineConfig({
   test: {
-    experimental: common.experimental,
+    fsModuleCache: common.fsModuleCache,
+    fsModuleCachePath: common.fsModuleCachePath,
     reporters: [new QuietReporter()],
     projects: projects.map((test) => ({ test, plugins: [tsconfigInCacheKey] })),
   },

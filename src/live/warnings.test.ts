@@ -43,7 +43,9 @@ test('without a logger, the process warns once of each failing listener or notif
     for (const name of ['typo', 'work']) cluster.notify('a', name);
     await cluster.send('a', 'sync');
   }
-  expect(emitWarning.mock.calls.map(([text]) => text)).toEqual(
+  // If a timer runs in between, the jumps of the clock look like pauses.
+  const texts = emitWarning.mock.calls.map(([text]) => String(text));
+  expect(texts.filter((text) => !text.includes('short of CPU'))).toEqual(
     ['bug in topic 0', '"typo"', 'bug in handler'].map((text) => expect.stringContaining(text)),
   );
 });

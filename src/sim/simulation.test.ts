@@ -33,8 +33,8 @@ test('equal seeds give equal runs, other seeds other ones', () => {
   expect(hashAfter(pingers(2), 20_000)).not.toBe(hash);
 });
 
-test('the trace is the same with wheel or heap, with messages as objects, frozen or bytes', () => {
-  fc.assert(
+test('the trace is the same with wheel or heap, and with objects, frozen or bytes', async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const hash = hashAfter(pingers(seed), 3_000);
       expect(hashAfter(pingers(seed, { queue: 'heap' }), 3_000)).toBe(hash);

@@ -6,7 +6,7 @@
  * and shortens the lives of the keys in Redis.
  */
 import type { ClientRateLimitInfo, Options, Store } from 'express-rate-limit';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { RedisStore, type RedisReply } from 'rate-limit-redis';
 import { expect, test, vi, type TestContext } from 'vitest';
@@ -61,15 +61,12 @@ test('200 random programs have the results of rate-limit-redis', async (context)
   skipWithout(context, 'redis-server');
   const systems = [await ours(context), await redis(context)];
   let programs = 0;
-  const property = fc.asyncProperty(
-    fc.array(step, { maxLength: 30, size: 'max' }),
-    async (steps) => {
-      const prefix = `${programs++}/`;
-      const results: unknown[] = [];
-      for (const system of systems) results.push(await run(system, steps, prefix));
-      expect(results[0]).toEqual(results[1]);
-    },
-  );
+  const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), async (steps) => {
+    const prefix = `${programs++}/`;
+    const results: unknown[] = [];
+    for (const system of systems) results.push(await run(system, steps, prefix));
+    expect(results[0]).toEqual(results[1]);
+  });
   await fc.assert(property, { numRuns: 200 });
 });
 

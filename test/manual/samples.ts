@@ -47,9 +47,9 @@ export function sampleWith(page: string, text: string): string {
   return found[0]!;
 }
 
-/** Returns a sample as JavaScript that the oldest supported Node.js runs. */
+/** Returns a sample as JavaScript. */
 export function withoutTypes(sample: string): string {
-  const { code, errors } = transformSync('sample.mts', sample, { target: 'node20' });
+  const { code, errors } = transformSync('sample.mts', sample, { target: 'node26' });
   expect(errors).toEqual([]);
   return code;
 }

@@ -92,6 +92,6 @@ function liveOptions(): TestUserConfig {
     // Nothing from a run with a planted bug may remain in a worker or a cache.
     isolate: true,
     cache: false,
-    experimental: { fsModuleCache: false },
+    fsModuleCache: false,
   };
 }

@@ -5,9 +5,9 @@
  * export with its own lines, or in full, which checks everything inside it.
  */
 import { join } from 'node:path';
-import type { InterfaceDeclaration } from 'typescript/unstable/ast';
-import { API, SignatureKind, SymbolFlags } from 'typescript/unstable/sync';
-import type { Checker, Symbol as Named, Type } from 'typescript/unstable/sync';
+import type { InterfaceDeclaration } from 'typescript/ast';
+import { API, SignatureKind, SymbolFlags } from 'typescript/sync';
+import type { Checker, Symbol as Named, Type } from 'typescript/sync';
 import type { PackageProject } from './package-project.ts';
 
 /** The helpers return no alias, because the compiler would write its name instead of the type. */
@@ -33,7 +33,7 @@ export function exportingPrograms(project: PackageProject, paths: string[]): Map
   const folder = join(project.folder, 'entries');
   const api = new API({ cwd: folder });
   try {
-    const snapshot = api.updateSnapshot({ openProjects: [join(folder, 'tsconfig.json')] });
+    const snapshot = api.createSnapshot({ openProjects: [join(folder, 'tsconfig.json')] });
     const { checker } = snapshot.getProjects()[0]!;
     const programOf = (path: string): string[] => {
       const position = imports.indexOf(`'${path}'`) + 1;
@@ -58,7 +58,7 @@ function usesOf(checker: Checker, path: string, exported: Named): string[] {
   const name = `entry.${exported.name}`;
   const uses: string[] = [];
   if (symbol.flags & SymbolFlags.Value) {
-    const type = checker.getTypeOfSymbol(symbol)!;
+    const type = checker.getTypeOfSymbol(symbol);
     uses.push(`valueOf<typeof ${name}>()`, ...partsOf(checker, type, `typeof ${name}`));
   }
   if (symbol.flags & SymbolFlags.Type) {
@@ -114,7 +114,7 @@ function typeArgumentsOf(checker: Checker, path: string, symbol: Named): string[
   const { typeParameters = [] } = symbol.declarations[0]!.resolve() as InterfaceDeclaration;
   const choices = [...typeParameters].map(({ name, constraint }): string[] => {
     if (constraint === undefined) return [name.text === 'C' ? 'App' : 'Values'];
-    const type = checker.getTypeFromTypeNode(constraint)!;
+    const type = checker.getTypeFromTypeNode(constraint);
     if (type.getAliasSymbol()?.name === 'Contract')
       return path === 'hearsay' ? ['App', 'C'] : ['App'];
     const variants = type.isUnionType() ? type.getTypes() : [type];

@@ -1,4 +1,4 @@
-/** Uses the packed package in another project. Full CI repeats this on other Node.js versions. */
+/** Uses the packed package in another project. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';

@@ -170,6 +170,6 @@ describe('a bundle with all import paths joins a cluster', () => {
     const { address } = await program.agent('a');
     expect(project.run('node', out(file), address)).toBe('2\n');
     const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
-    expect(project.run('node', out(file), address, String(key))).toMatch(/:1:10: members: /);
+    expect(project.run('node', out(file), address, key)).toMatch(/:1:10: members: /);
   });
 });

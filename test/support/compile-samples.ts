@@ -18,8 +18,8 @@ const TSCONFIG = {
     strict: true,
     checkJs: true,
     noEmit: true,
-    target: 'es2023',
-    lib: ['es2023', 'esnext.disposable'],
+    target: 'es2025',
+    lib: ['es2025', 'esnext.disposable'],
     // Next.js imports modules without their extension.
     module: 'preserve',
     moduleDetection: 'force',

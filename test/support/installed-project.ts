@@ -10,8 +10,7 @@ export async function installProject(source: string, folder: string): Promise<vo
   const lock = readFileSync(join(folder, 'package-lock.json'), 'utf8');
   const stamp = join(folder, 'node_modules/.installed');
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lock) return;
-  // Some packages ask for a newer Node.js than the frameworks that depend on them.
-  const args = ['ci', '--no-engine-strict', '--prefer-offline', '--ignore-scripts', '--no-audit'];
+  const args = ['ci', '--prefer-offline', '--ignore-scripts', '--no-audit'];
   await promisify(execFile)('npm', args, { cwd: folder });
   writeFileSync(stamp, lock);
 }

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeBinaryJson, encodeBinaryJson, toBinaryJson } from './binary-json.ts';
 
 const encode = (value: object) => encodeBinaryJson(toBinaryJson(value));
 
-test('keeps nested binary values, and strings that look like them', () => {
+test('keeps nested binary values, and strings that look like them', async () => {
   const { tree } = fc.letrec((tie) => ({
     tree: fc.oneof(
       { maxDepth: 3 },
@@ -14,7 +14,7 @@ test('keeps nested binary values, and strings that look like them', () => {
       fc.dictionary(fc.constantFrom('b', 'a', '2', '1'), tie('tree')),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(tree), (value) => {
       expect(decodeBinaryJson(encode(value))).toEqual(value);
     }),

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeBinaryJson, toBinaryJson } from './binary-json.ts';
 import { decodeArguments, encodeArguments } from './exact-values.ts';
 
 const encode = (value: object) => encodeBinaryJson(toBinaryJson(value));
 
-test('stored arguments keep dates and all numbers', () => {
+test('stored arguments keep dates and all numbers', async () => {
   const { tree } = fc.letrec((tie) => ({
     tree: fc.oneof(
       { maxDepth: 3 },
@@ -15,7 +15,7 @@ test('stored arguments keep dates and all numbers', () => {
       fc.dictionary(fc.constantFrom('b', 'a', '1', '\0'), tie('tree')),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(tree), (values) => {
       const bytes = encodeArguments(values);
       expect(decodeArguments(bytes)).toEqual(values);

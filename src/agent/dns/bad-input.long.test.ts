@@ -1,7 +1,7 @@
 /** The DNS server has no authentication, so it has to withstand any bytes. */
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { askUdp, connectTcp, framed, queryFor } from '../../../test/agent/dns-client.ts';
@@ -69,7 +69,7 @@ test('any message gets a well-formed response within the size limit, or none', a
     const isSmall = bytes <= 1232 && redirectToTcp(query).length <= message.length;
     expect([isSmall, id, type]).toEqual([true, message.readUInt16BE(), 'response']);
   });
-  fc.assert(property, { numRuns: 50_000 });
+  await fc.assert(property, { numRuns: 50_000 });
   expect([...rcodes].sort()).toEqual(['FORMERR', 'NOERROR', 'NOTIMP', 'NXDOMAIN', 'REFUSED']);
 });
 

@@ -61,7 +61,7 @@ test('a failure has the exit code and the last line of standard error', async ()
 test('a command is killed after the timeout, with all its child processes', async () => {
   const file = join(folder, 'pid');
   const { output } = run(`sleep 600 & echo $! > ${file}; wait`, { timeoutMs: 1000 });
-  await expect(output).rejects.toMatchObject({ why: 'hung', message: /1 s/ as unknown });
+  await expect(output).rejects.toMatchObject({ why: 'hung', message: /1 s/ });
   const pid = Number(readFileSync(file, 'utf8'));
   await vi.waitUntil(() => !isRunning(pid), 10_000);
 });
@@ -69,7 +69,7 @@ test('a command is killed after the timeout, with all its child processes', asyn
 test('a command that writes too much is killed', async () => {
   const marker = join(folder, 'after');
   const { output } = run(`yes; touch ${marker}`, { outputBytesMax: 10_000 });
-  await expect(output).rejects.toMatchObject({ why: 'flooded', message: /10000 bytes/ as unknown });
+  await expect(output).rejects.toMatchObject({ why: 'flooded', message: /10000 bytes/ });
   await expect(run('yes >&2', { timeoutMs: 300 }).output).rejects.toMatchObject({ why: 'hung' });
   expect(existsSync(marker)).toBe(false);
 });

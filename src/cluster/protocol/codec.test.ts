@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   AGE_MS_MAX,
@@ -145,8 +145,8 @@ function decode(bytes: Uint8Array): HearsayMessage | undefined {
   return codec.decode(new ByteReader(bytes), book);
 }
 
-test('each message is decoded as it was encoded', () => {
-  fc.assert(
+test('each message is decoded as it was encoded', async () => {
+  await fc.assert(
     fc.property(message, (one) => {
       expect(decode(encode(one))).toEqual(one);
     }),
@@ -154,8 +154,8 @@ test('each message is decoded as it was encoded', () => {
   );
 });
 
-test('sizeOf is the encoded size', () => {
-  fc.assert(
+test('sizeOf is the encoded size', async () => {
+  await fc.assert(
     fc.property(message, (one) => {
       expect(codec.sizeOf(one)).toBe(encode(one).length);
     }),
@@ -163,8 +163,8 @@ test('sizeOf is the encoded size', () => {
   );
 });
 
-test('the size of a message is the sum of its parts', () => {
-  fc.assert(
+test('the size of a message is the sum of its parts', async () => {
+  await fc.assert(
     fc.property(news, news, (a, b) => {
       const sizeOf = (...all: MemberUpdate[]): number =>
         codec.sizeOf({ type: 'gossip', updates: all });
@@ -173,8 +173,8 @@ test('the size of a message is the sum of its parts', () => {
   );
 });
 
-test('truncated messages and trailing bytes are rejected', () => {
-  fc.assert(
+test('truncated messages and trailing bytes are rejected', async () => {
+  await fc.assert(
     fc.property(message, (one) => {
       const bytes = encode(one);
       for (let length = 0; length < bytes.length; length++) {
@@ -192,9 +192,9 @@ const mutation = fc.record({
   put: fc.uint8Array({ maxLength: 4 }),
 });
 
-test('a changed message is rejected or valid, and never throws', () => {
+test('a changed message is rejected or valid, and never throws', async () => {
   let refused = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(message, fc.array(mutation, { minLength: 1, maxLength: 4 }), (one, mutations) => {
       let bytes = [...encode(one)];
       for (const { at, drop, put } of mutations) {
@@ -209,8 +209,8 @@ test('a changed message is rejected or valid, and never throws', () => {
   expect(refused).toBeGreaterThan(1000);
 });
 
-test('random bytes are rejected', () => {
-  fc.assert(
+test('random bytes are rejected', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => {
       const bytes = Uint8Array.of(32 + 4, ...noise);
       const read = decode(bytes);
@@ -220,11 +220,11 @@ test('random bytes are rejected', () => {
   );
 });
 
-test('rejected messages add no routes to the address book', () => {
+test('rejected messages add no routes to the address book', async () => {
   const elsewhere = new RouteBook({ permanent: true });
   const reader = hearsayCodec(new ProcessSharedData(elsewhere, pureCrypto));
   let refused = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(message, fc.nat(), fc.nat(255), fc.nat(3), (one, where, value, drop) => {
       const bytes = encode(one);
       bytes[where % bytes.length] = value;
@@ -264,7 +264,7 @@ test('every type number is used, except the reserved one and one of release 0.1'
   ]);
 });
 
-test('messages of later releases are rejected without side effects', () => {
+test('messages of later releases are rejected without side effects', async () => {
   const elsewhere = new RouteBook({ permanent: true });
   const reader = hearsayCodec(new ProcessSharedData(elsewhere, pureCrypto));
   const later = fc
@@ -276,7 +276,7 @@ test('messages of later releases are rejected without side effects', () => {
       return Uint8Array.of(...bytes.copy(), ...body);
     });
   const before = elsewhere.stats.routes;
-  fc.assert(
+  await fc.assert(
     fc.property(later, (bytes) => {
       expect(reader.decode(new ByteReader(bytes), elsewhere)).toBe(undefined);
     }),

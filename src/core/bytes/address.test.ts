@@ -83,8 +83,8 @@ test('names, default ports and port 0 are valid only in host:port', () => {
   }
 });
 
-test('the format of IPv6 addresses is the same as in Node.js', () => {
-  fc.assert(
+test('the format of IPv6 addresses is the same as in Node.js', async () => {
+  await fc.assert(
     fc.property(ipv6, port, (groups, number) => {
       const address = formatAddress(groups.join(':'), number)!;
       const oracle = new SocketAddress({ family: 'ipv6', address: groups.join(':') }).address;
@@ -97,9 +97,9 @@ test('the format of IPv6 addresses is the same as in Node.js', () => {
   );
 });
 
-test('canonical text is unchanged after parsing and after encoding', () => {
+test('canonical text is unchanged after parsing and after encoding', async () => {
   const ip = fc.oneof(fc.ipV4(), fc.ipV6());
-  fc.assert(
+  await fc.assert(
     fc.property(ip, port, (host, number) => {
       const address = formatAddress(host, number)!;
       expect(parseAddress(address)).toBe(address);

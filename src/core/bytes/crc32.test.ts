@@ -3,8 +3,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crc32 } from './crc32.ts';
 
-test('the checksum is the same as that of zlib', () => {
-  fc.assert(
+test('the checksum is the same as that of zlib', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.nat(), fc.nat(), (data, a, b) => {
       expect(crc32(data)).toBe(reference(data));
       const start = a % (data.length + 1);

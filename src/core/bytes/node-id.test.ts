@@ -7,8 +7,8 @@ import { ByteWriter } from './writer.ts';
 
 const word = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 
-test('a nodeId has 16 digits and 8 bytes', () => {
-  fc.assert(
+test('a nodeId has 16 digits and 8 bytes', async () => {
+  await fc.assert(
     fc.property(word, word, (high, low) => {
       const id = nodeId(high, low);
       expect(id).toBe(((BigInt(high) << 32n) | BigInt(low)).toString(16).padStart(16, '0'));

@@ -20,8 +20,8 @@ const field = fc.oneof<fc.Arbitrary<Field>[]>(
 
 const text = fc.string({ unit: 'binary' });
 
-test('the reader returns what the writer wrote', () => {
-  fc.assert(
+test('the reader returns what the writer wrote', async () => {
+  await fc.assert(
     fc.property(fc.array(field), text, fc.uint8Array(), (fields, words, raw) => {
       const to = new ByteWriter(1);
       for (const { kind, value } of fields) to[kind](value);
@@ -47,8 +47,8 @@ test('bytes from a Buffer are returned as a Uint8Array, so that slice() copies t
   expect([read[0], kept[0]]).toEqual([9, 2]);
 });
 
-test('text is written as UTF-8, also with lone surrogates', () => {
-  fc.assert(
+test('text is written as UTF-8, also with lone surrogates', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 0xffff })), (units) => {
       const words = String.fromCharCode(...units);
       const bytes = new TextEncoder().encode(words);
@@ -60,12 +60,12 @@ test('text is written as UTF-8, also with lone surrogates', () => {
   );
 });
 
-test('text is read like by a strict decoder', () => {
+test('text is read like by a strict decoder', async () => {
   const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const nearly = fc
     .array(fc.constantFrom(0x41, 0x80, 0x9f, 0xa0, 0xbf, 0xc1, 0xc2, 0xe0, 0xed, 0xf0, 0xf4, 0xf5))
     .map((bytes) => Uint8Array.from(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(nearly, fc.uint8Array({ maxLength: 20 })), (bytes) => {
       let expected: string | undefined;
       try {
@@ -81,8 +81,8 @@ test('text is read like by a strict decoder', () => {
   );
 });
 
-test('reading incomplete data fails without an error', () => {
-  fc.assert(
+test('reading incomplete data fails without an error', async () => {
+  await fc.assert(
     fc.property(fc.array(field, { minLength: 1 }), fc.nat(), (fields, cut) => {
       const to = new ByteWriter();
       for (const { kind, value } of fields) to[kind](value);
@@ -137,8 +137,8 @@ test('writing a value that does not fit throws', () => {
   }
 });
 
-test('varintBytes returns the size of a varint', () => {
-  fc.assert(
+test('varintBytes returns the size of a varint', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), fc.nat({ max: 53 }), (value, shift) => {
       const small = Math.floor(value / 2 ** shift);
       const to = new ByteWriter();

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Fifo } from './fifo.ts';
 
-test('items leave in order, and those put first leave before all others', () => {
+test('items leave in order, and those put first leave before all others', async () => {
   const step = fc.tuple(fc.constantFrom('push', 'shift', 'shift', 'unshift'), fc.nat(5));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
       const fifo = new Fifo<number>();
       const list: number[] = [];

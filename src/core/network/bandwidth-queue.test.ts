@@ -4,12 +4,12 @@ import { withCode } from '../../../test/support/with-code.ts';
 import { DROPPED, BandwidthQueue } from './bandwidth-queue.ts';
 import { BandwidthLimits } from './bandwidth-limits.ts';
 
-test('a link keeps its bandwidth, its queue size and the order', () => {
+test('a link keeps its bandwidth, its queue size and the order', async () => {
   const packets = fc.array(
     fc.record({ gapMs: fc.double({ min: 0, max: 50, noNaN: true }), bytes: fc.nat(1_400) }),
   );
   const bandwidth = { bitsPerSecond: 80_000, queueBytesMax: 3_000 }; // 10 B/ms, so 300 ms.
-  fc.assert(
+  await fc.assert(
     fc.property(packets, (sends) => {
       const link = new BandwidthQueue(bandwidth);
       let now = 1_000;

@@ -57,10 +57,10 @@ test('an invalid latency is refused', () => {
   }
 });
 
-test('a partition is symmetric, does not affect traffic within a group, and `drop` wins', () => {
+test('a partition is symmetric, spares traffic within a group, and `drop` wins', async () => {
   const places = fc.subarray([1, 2, 3, 4, 5]);
   const place = fc.integer({ min: 1, max: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(places, places, place, place, (one, two, a, b) => {
       const cuts = new Partitions<number>();
       cuts.cut('reject', [one], 'reject');

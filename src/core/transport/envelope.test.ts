@@ -94,8 +94,8 @@ test('hello, welcome and gone have the documented bytes', () => {
   expect(hex(to.view())).toBe('1300fedcba98765432100123456789abcdef00000000deadbeefd336029e');
 });
 
-test('a packet can be decoded, and has the documented size', () => {
-  fc.assert(
+test('a packet can be decoded, and has the documented size', async () => {
+  await fc.assert(
     fc.property(header, body, (of, content) => {
       const data = packet(of, content);
       const from = new ByteReader();
@@ -107,12 +107,12 @@ test('a packet can be decoded, and has the documented size', () => {
   );
 });
 
-test('a packet that is cut, extended or changed is rejected', () => {
+test('a packet that is cut, extended or changed is rejected', async () => {
   const change = fc.record({
     at: fc.nat(),
     mask: fc.uint8Array({ minLength: 1, maxLength: 4 }).filter((mask) => mask.some((b) => b > 0)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(header, body, change, fc.nat(), (of, content, { at, mask }, cut) => {
       const data = packet(of, content);
       const from = new ByteReader();
@@ -126,8 +126,8 @@ test('a packet that is cut, extended or changed is rejected', () => {
   );
 });
 
-test('random bytes are rejected', () => {
-  fc.assert(
+test('random bytes are rejected', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (data) => {
       expect(decodePacket(data, new ByteReader())).toBeTypeOf('string');
     }),
@@ -161,8 +161,8 @@ test('each flaw has its own name, and the version is checked first', () => {
   expect(flaw((data) => sealed(data.fill(0x18, 0, 1)))).toBe('header'); // No address follows.
 });
 
-test('hello, welcome and gone with another length are rejected', () => {
-  fc.assert(
+test('hello, welcome and gone with another length are rejected', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 20 }), (data) => {
       expect(readGreeting(new ByteReader(data)) !== undefined).toBe(data.length === 14);
       expect(readGone(new ByteReader(data)) !== undefined).toBe(data.length === 8);

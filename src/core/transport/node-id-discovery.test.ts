@@ -70,8 +70,8 @@ test('a welcome does not release packets that are too old', () => {
   expect(exchange.handleWelcome(nonce, 'ours', HELD_MS)).toEqual({ place: 'a', items: [2] });
 });
 
-test('held packets are limited, and each is released or counted as dropped', () => {
-  fc.assert(
+test('held packets are limited, and each is released or counted as dropped', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat({ max: 2 * HELD_PLACES_MAX }), { maxLength: 4000 }), (places) => {
       const exchange = new NodeIdDiscovery<number, number>('ours');
       const nonces: number[] = [];

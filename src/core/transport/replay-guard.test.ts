@@ -71,7 +71,7 @@ test('only windows of unknown senders are dropped, and then earlier packets are 
   ]);
 });
 
-test('no packet is delivered twice, and the number of windows is limited', () => {
+test('no packet is delivered twice, and the number of windows is limited', async () => {
   const sender = fc.constantFrom(...[...'abcdefghijklmnop'].map(id));
   const step = fc.oneof(
     fc.record({ does: fc.constant('send' as const), sender }),
@@ -79,7 +79,7 @@ test('no packet is delivered twice, and the number of windows is limited', () =>
     fc.record({ does: fc.constant('keep' as const), sender }),
     fc.record({ does: fc.constant('drop' as const), sender }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
       const guard = create(3);
       const counters = new Map<string, number>();

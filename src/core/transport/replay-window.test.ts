@@ -2,14 +2,14 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PACKET_COUNTER_MAX, ReplayWindow, WINDOW_SIZE } from './replay-window.ts';
 
-test('the window knows the last 1,024 counters', () => {
+test('the window knows the last 1,024 counters', async () => {
   const step = fc.oneof(
     { weight: 8, arbitrary: fc.integer({ min: -WINDOW_SIZE - 40, max: 40 }) },
     { weight: 1, arbitrary: fc.integer({ min: 0, max: 5000 }) },
     { weight: 1, arbitrary: fc.integer({ min: 0, max: 2 ** 40 }) },
   );
   const start = fc.integer({ min: 0, max: 2 ** 45 });
-  fc.assert(
+  await fc.assert(
     fc.property(start, fc.integer({ min: -1, max: 50 }), fc.array(step), (base, floor, steps) => {
       const window = new ReplayWindow(base + floor);
       const seen = new Set<number>();

@@ -99,12 +99,12 @@ test('routes of a permanent book never lapse', () => {
   expect(book.has(NOBODY)).toBe(false);
 });
 
-test('the book behaves like a plain map in any sequence of calls', () => {
+test('the book behaves like a plain map in any sequence of calls', async () => {
   const step = fc.record({
     act: fc.constantFrom('meet', 'meet', 'keep', 'forget', 'sweep'),
     route: fc.nat({ max: 300 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { size: 'large', maxLength: 2000 }), (steps) => {
       const book = new RouteBook();
       const model = new Map<number, { readonly peer: Peer; keeps: number }>();

@@ -62,9 +62,9 @@ test('an open frame and a message have the documented bytes', () => {
   );
 });
 
-test('frames are decoded, however the stream is split', () => {
+test('frames are decoded, however the stream is split', async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(frames, lengths, (sent, cuts) => {
       const decoder = new FrameDecoder();
       const data = join(sent.map(({ kind, body }) => encodeFrame(kind, body)));
@@ -75,8 +75,8 @@ test('frames are decoded, however the stream is split', () => {
   );
 });
 
-test('a changed stream gives no changed frame', () => {
-  fc.assert(
+test('a changed stream gives no changed frame', async () => {
+  await fc.assert(
     fc.property(frames, fc.nat(), fc.integer({ min: 1, max: 255 }), (sent, at, mask) => {
       const encoded = sent.map(({ kind, body }) => encodeFrame(kind, body));
       const data = join(encoded);
@@ -94,8 +94,8 @@ test('a changed stream gives no changed frame', () => {
   );
 });
 
-test('random bytes never throw, and after a flaw no memory is used', () => {
-  fc.assert(
+test('random bytes never throw, and after a flaw no memory is used', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 1, maxLength: 200 }), (data) => {
       const decoder = new FrameDecoder();
       expect(decode(decoder, data, [7])).toEqual([]);

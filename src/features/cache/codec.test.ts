@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { MESSAGE_BYTES_MAX } from '../channel/messages.ts';
@@ -111,8 +111,8 @@ test('a list of ages above the limit is refused', () => {
   expect([limits.AGES_MAX, limits.AGES_MAX + 1].map(isRead)).toEqual([true, false]);
 });
 
-test('any bytes are refused, or give a message that can be sent on', () => {
-  fc.assert(
+test('any bytes are refused, or give a message that can be sent on', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ max: 11, minLength: 30 }), (bytes) => {
       const reader = new ByteReader(bytes);
       const message = cacheCodec.read('cache-message', reader)!;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Channel, WINDOW_BYTES } from './channel.ts';
 import type { Batch } from './messages.ts';
@@ -20,8 +20,8 @@ const steps = fc.array(
   { minLength: 40, maxLength: 200 },
 );
 
-test('messages arrive once and in order, however batches are lost, repeated or reordered', () => {
-  fc.assert(
+test('messages arrive once and in order, if batches are lost, repeated or reordered', async () => {
+  await fc.assert(
     fc.property(steps, (list) => {
       const sides = [0, 1].map(() => ({
         channel: newChannel(),

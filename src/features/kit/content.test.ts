@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromValue, toValue } from './content.ts';
 import { findJsonLoss } from './json-loss.ts';
 
-test('the writer of a value reads the same as other members, or both refuse it', () => {
+test('the writer of a value reads the same as other members, or both refuse it', async () => {
   const values = fc.anything({
     withBoxedValues: true,
     withDate: true,
@@ -32,8 +32,8 @@ test('the writer of a value reads the same as other members, or both refuse it',
       expect(() => toValue('set', value)).toThrow('cannot serialize this value');
     },
   );
-  fc.assert(usable, { numRuns: 1000, examples: examples.map((value): [unknown] => [value]) });
-  fc.assert(unusable, { numRuns: 1000 });
+  await fc.assert(usable, { numRuns: 1000, examples: examples.map((value): [unknown] => [value]) });
+  await fc.assert(unusable, { numRuns: 1000 });
 });
 
 test('each reader gets its own copy', () => {

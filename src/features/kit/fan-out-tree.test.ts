@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hasTags, makeMemberInfo, type MemberInfo } from '../../membership/members/member-info.ts';
 import { Xoshiro128 } from '../../core/index.ts';
@@ -23,8 +23,8 @@ const members = fc
   .uniqueArray(fc.nat(0xffffffff), { maxLength: 60 })
   .map((all) => all.map((one) => memberInfo(one.toString(16).padStart(16, '0'))));
 
-test('each member is in one part; ranges do not overlap, and parts have about equal size', () => {
-  fc.assert(
+test('each member is in one part; ranges do not overlap, and parts are about equal', async () => {
+  await fc.assert(
     fc.property(members, fc.integer({ min: 1, max: 9 }), (all, countMax) => {
       const parts = splitRange(all, countMax);
       expect(parts).toHaveLength(Math.min(countMax, all.length));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
 import { queryCodec } from './codec.ts';
@@ -55,8 +55,8 @@ function bytesOf(one: QueryMessage): Uint8Array {
   return to.copy();
 }
 
-test('each message is read as it was written, and has its computed size', () => {
-  fc.assert(
+test('each message is read as it was written, and has its computed size', async () => {
+  await fc.assert(
     fc.property(message, (one) => {
       const written = bytesOf(one);
       expect(written.length).toBe(queryCodec.sizeOf(one) - 1);
@@ -67,8 +67,8 @@ test('each message is read as it was written, and has its computed size', () => 
   );
 });
 
-test('cut or changed messages never throw', () => {
-  fc.assert(
+test('cut or changed messages never throw', async () => {
+  await fc.assert(
     fc.property(message, fc.nat(), fc.nat(255), (one, where, value) => {
       const written = bytesOf(one);
       const at = where % written.length;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { DirectPayload } from './messages.ts';
 import { sizeOf, StreamWindow } from './stream-window.ts';
@@ -7,14 +7,14 @@ function item(position: number, length: number): DirectPayload {
   return { id: 1, kind: 'item', name: '', position, bytes: new Uint8Array(length), deadlineMs: 0 };
 }
 
-test('items come out once and in order, however they are shuffled and repeated', () => {
+test('items come out once and in order, however they are shuffled and repeated', async () => {
   let position = 0;
   const sent = Array.from({ length: 30 }, (_, i) => {
     const each = item(position, i % 4);
     position += sizeOf(each.bytes);
     return each;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([...sent, ...sent], { minLength: 60 }), (arrived) => {
       const window = new StreamWindow();
       expect(arrived.flatMap((each) => window.accept(each))).toEqual(sent);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { healthyIn } from './by-service.ts';
 import type { ServiceInstance } from './instance.ts';
@@ -11,8 +11,8 @@ const step = fc.record({
   load: fc.nat(3),
 });
 
-test('updates give the same list as a rebuild, and report exactly the changed members', () => {
-  fc.assert(
+test('updates give the list of a rebuild, and report exactly the changed members', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 15 }), (steps) => {
       const reported: string[] = [];
       const table = new ServiceTable((member) => reported.push(member));

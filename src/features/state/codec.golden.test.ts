@@ -1,5 +1,5 @@
 /** Bytes of the messages of state and map. They never change. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Entry } from './entries/entry.ts';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
@@ -113,8 +113,8 @@ const entries: fc.Arbitrary<Entry> = fc.oneof(
     })),
 );
 
-test('reads the entry that it wrote, and rejects a part of it', () => {
-  fc.assert(
+test('reads the entry that it wrote, and rejects a part of it', async () => {
+  await fc.assert(
     fc.property(entries, fc.nat(1000), (entry, cut) => {
       const to = new ByteWriter();
       writeEntry(entry, to);
@@ -129,8 +129,8 @@ test('reads the entry that it wrote, and rejects a part of it', () => {
   );
 });
 
-test('reads or rejects any bytes', () => {
-  fc.assert(
+test('reads or rejects any bytes', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...(Object.keys(stateCodec.numbers) as StateMessage['type'][])),
       fc.uint8Array({ maxLength: 200 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Xoshiro128 } from '../../core/index.ts';
 import {
@@ -23,10 +23,10 @@ test('quantiles interpolate as NumPy does', () => {
   expect(quantile(sorted([1, Infinity, Infinity]), 0.75)).toBe(Infinity);
 });
 
-test('a quantile lies between the extremes and rises with its share', () => {
+test('a quantile lies between the extremes and rises with its share', async () => {
   const number = fc.double({ min: -1e6, max: 1e6, noNaN: true });
   const share = fc.double({ min: 0, max: 1, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(number, { minLength: 1 }), share, share, (all, a, b) => {
       const values = sorted(all);
       const [low, high] = [quantile(values, Math.min(a, b)), quantile(values, Math.max(a, b))];

@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChangeLog } from './change-log.ts';
 
-test('each moment can be read, in any order', () => {
+test('each moment can be read, in any order', async () => {
   const change = fc.tuple(fc.nat(3), fc.nat(4), fc.nat(3));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 60 }), fc.array(fc.nat(200)), (changes, reads) => {
       const log = new ChangeLog(5);
       const moments = [[0, 0, 0, 0, 0]];

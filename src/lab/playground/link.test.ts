@@ -31,7 +31,7 @@ const click = fc.oneof(
   fc.record({ type: fc.constant('heal'), atMs }),
 );
 
-test('every run survives its link', () => {
+test('every run survives its link', async () => {
   const given = fc.record(
     {
       question: fc.constantFrom('news', 'members'),
@@ -45,7 +45,7 @@ test('every run survives its link', () => {
     },
     { requiredKeys: ['nodes'] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(given, fc.array(click), fc.string(), (given, clicks, build) => {
       const settings = completeSettings(given);
       const usual = completeSettings({ ...settings, fanout: undefined, intervalMs: undefined });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -128,7 +128,7 @@ test('a damaged log is read up to the damage, and the rest is moved to a file', 
     fc.record({ tail: fc.uint8Array({ minLength: 1, maxLength: 30 }) }),
   );
   await fc.assert(
-    fc.asyncProperty(change, async (how) => {
+    fc.property(change, async (how) => {
       for (const name of fs.readdirSync(folder)) fs.rmSync(join(folder, name));
       damage = [];
       let data = Buffer.from(sound);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeFrames, encodeFrame, logLine, RECORD_BYTES_MAX, versionOf } from './log-frames.ts';
 
@@ -6,8 +6,8 @@ const records = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 });
 const bytesOf = (list: readonly Uint8Array[]) => Buffer.concat(list.map(encodeFrame));
 const plain = (list: readonly Uint8Array[]) => list.map((record) => [...record]);
 
-test('records are decoded exactly as encoded', () => {
-  fc.assert(
+test('records are decoded exactly as encoded', async () => {
+  await fc.assert(
     fc.property(records, fc.nat({ max: 9 }), (list, start) => {
       const data = Buffer.concat([Buffer.alloc(start, 7), bytesOf(list)]);
       const read = decodeFrames(data, start);
@@ -17,8 +17,8 @@ test('records are decoded exactly as encoded', () => {
   );
 });
 
-test('a truncated log returns its complete records', () => {
-  fc.assert(
+test('a truncated log returns its complete records', async () => {
+  await fc.assert(
     fc.property(records, (list) => {
       const data = bytesOf(list);
       for (let length = 0; length <= data.length; length++) {
@@ -33,8 +33,8 @@ test('a truncated log returns its complete records', () => {
   );
 });
 
-test('records before a damaged byte are returned, later ones are not', () => {
-  fc.assert(
+test('records before a damaged byte are returned, later ones are not', async () => {
+  await fc.assert(
     fc.property(records, fc.nat(), fc.integer({ min: 1, max: 255 }), (list, where, change) => {
       const data = bytesOf(list);
       if (data.length === 0) return;

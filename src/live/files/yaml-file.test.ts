@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { withCode } from '../../../test/support/with-code.ts';
@@ -40,12 +40,12 @@ test.each([
   expect(() => read(text)).toThrow(withCode('BAD_OPTION', /^(?!.*s3cret).*:\d+: /));
 });
 
-test('any JSON object is read as JSON.parse reads it', () => {
+test('any JSON object is read as JSON.parse reads it', async () => {
   const object = fc.dictionary(
     fc.string({ unit: 'binary' }),
     fc.jsonValue({ stringUnit: 'binary' }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(object, fc.constantFrom('', '  ', '\t'), (value, indent) => {
       const content = JSON.stringify(value, undefined, indent);
       expect(new YamlFile('a.json', { content }).data).toEqual(JSON.parse(content));

@@ -13,9 +13,9 @@ function sealedAs(number: number): Buffer {
   return Buffer.concat([cipher.update(BODY), cipher.final(), cipher.getAuthTag()]);
 }
 
-test('the nonce of a frame is its number, however often either side prepares', () => {
+test('the nonce of a frame is its number, however often either side prepares', async () => {
   const preparingSides = fc.array(fc.constantFrom(0, 1));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(preparingSides, { maxLength: 200, size: 'max' }), (frames) => {
       const sides = [new FrameCipher(FORTH, BACK), new FrameCipher(BACK, FORTH)] as const;
       for (const [number, preparing] of frames.entries()) {

@@ -77,10 +77,10 @@ test('decrypts only some packets of unknown senders, and all of known ones', () 
   expect(open(cipher, forged)).toBe('auth');
 });
 
-test('decryption returns the encrypted message, and rejects changed packets', () => {
+test('decryption returns the encrypted message, and rejects changed packets', async () => {
   const [from, to] = [sealOf(A), sealOf(B)];
   const claimed = fc.constantFrom(undefined, '10.9.9.9:1', '[2001:db8::1]:7');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 1360 }),
       fc.nat(),

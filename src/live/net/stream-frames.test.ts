@@ -64,9 +64,9 @@ test('frames written before the keys are known arrive in order', () => {
   expect(dialler.read(acceptor.take()).map(text)).toEqual(['answer']);
 });
 
-test('frames of all sizes arrive, however the stream is split', () => {
+test('frames of all sizes arrive, however the stream is split', async () => {
   const bodies = fc.array(fc.uint8Array({ maxLength: 300 }), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, fc.array(fc.integer({ min: 1, max: 400 })), (all, cuts) => {
       const [dialler, acceptor] = agreed();
       acceptor.frames.bodyMax = STREAM_BYTES_MAX;
@@ -83,8 +83,8 @@ test('frames of all sizes arrive, however the stream is split', () => {
   );
 });
 
-test('after a changed byte nothing more is read', () => {
-  fc.assert(
+test('after a changed byte nothing more is read', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 255 }), (at, change) => {
       const [dialler, acceptor] = agreed();
       dialler.frames.write(FrameKind.Message, Buffer.from('a message'));

@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TransmitQueue } from './transmit-queue.ts';
 
@@ -127,9 +127,9 @@ const OFTEN_IN_PART: [string, number, number][] = [
   ['take', 2, 2],
 ];
 
-test('after any steps: within the budget, no item twice, none above its limit', () => {
+test('after any steps: within the budget, no item twice, none above its limit', async () => {
   const limit = 5;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 200 }), (operations) => {
       const queue = new TransmitQueue<Model>();
       const model = new Map<number, Model>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   encodeAddress,
@@ -17,11 +17,11 @@ const record = fc.oneof(
   fc.nat({ max: 2 ** 48 - 1 }).map(encodeTime),
 );
 
-test('the latest saved generation is restored', () => {
+test('the latest saved generation is restored', async () => {
   expect(loadSaved([]).generation).toBe(undefined);
   expect(loadSaved([encodeGeneration(5), encodeGeneration(7)]).generation).toBe(7);
   expect(loadSaved([encodeGeneration(7), encodeGeneration(5)]).generation).toBe(7);
-  fc.assert(
+  await fc.assert(
     fc.property(start, (one) => {
       expect(loadSaved([encodeGeneration(one)]).generation).toBe(one);
     }),
@@ -35,8 +35,8 @@ test('the latest 64 saved addresses are restored, without duplicates', () => {
   expect(loadSaved(many.map(encodeAddress)).addresses).toEqual(many.slice(-64));
 });
 
-test('every prefix of a log can be loaded', () => {
-  fc.assert(
+test('every prefix of a log can be loaded', async () => {
+  await fc.assert(
     fc.property(fc.array(record, { maxLength: 8 }), record, (whole, last) => {
       const expected = loadSaved(whole);
       for (let length = 0; length < last.length; length++) {
@@ -46,8 +46,8 @@ test('every prefix of a log can be loaded', () => {
   );
 });
 
-test('damaged and unknown records are skipped', () => {
-  fc.assert(
+test('damaged and unknown records are skipped', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 30 })), (garbage) => {
       expect(Array.isArray(loadSaved(garbage).addresses)).toBe(true);
     }),
@@ -67,8 +67,8 @@ test('the last saved time counts, also after the clock was set back', () => {
   expect(loadSaved([encodeTime(-1)]).wallMs).toBe(0);
 });
 
-test('loaded records can be encoded again in fewer records', () => {
-  fc.assert(
+test('loaded records can be encoded again in fewer records', async () => {
+  await fc.assert(
     fc.property(fc.array(record, { maxLength: 200 }), (log) => {
       const loaded = loadSaved(log);
       const anew = [...encodeSaved(loaded)];

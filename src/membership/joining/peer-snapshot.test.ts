@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import {
@@ -121,7 +121,7 @@ test('a new address of a member is saved', () => {
   expect(loadSaved(world.saved).addresses).toEqual(['10.0.9.9:1']);
 });
 
-test('a snapshot and the log restore the same generation, time and addresses', () => {
+test('a snapshot and the log restore the same generation, time and addresses', async () => {
   const name = fc.constantFrom('b', 'c', 'd', 'e', 'f');
   const happening = fc.oneof(
     fc.tuple(
@@ -132,7 +132,7 @@ test('a snapshot and the log restore the same generation, time and addresses', (
     fc.tuple(fc.constant('self'), fc.constantFrom('suspect', 'dead'), fc.nat({ max: 3 })),
     fc.tuple(fc.constant('time'), fc.constant('alive'), fc.nat({ max: 100_000 })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(happening, { maxLength: 20 }), (happenings) => {
       const world = new IsolatedNode(CALM).start();
       for (const [who, status, value] of happenings) {

@@ -13,7 +13,7 @@ function setUp() {
   const sender = new StreamSender(() => ++seq);
   const send = (...sums: number[]): void => {
     const pages = sums.map((checksum) => ({ type: 'sync', checksum }) as const);
-    sender.send(env, TO, 'sync', preparedPages(pages));
+    sender.send<HearsayMessage>(env, TO, 'sync', preparedPages(pages));
   };
   const sent = (): number[] =>
     env

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   isConclusive,
@@ -37,17 +37,17 @@ test('`refused` and `gone` are conclusive', () => {
   expect(METS.map(isConclusive)).toEqual([false, true, true]);
 });
 
-test('a union has the strongest accusation of each accuser, up to the limit', () => {
+test('a union has the strongest accusation of each accuser, up to the limit', async () => {
   const list = fc.array(accusation, { maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(set, list, (a, b) => {
       expect(unite(a, b)).toEqual(expected([...a, ...b]));
     }),
   );
 });
 
-test('merging is commutative, associative and idempotent', () => {
-  fc.assert(
+test('merging is commutative, associative and idempotent', async () => {
+  await fc.assert(
     fc.property(set, set, set, (a, b, c) => {
       expect(unite(a, b)).toEqual(unite(b, a));
       expect(unite(unite(a, b), c)).toEqual(unite(a, unite(b, c)));
@@ -56,8 +56,8 @@ test('merging is commutative, associative and idempotent', () => {
   );
 });
 
-test('merging returns the same object if nothing is new', () => {
-  fc.assert(
+test('merging returns the same object if nothing is new', async () => {
+  await fc.assert(
     fc.property(set, set, (a, b) => {
       const both = unite(a, b);
       expect(unite(both, a)).toBe(both);

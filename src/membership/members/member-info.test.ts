@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { equalMemberInfo, equalTags, makeMemberInfo, type MemberInfo } from './member-info.ts';
 
@@ -52,9 +52,9 @@ test('the hash depends only on name, instance and incarnation', () => {
   for (const one of hashes) expect(one).toBe(one >>> 0);
 });
 
-test('tags are equal if their keys and values are, in any order', () => {
+test('tags are equal if their keys and values are, in any order', async () => {
   const tags = fc.dictionary(fc.constantFrom('a', 'b', 'toString'), fc.constantFrom('1', '2'));
-  fc.assert(
+  await fc.assert(
     fc.property(tags, tags, (a, b) => {
       const sorted = (of: object): string => Object.entries(of).map(String).toSorted().join();
       expect(equalTags(a, b)).toBe(sorted(a) === sorted(b));

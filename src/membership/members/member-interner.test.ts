@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makeMemberInfo, type MemberInfo } from './member-info.ts';
 import { MemberInterner, VERSIONS_PER_SLOT } from './member-interner.ts';
@@ -159,9 +159,9 @@ test('an instance with two names belongs to the first name', () => {
   expect([...interner.conflictingSlotsOf(5)]).toEqual([]);
 });
 
-test('slots are distinct after any sequence of calls', () => {
+test('slots are distinct after any sequence of calls', async () => {
   const name = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), name), { maxLength: 400 }), (steps) => {
       const interner = new MemberInterner();
       const holders = new Map<string, number>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Xoshiro128, type Status } from '../../core/index.ts';
 import { makeMemberInfo, type MemberInfo } from './member-info.ts';
@@ -67,9 +67,9 @@ function apply(table: MemberTable, model: Model, one: Step): void {
   model.set(one.name, { info, status: one.to });
 }
 
-test('two tables with one interner behave like plain maps', () => {
+test('two tables with one interner behave like plain maps', async () => {
   const steps = fc.array(fc.tuple(fc.nat(1), step), { maxLength: 150 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const interner = new MemberInterner();
       const rosters = [new MemberTable(interner), new MemberTable(interner)];
@@ -81,9 +81,9 @@ test('two tables with one interner behave like plain maps', () => {
   );
 });
 
-test('tables that share their entries change independently', () => {
+test('tables that share their entries change independently', async () => {
   const changes = fc.array(fc.tuple(fc.nat(2), step), { maxLength: 150 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), changes, (before, after) => {
       const interner = new MemberInterner();
       const tables = [0, 1, 2].map(() => new MemberTable(interner));
@@ -120,8 +120,8 @@ function expectEqual(table: MemberTable, model: Model): void {
   }
 }
 
-test('the checksum depends only on the live members', () => {
-  fc.assert(
+test('the checksum depends only on the live members', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.nat(), (steps, turn) => {
       const table = new MemberTable(new MemberInterner());
       const model: Model = new Map();
@@ -217,9 +217,9 @@ test('pick finds the only live member among a thousand dead ones, or returns −
   expect(new MemberTable(new MemberInterner()).pick(random, -1)).toBe(-1);
 });
 
-test('pickSome returns different live members, or all of them if there are too few', () => {
+test('pickSome returns different live members, or all of them if there are too few', async () => {
   const random = new Xoshiro128(9);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 20 }), fc.nat(12), fc.nat(6), (alive, dead, count) => {
       const table = tableOf(alive, dead);
       const [self, not] = [table.slot('m0'), table.slot('m1')];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Status } from '../../core/index.ts';
 import { makeMemberInfo, type MemberInfo } from './member-info.ts';
@@ -27,9 +27,9 @@ const info = fc
   .tuple(fc.constantFrom(1, 2), fc.constantFrom(...NODE_IDS), fc.constantFrom(0, 1))
   .map(([start, nodeId, counter]) => infoOf(start, nodeId, counter));
 
-test('the order is total', () => {
+test('the order is total', async () => {
   const pair = fc.tuple(info, fc.constantFrom(...STATUSES));
-  fc.assert(
+  await fc.assert(
     fc.property(pair, pair, pair, ([a, aStatus], [b, bStatus], [c, cStatus]) => {
       const ab = Math.sign(compareUpdates(a, aStatus, b, bStatus));
       const bc = Math.sign(compareUpdates(b, bStatus, c, cStatus));

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LocalHealth } from './local-health.ts';
 
-test('the score stays between 0 and its maximum, and the multiplier is one more', () => {
-  fc.assert(
+test('the score stays between 0 and its maximum, and the multiplier is one more', async () => {
+  await fc.assert(
     fc.property(fc.nat(8), fc.array(fc.integer({ min: -3, max: 3 })), (scoreMax, changes) => {
       const health = new LocalHealth(scoreMax);
       let expected = 0;

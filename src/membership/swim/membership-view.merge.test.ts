@@ -1,5 +1,5 @@
 /** The member list equals the merge of all updates by `merge-order.ts`, in any order. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareUpdates } from '../members/merge-order.ts';
 import { equalAccusations, mergeAccusations } from '../members/accusation.ts';
@@ -55,10 +55,10 @@ function merge(a: MemberUpdate, b: MemberUpdate): MemberUpdate {
   return { ...a, accusers, ageMs: Math.max(a.ageMs, b.ageMs) };
 }
 
-test('updates in any order and number lead to the same member list', () => {
+test('updates in any order and number lead to the same member list', async () => {
   const lists = fc.array(told, { minLength: 1, maxLength: 12 });
   const orders = fc.array(fc.nat(), { maxLength: 24 });
-  fc.assert(
+  await fc.assert(
     fc.property(lists, orders, (list, order) => {
       const world = new IsolatedNode().startAmong('x', 'y', 'z');
       const all = list.map((one) => newsOf(world, one));

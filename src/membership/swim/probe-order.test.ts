@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Xoshiro128 } from '../../core/index.ts';
 import { ProbeOrder } from './probe-order.ts';
@@ -21,8 +21,8 @@ test('each pass visits each slot exactly once, for every capacity from 1 to 300'
   }
 });
 
-test('slots without a member are skipped', () => {
-  fc.assert(
+test('slots without a member are skipped', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.boolean(), { minLength: 1, maxLength: 300 }),
       fc.nat(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Accusation, ProbeFailure } from '../members/accusation.ts';
 import { suspicionTimeoutMinMs, suspicionTimeoutMs, type SuspicionOptions } from './suspicion.ts';
@@ -87,7 +87,7 @@ test('refused connections can be ignored, and β = 1 or K = 0 gives a fixed time
   expect(suspicionTimeoutMs({ ...LAN, confirmations: 0 }, 100, silent(1))).toBeCloseTo(8000, 6);
 });
 
-test('the timeout stays within its limits, and another accuser never makes it longer', () => {
+test('the timeout stays within its limits, and another accuser never makes it longer', async () => {
   const met = fc.constantFrom<ProbeFailure>('silence', 'refused', 'gone');
   const options = fc.record({
     intervalMs: fc.integer({ min: 10, max: 10_000 }),
@@ -96,7 +96,7 @@ test('the timeout stays within its limits, and another accuser never makes it lo
     confirmations: fc.nat(16),
     refusal: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       options,
       fc.integer({ min: 1, max: 2000 }),

@@ -2,12 +2,12 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DriftingClock } from './drifting-clock.ts';
 
-test('a clock never goes back, and shows the sum of its rates', () => {
+test('a clock never goes back, and shows the sum of its rates', async () => {
   const step = fc.record({
     forMs: fc.double({ min: 0, max: 10_000, noNaN: true }),
     rate: fc.double({ min: 0.001, max: 100, noNaN: true }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), fc.nat(2 ** 33), (steps, startMs) => {
       const clock = new DriftingClock(startMs);
       let now = startMs;

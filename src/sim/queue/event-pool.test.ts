@@ -48,8 +48,8 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ type: 'peek' as const }) },
 );
 
-test('wheel and heap give the same order, by time and sequence', () => {
-  fc.assert(
+test('wheel and heap give the same order, by time and sequence', async () => {
+  await fc.assert(
     fc.property(
       fc.double({ min: 0, max: 2 ** 34, noNaN: true }),
       fc.array(step, { maxLength: 300 }),

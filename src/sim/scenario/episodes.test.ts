@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { scriptedDesign, send, type ScriptedHost } from '../../../test/sim/scripted-design.ts';
 import type { Fault } from '../faults/fault.ts';
@@ -16,7 +16,7 @@ type Check = (
 ) => void;
 
 /** Injects the faults, some at the same time, and calls `check` after each step. */
-function checkTimelines(fault: fc.Arbitrary<object>, check: Check) {
+async function checkTimelines(fault: fc.Arbitrary<object>, check: Check) {
   const steps = fc.array(fc.array(fault as fc.Arbitrary<Fault>, { maxLength: 2 }), {
     maxLength: 30,
     size: 'max',
@@ -34,10 +34,10 @@ function checkTimelines(fault: fc.Arbitrary<object>, check: Check) {
       check(active, hosts, simulation);
     }
   });
-  fc.assert(property, { numRuns: 300, seed: 1 });
+  await fc.assert(property, { numRuns: 300, seed: 1 });
 }
 
-test('a node is down, paused or starved exactly when the injector says so', () => {
+test('a node is down, paused or starved exactly when the injector says so', async () => {
   const type = fc.constantFrom(
     'crash',
     'power-off',
@@ -47,7 +47,7 @@ test('a node is down, paused or starved exactly when the injector says so', () =
     'starve',
     'feed',
   );
-  checkTimelines(fc.record({ type, node: fc.constantFrom('a', 'b') }), (active, hosts) => {
+  await checkTimelines(fc.record({ type, node: fc.constantFrom('a', 'b') }), (active, hosts) => {
     for (const { isFaultFree, isRunning, isUp, name } of hosts) {
       const has = (kind: Kind) => active(kind).some((one) => 'node' in one && one.node === name);
       expect(has('outage')).toBe(!isUp);
@@ -57,7 +57,7 @@ test('a node is down, paused or starved exactly when the injector says so', () =
   });
 });
 
-test('a packet is lost exactly when a cut on its path is in force', () => {
+test('a packet is lost exactly when a cut on its path is in force', async () => {
   const fault = fc
     .tuple(fc.shuffledSubarray(NAMES, { minLength: 2 }), fc.constantFrom(undefined, 'x', 'y'))
     .chain(([[a, b], name]) =>
@@ -75,7 +75,7 @@ test('a packet is lost exactly when a cut on its path is in force', () => {
       ? cut.groups[0]![0] !== 'c'
       : 'pairs' in cut && !cut.pairs[0]!.includes('c');
   };
-  checkTimelines(fault, (active, hosts, simulation) => {
+  await checkTimelines(fault, (active, hosts, simulation) => {
     const [a, b] = [hosts[0]!, hosts[1]!];
     const before = b.protocol.texts('receive').length;
     send(a, b.self, 'hello');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RouteBook } from '../../core/transport/route-book.ts';
 import { ByteReader, ByteWriter } from '../../core/index.ts';
@@ -24,9 +24,9 @@ function encode(message: HeartbeatMessage): Uint8Array {
   return to.copy();
 }
 
-test('a table is split into messages in order, and only the last wants a reply', () => {
+test('a table is split into messages in order, and only the last wants a reply', async () => {
   const views = fc.array(fact, { minLength: 1, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(views, fc.integer({ min: 256, max: 1360 }), fc.boolean(), (facts, max, answer) => {
       const parts = splitIntoMessages(facts, max, answer);
       expect(parts.flatMap((part) => part.entries)).toEqual(facts);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { entryBytes } from './codec.ts';
 import { STATUSES, type MemberEntry } from './messages.ts';
@@ -45,7 +45,7 @@ test('the number of tombstones is limited, and the oldest is deleted first', () 
   expect(known).toEqual([true, false, true, true]);
 });
 
-test('rows, sizes and checksum match a plain map, even if members share or change routes', () => {
+test('rows, sizes and checksum match a plain map, even if routes are shared or move', async () => {
   const fact = fc.record<MemberEntry>({
     name: fc.constantFrom('a', 'b', 'c'),
     peer: fc.constantFrom(1, 2, 500, 2 ** 16 + 1, 2 ** 40 + 2),
@@ -54,7 +54,7 @@ test('rows, sizes and checksum match a plain map, even if members share or chang
     status: fc.constantFrom(...STATUSES),
   });
   const step = fc.record({ fact, remove: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const table = new HeartbeatTable();
       const expected = new Map<string, MemberEntry>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isNewer, outranks, STATUSES, type MemberEntry } from './messages.ts';
 
@@ -12,8 +12,8 @@ const entry = fc.record<MemberEntry>({
 
 const merge = (a: MemberEntry, b: MemberEntry): MemberEntry => (outranks(b, a) ? b : a);
 
-test('merging is commutative, associative and idempotent', () => {
-  fc.assert(
+test('merging is commutative, associative and idempotent', async () => {
+  await fc.assert(
     fc.property(entry, entry, entry, (a, b, c) => {
       expect(merge(a, b)).toEqual(merge(b, a));
       expect(merge(a, merge(b, c))).toEqual(merge(merge(a, b), c));

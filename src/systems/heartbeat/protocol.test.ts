@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
 import { RouteBook } from '../../core/transport/route-book.ts';
@@ -333,9 +333,9 @@ test('loaded members cause no events', () => {
   expect(env.of('keep')).toHaveLength(2);
 });
 
-test('tables with the same live members have the same checksum', () => {
+test('tables with the same live members have the same checksum', async () => {
   const names = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd'));
-  fc.assert(
+  await fc.assert(
     fc.property(names, names, (some, others) => {
       const one = setUp();
       const two = setUp();
@@ -389,9 +389,9 @@ test('many earlier instances do not stop a node', () => {
   expect(env.of('stop')).toEqual([]);
 });
 
-test('the latest saved incarnation is used, also in a damaged log', () => {
+test('the latest saved incarnation is used, also in a damaged log', async () => {
   const starts = fc.array(fc.integer({ min: 0, max: 2 ** 48 - 1 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(starts, fc.integer({ min: 0, max: 6 }), (all, kept) => {
       const whole = all.map((start) => encodeIncarnation(start));
       expect(latestIncarnation(whole)).toBe(Math.max(...all));

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { root } from '../../support/ensure-built.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -70,9 +70,9 @@ const wrong = fc.tuple(
   ),
 );
 
-test('the error names the invalid option in one line', () => {
+test('the error names the invalid option in one line', async () => {
   writeFileSync(file, '{');
-  fc.assert(
+  await fc.assert(
     fc.property(wrong, (all) => {
       for (const { command, flag, value } of all) {
         const args = [...command.split(' '), flag, value].filter((one) => one !== undefined);

@@ -1,7 +1,7 @@
 /** Invalid HTTP requests get the right status and one sentence, and change nothing. */
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Agents } from '../../agent/agents.ts';
 
@@ -76,7 +76,7 @@ test('random requests never cause an internal error', async () => {
     .map((parts) => `/${parts.join('/')}`);
   const method = fc.constantFrom('GET', 'PUT', 'PATCH', 'DELETE', 'OPTIONS');
   await fc.assert(
-    fc.asyncProperty(method, path, fc.json(), async (method, path, body) => {
+    fc.property(method, path, fc.json(), async (method, path, body) => {
       const { status } = await send(url, path, method === 'GET' ? {} : { method, body });
       expect(status).toBeLessThan(500);
     }),

@@ -151,7 +151,7 @@ export class GoldenMember {
     this.#sockets.add(socket);
     let rest: Buffer = Buffer.alloc(0);
     socket.on('error', () => {}).on('close', () => this.#sockets.delete(socket));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       rest = Buffer.concat([rest, chunk]);
       this.#understand(() => {
         for (let next = openFrame(rest); next !== undefined; next = openFrame(rest)) {

@@ -1,5 +1,5 @@
 import * as v8 from 'node:v8';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { caches } from '../../../../test/support/world-caches.ts';
 import { Entry } from '../store.ts';
@@ -7,7 +7,7 @@ import { decode, encode, HotValues } from './value.ts';
 
 const encoded = (value: unknown) => encode('x', value, 2 ** 20)!;
 
-test('values beyond JSON come back as they were, also from a hit', () => {
+test('values beyond JSON come back as they were, also from a hit', async () => {
   const values = [
     fc.string(),
     fc.integer(),
@@ -15,7 +15,7 @@ test('values beyond JSON come back as they were, also from a hit', () => {
     fc.uint8Array(),
     fc.uint8Array().map((bytes) => Buffer.from(bytes)),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.anything({ values, withBigInt: true, withDate: true, withMap: true, withSet: true }),
       (value) => {

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EXPIRY_MS_MIN, POLL_MS, PolledList } from './polled-list.ts';
 
 const OWN = '10.0.0.1:7946';
 
-test('a process counts as unlisted before its entry expires, also with wrong clocks', () => {
+test('a process counts as unlisted before its entry expires, also with wrong clocks', async () => {
   const expiry = fc.integer({ min: EXPIRY_MS_MIN, max: 3_600_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(expiry, fc.integer({ min: 0, max: 5000 }), (expiryMs, replyMs) => {
       const list = new PolledList({ now: () => replyMs, staleMs: 0, expiryMs });
       list.handleRenewal(0);

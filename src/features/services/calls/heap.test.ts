@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Heap, type HeapItem } from './heap.ts';
 
-test('items leave by rank and then by arrival, whatever was deleted', () => {
-  fc.assert(
+test('items leave by rank and then by arrival, whatever was deleted', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(9), fc.option(fc.nat())), { size: '+1' }), (steps) => {
       const heap = new Heap<HeapItem>();
       const model: HeapItem[] = [];

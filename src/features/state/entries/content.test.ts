@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pureCrypto } from '../../../sim/sha256.ts';
 import {
@@ -39,8 +39,8 @@ test('the hash is SHA-256 over length and list', () => {
   );
 });
 
-test('another byte or another length gives another hash', () => {
-  fc.assert(
+test('another byte or another length gives another hash', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), fc.nat(), (bytes, at) => {
       const { list, reference } = contentOf(bytes, pureCrypto);
       const other = Uint8Array.from(bytes);

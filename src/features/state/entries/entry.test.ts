@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Xoshiro128 } from '../../../core/index.ts';
 import { compareEntries, type Entry } from './entry.ts';
@@ -33,8 +33,8 @@ describe.each([
   ['state', state],
   ['the map', shared],
 ])('entries of %s', (_, entries) => {
-  test('have one winner, in whatever order they arrive', () => {
-    fc.assert(
+  test('have one winner, in whatever order they arrive', async () => {
+    await fc.assert(
       fc.property(fc.array(entries, { minLength: 1, maxLength: 6 }), fc.nat(), (all, seed) => {
         const random = new Xoshiro128(seed);
         const shuffled = [...all].sort(() => random.below(3) - 1);
@@ -45,8 +45,8 @@ describe.each([
     );
   });
 
-  test('are ordered unless they are equal', () => {
-    fc.assert(
+  test('are ordered unless they are equal', async () => {
+    await fc.assert(
       fc.property(entries, entries, (a, b) => {
         const order = compareEntries(a, b);
         expect(Math.sign(compareEntries(b, a))).toBe(-Math.sign(order) + 0);
@@ -57,9 +57,9 @@ describe.each([
 });
 
 describe('a hybrid clock', () => {
-  test('gives rising stamps, above all received ones, whatever the wall clock does', () => {
+  test('gives rising stamps, above all received ones, whatever the wall clock does', async () => {
     const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(5), fc.constantFrom(0, 1, 65_535)));
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const clock = new HybridClock();
         let last = clock.next(0, A);

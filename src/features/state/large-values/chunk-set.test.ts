@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChunkSet } from './chunk-set.ts';
 
-test('has the same chunks as a set of numbers, also after encoding', () => {
-  fc.assert(
+test('has the same chunks as a set of numbers, also after encoding', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 70 }), fc.array(fc.nat(80)), (count, indices) => {
       const set = new ChunkSet(count);
       const expected = new Set<number>();

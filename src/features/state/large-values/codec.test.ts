@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { chunkCount, CONTENT_BYTES_MAX } from '../entries/content.ts';
 import { ChunkSet } from './chunk-set.ts';
@@ -91,8 +91,8 @@ test('rejects invalid messages', () => {
   expect(decode('lack', lack)).toBeUndefined();
 });
 
-test('reads or rejects any bytes', () => {
-  fc.assert(
+test('reads or rejects any bytes', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom('want' as const, 'chunk' as const, 'lack' as const),
       fc.uint8Array({ maxLength: 200 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Xoshiro128, type Peer } from '../../../core/index.ts';
 import { pureCrypto } from '../../../sim/sha256.ts';
@@ -266,8 +266,8 @@ function swarm(seed: number, members: number, lossOf: number, bad: 'wrong' | 'si
   return now;
 }
 
-test('all members get the value despite lost messages and a bad member', () => {
-  fc.assert(
+test('all members get the value despite lost messages and a bad member', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 1e6 }),
       fc.integer({ min: 1, max: 6 }),

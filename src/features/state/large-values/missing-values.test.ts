@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MissingValues } from './missing-values.ts';
 
@@ -20,9 +20,9 @@ test('values never tried come first, then the least recently tried, the smallest
   expect(lengths()).toEqual([800, 700, 600]);
 });
 
-test('the queue has each missing value once, unless it is being fetched', () => {
+test('the queue has each missing value once, unless it is being fetched', async () => {
   const action = fc.tuple(fc.constantFrom('add', 'delete', 'start', 'end'), fc.nat({ max: 9 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
       const missing = new MissingValues();
       const fetched = new Set<string>();

@@ -7,8 +7,8 @@ const digests = fc.uniqueArray(fc.uint8Array({ minLength: 16, maxLength: 16 }), 
   selector: String,
 });
 
-test('equal sets have equal checksums, whatever the order of their changes', () => {
-  fc.assert(
+test('equal sets have equal checksums, whatever the order of their changes', async () => {
+  await fc.assert(
     fc.property(digests, digests, (kept, gone) => {
       const here = new ReconciliationSet();
       const passing = gone.filter((one) => !kept.some((other) => String(other) === String(one)));
@@ -35,8 +35,8 @@ test('adding or removing a digest changes the checksum', () => {
   expect(set.checksum).toEqual({ high: 0x80808080, low: 0x80808080 });
 });
 
-test('the checksum is the sum of the first halves modulo 2^64', () => {
-  fc.assert(
+test('the checksum is the sum of the first halves modulo 2^64', async () => {
+  await fc.assert(
     fc.property(digests, (all) => {
       const set = new ReconciliationSet();
       for (const digest of all) set.add(digest, true);

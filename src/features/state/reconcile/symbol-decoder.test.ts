@@ -51,9 +51,9 @@ function run(
 
 const oneByOne = (taken: number): number => taken + 1;
 
-test('finds all differences of two sets, and nothing else', () => {
+test('finds all differences of two sets, and nothing else', async () => {
   const numbers = fc.tuple(fc.nat(), fc.nat(80), fc.nat(40), fc.nat(40));
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, fc.integer({ min: 1, max: 50 }), ([seed, both, left, right], step) => {
       const sides = sidesOf(seed, both, left, right);
       const session = sessionOf(sides);
@@ -136,10 +136,10 @@ test('different salts end the session within the maximum number of symbols', () 
   expect(decoder.state).not.toBe('done');
 });
 
-test('random symbols end the session within the maximum number of symbols', () => {
+test('random symbols end the session within the maximum number of symbols', async () => {
   const word = fc.oneof(fc.constantFrom(0, 1, -1, 2 ** 31 - 1, -(2 ** 31)), fc.integer());
   const symbol = fc.array(word, { minLength: SYMBOL_WORDS, maxLength: SYMBOL_WORDS });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(symbol, { minLength: 1, maxLength: 60 }), fc.nat(20), (rows, facts) => {
       const { decoder } = sessionOf(sidesOf(facts, facts, 0, 0), 128);
       const words = Int32Array.from(rows.flat());
@@ -176,9 +176,9 @@ function mangled(symbols: Symbols, changes: readonly (readonly [number, number])
   return { ...symbols, words };
 }
 
-test('changed symbols never give a wrong difference', () => {
+test('changed symbols never give a wrong difference', async () => {
   const change = fc.tuple(fc.nat(), fc.integer({ min: 1 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(1000), fc.array(change, { minLength: 1, maxLength: 4 }), (seed, changes) => {
       const sides = sidesOf(seed, 30, 5, 5);
       const { decoder, encoder } = sessionOf(sides, 200);

@@ -13,8 +13,8 @@ const rows = fc.array(fc.integer(), { maxLength: 200 }).map((words) => {
   return whole;
 });
 
-test('reads the symbols that it wrote; their size is known before', () => {
-  fc.assert(
+test('reads the symbols that it wrote; their size is known before', async () => {
+  await fc.assert(
     fc.property(rows, fc.nat(20_000), fc.nat(10_000), (words, facts, from) => {
       const symbols = { from, words };
       const writer = new ByteWriter();
@@ -27,8 +27,8 @@ test('reads the symbols that it wrote; their size is known before', () => {
   );
 });
 
-test('reads or rejects any bytes, and allocates nothing for a false count', () => {
-  fc.assert(
+test('reads or rejects any bytes, and allocates nothing for a false count', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), fc.nat(), (bytes, count, facts) => {
       const reader = new ByteReader(bytes);
       const symbols = readSymbols(0, count, facts, reader);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FairShare } from './fair-share.ts';
 
@@ -34,10 +34,10 @@ test('a flood of one class leaves the others their share of each packet', () => 
   expect(pack(share, queues).map(({ length }) => length)).toEqual([0, 0, 13]);
 });
 
-test('under a flood in all classes each has its weight of the bytes, whatever its items', () => {
+test('in a flood each class has its weight of the bytes, whatever its items', async () => {
   const items = fc.array(fc.integer({ min: 1, max: PACKET }), { minLength: 1, maxLength: 5 });
   const kinds = fc.array(fc.tuple(fc.constantFrom(1, 2, 5), items), { minLength: 2, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(kinds, (classes) => {
       const share = new FairShare(classes.map(([weight]) => weight));
       const sent = classes.map(() => 0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../../core/index.ts';
 import { readRun, runsBytes, writeRuns } from '../wire/event-codec.ts';
@@ -16,13 +16,13 @@ const event = (seq: number, { topic = 't', key = '', size = 3 } = {}) => {
 };
 const plain = (count: number) => Array.from({ length: count }, (_, i) => event(i + 1));
 
-test('events are the same after packing, encoding and unpacking', () => {
+test('events are the same after packing, encoding and unpacking', async () => {
   const options = fc.record({
     topic: fc.constantFrom('t', 't', 't', 'u'),
     key: fc.constantFrom('', '', '', 'k'),
     size: fc.constantFrom(0, 1, 200, 200, 25_000),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(options, { minLength: 1, maxLength: 12 }), (list) => {
       const events = list.map((each, i) => event(i + 1, each));
       const runs = [{ origin, events: packEvents(events) }];
@@ -45,10 +45,10 @@ function jsonPack(texts: string[]) {
   return packEvents(events)[0]!;
 }
 
-test('a pack has the values of its events', () => {
+test('a pack has the values of its events', async () => {
   const long = JSON.stringify('ü😀'.repeat(100));
   const list = fc.array(fc.oneof(fc.json({ maxDepth: 2 }), fc.constant(long)), { minLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(list, (texts) => {
       expect(valuesOf(jsonPack(texts))).toEqual(texts.map((text) => JSON.parse(text)));
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { AHEAD_MAX, PublisherEventLog, type LogItem } from './publisher-event-log.ts';
 
@@ -33,9 +33,9 @@ function delivered(log: PublisherEventLog<Item>): number[] {
   return all;
 }
 
-test('events are delivered once and in order, in whatever order they arrive', () => {
+test('events are delivered once and in order, in whatever order they arrive', async () => {
   const order = fc.shuffledSubarray(Array.from({ length: 40 }, (_, i) => i + 1));
-  fc.assert(
+  await fc.assert(
     fc.property(order, fc.array(fc.nat(39)), (numbers, again) => {
       const log = logOf();
       const told: number[] = [];
@@ -141,10 +141,10 @@ test('an event after a long placeholder is not too far ahead', () => {
   expect(delivered(log)).toEqual([2, 20_001]);
 });
 
-test('after any steps the log equals a simple model', () => {
+test('after any steps the log equals a simple model', async () => {
   const seq = fc.integer({ min: 1, max: 40 });
   const step = fc.tuple(fc.constantFrom('add', 'add', 'void', 'replace', 'pass'), seq, seq);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const log = logOf();
       let held = new Map<number, boolean>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OriginLog } from '../origins/origin-log.ts';
 import { makePublishedEvent } from '../events/published-event.ts';
@@ -7,9 +7,9 @@ import { Backlog } from './backlog.ts';
 const PLAIN = { form: 'whole', topic: 't', key: '', format: 'bytes', trace: undefined } as const;
 const event = (seq: number) => makePublishedEvent({ ...PLAIN, seq, body: new Uint8Array(seq) });
 
-test('a backlog has each added event once, the lowest first, and knows their size', () => {
+test('a backlog has each added event once, the lowest first, and knows their size', async () => {
   const step = fc.oneof(fc.integer({ min: 1, max: 12 }), fc.constant('take' as const));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const origin = new OriginLog({ nodeId: '00000000000000aa', name: 'a' });
       const [backlog, model] = [new Backlog(), new Set<number>()];

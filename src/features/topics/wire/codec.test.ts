@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RouteBook } from '../../../core/transport/route-book.ts';
 import { pureCrypto } from '../../../sim/sha256.ts';
@@ -144,8 +144,8 @@ function encoded(of: TopicMessage): Uint8Array {
   return to.copy();
 }
 
-test('each message is read as it was written, and is no longer than its computed size', () => {
-  fc.assert(
+test('each message is read as it was written, and fits its computed size', async () => {
+  await fc.assert(
     fc.property(message, (one) => {
       const bytes = encoded(one);
       expect(bytes.length).toBeLessThanOrEqual(codec.sizeOf(one));
@@ -162,8 +162,8 @@ test('the size of an acknowledgement is exact', () => {
   expect(codec.sizeOf(one)).toBe(encoded(one).length);
 });
 
-test('cut or changed messages never throw', () => {
-  fc.assert(
+test('cut or changed messages never throw', async () => {
+  await fc.assert(
     fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (one, place, flip) => {
       const bytes = encoded(one);
       const at = place % bytes.length;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ReceiveWindow, HELD_MS_MAX, SendWindow, type PacketAck } from './send-window.ts';
 
@@ -30,9 +30,9 @@ function run(losses: readonly boolean[], contents: number): number[] {
   throw new Error('never settled');
 }
 
-test('everything arrives in the end, whatever is lost', () => {
+test('everything arrives in the end, whatever is lost', async () => {
   const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(losses, fc.integer({ min: 1, max: 200 }), (lost, contents) => {
       expect(new Set(run(lost, contents)).size).toBe(contents);
     }),

@@ -6,14 +6,14 @@ import { SYNC_FACT_BYTES, SYNC_STRATEGIES, SyncTrial, type SyncStrategy } from '
 
 const load = { facts: 10_000, seed: 1 };
 
-test('two nodes agree at the end with every strategy', () => {
+test('two nodes agree at the end with every strategy', async () => {
   const numbers = fc.record({
     facts: fc.nat(300),
     differences: fc.nat(600),
     owners: fc.integer({ min: 2, max: 40 }),
     seed: fc.nat(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, ({ differences, ...rest }) => {
       const load = { ...rest, differences: Math.min(differences, 2 * rest.facts) };
       const trial = new SyncTrial(load);

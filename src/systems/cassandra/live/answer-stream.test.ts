@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { AnswerStream } from './answer-stream.ts';
 import { encodeFrame } from './frames.ts';
@@ -92,10 +92,10 @@ test('a message of gigabytes is refused at its first frame', () => {
 
 const change = fc.record({ at: fc.nat(), byte: fc.integer({ min: 1, max: 255 }) });
 
-test('changed frames are refused', () => {
+test('changed frames are refused', async () => {
   for (const framing of ['crc', 'lz4'] as const) {
     const [open, answer] = recorded(framing);
-    fc.assert(
+    await fc.assert(
       fc.property(change, ({ at, byte }) => {
         const changed = Buffer.from(answer!);
         changed[at % changed.length]! ^= byte;
@@ -105,10 +105,10 @@ test('changed frames are refused', () => {
   }
 });
 
-test('invalid messages in valid frames do not throw', () => {
+test('invalid messages in valid frames do not throw', async () => {
   const [open, answer] = recorded('crc');
   const message = answer!.subarray(6, -4);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(change, { minLength: 1 }),
       fc.nat(),
@@ -124,10 +124,10 @@ test('invalid messages in valid frames do not throw', () => {
   );
 });
 
-test('anything but a handshake is refused', () => {
+test('anything but a handshake is refused', async () => {
   expect(messagesOf([Buffer.from('GET / HTTP/1.1')])).toBeUndefined();
   const [open] = recorded('crc');
-  fc.assert(
+  await fc.assert(
     fc.property(change, ({ at, byte }) => {
       const changed = Buffer.from(open!);
       changed[at % changed.length]! ^= byte;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../../core/index.ts';
 import {
@@ -32,8 +32,8 @@ test('the first byte of a vint says how many bytes follow', () => {
   expect([readVint(tooLarge), tooLarge.ok]).toEqual([0, false]);
 });
 
-test('texts and addresses are read as they were written', () => {
-  fc.assert(
+test('texts and addresses are read as they were written', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 50 }), (text) => {
       const data = written((to) => writeJavaText(to, text));
       expect(readJavaText(new ByteReader(data))).toBe(text);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decompressLz4 } from './frames.ts';
 
@@ -13,8 +13,8 @@ test('a block of another length than announced is not valid', () => {
   for (const length of [0, 22, 24]) expect(decompressLz4(BLOCK, length)).toBeUndefined();
 });
 
-test('invalid blocks are refused, however far they want to expand', () => {
-  fc.assert(
+test('invalid blocks are refused, however far they want to expand', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(2 ** 17 - 1), (input, length) => {
       const output = decompressLz4(input, length);
       expect(output === undefined || output.length === length).toBe(true);

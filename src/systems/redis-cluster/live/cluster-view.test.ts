@@ -62,10 +62,10 @@ test('a node that never met another one has the address that was asked', () => {
   expect(parseClusterView(text, ASKED_AT)?.nodes.get(A)?.place).toEqual(ASKED_AT);
 });
 
-test('changed text is refused or read, but never throws', () => {
+test('changed text is refused or read, but never throws', async () => {
   const at = fc.integer({ min: 0, max: TEXT.length });
   const piece = fc.oneof(fc.string(), fc.constantFrom(' ', '\n', ',', ':', '-', '[', '__proto__'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(at, at, piece), { maxLength: 5 }), (edits) => {
       const text = edits.reduce((old, [i, j, put]) => old.slice(0, i) + put + old.slice(j), TEXT);
       const view = parseClusterView(text, ASKED_AT);

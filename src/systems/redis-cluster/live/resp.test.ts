@@ -24,7 +24,7 @@ test('endless data ends with a refusal, within the limit for a reply', async () 
   const start = fc.constantFrom('$', '$9', '+', '-', '');
   const endless = fc.uint8Array({ minLength: 1, maxLength: 9 });
   await fc.assert(
-    fc.asyncProperty(start, endless, async (text, bytes) => {
+    fc.property(start, endless, async (text, bytes) => {
       let used = 0;
       const replay = async (length: number): Promise<Buffer> => {
         const end = (used += length);

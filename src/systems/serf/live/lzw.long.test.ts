@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { expandLzw } from './lzw.ts';
 import { compressLzw } from '../../../../test/systems/live/compress-lzw.ts';
@@ -13,9 +13,9 @@ test('data that Go has compressed is the same when expanded', () => {
   expect([...expandLzw(Buffer.from(compressed, 'base64'), 60)!]).toEqual(letters);
 });
 
-test('any data survives, also if it fills the table of codes', () => {
+test('any data survives, also if it fills the table of codes', async () => {
   const long = fc.uint8Array({ minLength: 9000, maxLength: 20_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), long), (data) => {
       expect(expandLzw(compressLzw(data), data.length)).toEqual(data);
     }),
@@ -29,8 +29,8 @@ test('data that expands beyond the limit is refused', () => {
   expect(expandLzw(compressed, 999_999)).toBeUndefined();
 });
 
-test('random data never throws', () => {
-  fc.assert(
+test('random data never throws', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (data) => {
       expect(expandLzw(data, 10_000)?.length ?? 0).toBeLessThanOrEqual(10_000);
     }),

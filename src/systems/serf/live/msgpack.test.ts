@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader, ByteWriter } from '../../../core/index.ts';
 import { pack, Struct, unpack, type Packable } from './msgpack.ts';
@@ -44,8 +44,8 @@ test('the forms of newer versions are read: bin, str 8, signed and floating numb
   expect([read('cb3ff8000000000000'), read('cf0000000100000000')]).toEqual([1.5, 2 ** 32]);
 });
 
-test('random and deeply nested input fails the reader, and never throws', () => {
-  fc.assert(fc.property(fc.uint8Array(), (data) => void unpack(new ByteReader(data))));
+test('random and deeply nested input fails the reader, and never throws', async () => {
+  await fc.assert(fc.property(fc.uint8Array(), (data) => void unpack(new ByteReader(data))));
   const nested = new ByteReader(new Uint8Array(100_000).fill(0x91));
   unpack(nested);
   expect(nested.ok).toBe(false);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseKeys } from './encryption.ts';
 import { decodePacket, encodePacket } from './packets.ts';
@@ -27,9 +27,9 @@ test('the reason of a rejection is named', () => {
   expect(decodePacket(Buffer.alloc(0), plain)).toBe('packet');
 });
 
-test('random packets never throw', () => {
+test('random packets never throw', async () => {
   const types = fc.constantFrom(0, 7, 9, 12, 244);
-  fc.assert(
+  await fc.assert(
     fc.property(types, fc.uint8Array(), (type, rest) => {
       decodePacket(Buffer.of(type, ...rest), plain);
     }),

@@ -40,7 +40,9 @@ test('the transport of Loki, Mimir and Tempo is found once', async (context) => 
   const states = { a: 0 };
   const { address, server } = await fakeMemberlist(states, 2);
   const firstBytes: number[] = [];
-  server.on('connection', (socket) => socket.once('data', (data) => firstBytes.push(data[0]!)));
+  server.on('connection', (socket) =>
+    socket.once('data', (data: Buffer) => firstBytes.push(data[0]!)),
+  );
   const observer = await observe([address]);
   context.onTestFinished(() => observer.close());
   Object.assign(states, { b: 0 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { HearsayError, ByteWriter } from '../../../core/index.ts';
@@ -68,12 +68,12 @@ test('another compression is named', () => {
   expect(() => new StreamDecoder(plain, false).push(snappy)).toThrow(withCode('BAD_ANSWER', 'LZW'));
 });
 
-test('changed and random bytes give an error with a code, or wait for more', () => {
+test('changed and random bytes give an error with a code, or wait for more', async () => {
   const samples = [pushPull(['a', 'b']), compressed(pushPull(['a', 'b']))];
   const changed = fc
     .tuple(fc.constantFrom(...samples), fc.nat(), fc.nat(255))
     .map(([bytes, at, value]) => bytes.with(at % bytes.length, value));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(changed, fc.uint8Array()), (bytes) => {
       try {
         new StreamDecoder(plain, false).push(bytes);

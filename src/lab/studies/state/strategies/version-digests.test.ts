@@ -22,8 +22,8 @@ function entriesUpTo(versions: readonly number[]): ReplicaEntry[] {
 
 const versions = fc.array(fc.tuple(fc.nat(40), fc.nat(40)), { minLength: 1, maxLength: 8 });
 
-test('both nodes have the latest entries of all owners at the end', () => {
-  fc.assert(
+test('both nodes have the latest entries of all owners at the end', async () => {
+  await fc.assert(
     fc.property(versions, fc.nat(), (both, seed) => {
       const here = new Replica(entriesUpTo(both.map(([left]) => left)));
       const there = new Replica(entriesUpTo(both.map(([, right]) => right)));
