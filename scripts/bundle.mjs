@@ -96,7 +96,9 @@ function inChunks(extension) {
 }
 
 function writeBundle(paths, output, ...plugins) {
-  const isBundled = (name) => BUNDLED.some((one) => `${name}/`.startsWith(`${one}/`));
+  // `hono/route` only understands the requests of the application's own copy of Hono.
+  const isBundled = (name) =>
+    name !== 'hono/route' && BUNDLED.some((one) => `${name}/`.startsWith(`${one}/`));
   const isContained = (name) => name.startsWith('.') || isAbsolute(name) || isBundled(name);
   return build({
     cwd: root,

@@ -12,10 +12,8 @@ const at = (...parts) => join(root, ...parts);
 const say = (line) => process.stderr.write(`hearsay: ${line}\n`);
 
 export function requireNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  const isSupported = { 20: minor >= 19, 21: false, 22: minor >= 12 }[major] ?? major > 22;
-  if (isSupported) return;
-  say(`this needs Node.js 20.19, 22.12 or newer; here is ${process.versions.node}.`);
+  if (Number.parseInt(process.versions.node, 10) >= 26) return;
+  say(`this needs Node.js 26 or newer; here is ${process.versions.node}.`);
   process.exit(1);
 }
 

@@ -5,7 +5,6 @@
 // Other arguments select files by their path, or go to vitest.
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { ensureInstalled, requireNode, root, run, tool } from './checkout.mjs';
 
 requireNode();
@@ -43,10 +42,8 @@ process.exitCode = await run(process.execPath, [
 async function filtersSince(commit) {
   if (!commit || commit.startsWith('-'))
     refuse('--since needs a commit, as in `npm test -- --since HEAD`.');
-  // Node.js 20 can't import TypeScript.
-  const { runnerImport } = await import('vite');
-  const { module } = await runnerImport(join(root, 'test', 'support', 'affected-tests.ts'));
-  const { affectedTests, changedSince, quickAndLongTests, readSources } = module;
+  const { affectedTests, changedSince, quickAndLongTests, readSources } =
+    await import('../test/support/affected-tests.ts');
   const changed = changedSince(root, commit);
   if (changed === undefined)
     refuse(`git can't find the commit "${commit}". Pass a hash, branch or tag of this checkout.`);

@@ -37,7 +37,7 @@ function configOf(name) {
     build: {
       outDir: join(root, 'dist', 'web', name),
       emptyOutDir: true,
-      target: 'es2023',
+      target: 'es2025',
       license: { fileName: 'LICENSES.md' },
       rolldownOptions: { input: PAGES[name].map((page) => join(root, 'web', name, page)) },
     },

@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 /** Call this once, after startup: modules load faster with V8's default settings. */
 export function tuneV8(): void {
   // The next start would reject code that was cached with other flags.
-  (process.getBuiltinModule('node:module') as { flushCompileCache?(): void }).flushCompileCache?.();
+  process.getBuiltinModule('node:module').flushCompileCache?.(); // Bun and Deno may lack it.
   // By default, memory grows slowly to 8 MB above the real need. That looks like a memory leak and
   // could hide one. V8 also expects that a starting program soon needs four times as much.
   setFlagsFromString(`--heap-growing-percent=${GROWING_PERCENT}`);
@@ -18,8 +18,7 @@ export function tuneV8(): void {
  * Only known versions get them, because V8 prints an error for a flag that it doesn't have.
  */
 function lateOptimizationFlags(v8Version: string): string[] {
-  if (v8Version.startsWith('11.3.')) return ['--interrupt-budget=2000000']; // Node.js 20
-  if (!/^1[2-4]\./.test(v8Version)) return []; // Node.js 22 to 26 have V8 12 to 14.
+  if (!v8Version.startsWith('14.')) return []; // Node.js 26
   return ['--invocation-count-for-maglev=12000', '--invocation-count-for-turbofan=60000'];
 }
 

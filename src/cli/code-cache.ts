@@ -19,11 +19,10 @@ export interface LoadedScript {
   readonly saveCache: () => void;
 }
 
-/** Lets Node.js 22 and later cache the ES modules that are imported from now on. */
+/** Caches the ES modules that are imported from now on. */
 export function cacheModules(): void {
-  const { enableCompileCache } = modules as { enableCompileCache?: (folder: string) => void };
-  const folder = enableCompileCache && cacheFolder();
-  if (folder !== undefined) enableCompileCache?.(folder);
+  const folder = cacheFolder();
+  if (folder !== undefined) modules.enableCompileCache(folder);
 }
 
 /**

@@ -28,7 +28,7 @@ export function requestListener(fetch: FetchCallback): RequestListener {
   };
 }
 
-/** Returns `node:http`. From Node.js 22 on, importing it would also load the Fetch API and TLS. */
+/** Returns `node:http`. Importing it would also load the Fetch API and TLS. */
 export function loadHttp() {
   return process.getBuiltinModule('node:http');
 }

@@ -1,4 +1,4 @@
-import type { ReadableStreamDefaultController, UnderlyingSource } from 'node:stream/web';
+import type { ReadableStreamDefaultController, UnderlyingDefaultSource } from 'node:stream/web';
 import { HearsayError } from '../../core/index.ts';
 import { EVENTS_TYPE } from '../client/media-types.ts';
 import type { ApiContext } from './route.ts';
@@ -46,7 +46,7 @@ export function sendFrames(
 }
 
 /** Passes events on as fast as the client reads them, and a comment if there is none. */
-class FrameSource implements UnderlyingSource<Uint8Array> {
+class FrameSource implements UnderlyingDefaultSource<Uint8Array> {
   readonly #frames: AsyncIterator<string>;
   #timer: NodeJS.Timeout | undefined;
 

@@ -1,10 +1,9 @@
-import { groupBy } from '../../core/group-by.ts';
 import { printable } from '../../core/printable.ts';
 import type { ServiceInstance } from './instance.ts';
 
 /** Groups by printable name. Services that fail come first, so that no limit hides them. */
 export function byService(instances: readonly ServiceInstance[]): [string, ServiceInstance[]][] {
-  const groups = groupBy(instances, ({ service }) => printable(service));
+  const groups = Map.groupBy(instances, ({ service }) => printable(service));
   return [...groups].sort(([, a], [, b]) => healthyIn(a) / a.length - healthyIn(b) / b.length);
 }
 

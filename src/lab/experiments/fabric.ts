@@ -5,7 +5,6 @@ import { fabricAdapter } from '../designs/fabric.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { fanouts, LOSS, sizes } from '../basics/parameter.ts';
-import { groupBy } from '../../core/group-by.ts';
 
 export type BlockArrival = {
   readonly fanout: number;
@@ -28,7 +27,7 @@ export const fabric: Experiment<ClusterSetting & { readonly fanout: number }, Bl
   }),
   samples(all) {
     const sample: Record<string, number> = { push: 0, pull: 0, missed: 0 };
-    for (const [way, same] of groupBy(all, ({ by }) => by ?? 'missed')) {
+    for (const [way, same] of Map.groupBy(all, ({ by }) => by ?? 'missed')) {
       sample[way] = (100 * same.length) / all.length;
       // A single arrival is chance: a pull can come just before the push.
       if (same.length > 1)

@@ -10,7 +10,6 @@ import type {
 } from '../designs/hearsay/hearsay-simulation.ts';
 import { hearsayAdapter } from '../designs/hearsay.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
-import { groupBy } from '../../core/group-by.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { LOSS, refuse, sizes, whole } from '../basics/parameter.ts';
 
@@ -55,7 +54,7 @@ export const quorum: Experiment<ClusterSetting & Split, QuorumAttempt[]> = {
       : refuse('cutOff: expected fewer than half of the nodes'),
   samples(all) {
     const whenOf = ({ phase, side }: QuorumAttempt): string => (phase === 'apart' ? side : phase);
-    return Array.from(groupBy(all, (one) => whenOf(one) + one.operation).values(), (same) => {
+    return Array.from(Map.groupBy(all, (one) => whenOf(one) + one.operation).values(), (same) => {
       const delays = sorted(same.flatMap(({ delayMs }) => delayMs ?? []));
       const isWrite = same[0]!.operation === 'map';
       const arrivals = same.flatMap(({ afterHealMs }) => afterHealMs ?? []);

@@ -1,5 +1,4 @@
 /** What an experiment declares. The runner adds lists, seeds, workers, tables, charts and files. */
-import { groupBy } from '../../core/group-by.ts';
 import type { Row } from '../../core/table.ts';
 import type { OwnDesign } from '../own/own-design.ts';
 import type { Prediction } from '../studies/rumor/theory.ts';
@@ -88,7 +87,7 @@ export function flatRows({ runs, varied }: Results): Row[] {
 }
 
 export function bySetting<T extends { readonly settings: unknown }>(runs: readonly T[]): T[][] {
-  return [...groupBy(runs, ({ settings }) => JSON.stringify(settings)).values()];
+  return [...Map.groupBy(runs, ({ settings }) => JSON.stringify(settings)).values()];
 }
 
 /** A missing field becomes null. */

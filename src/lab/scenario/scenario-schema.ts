@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { groupBy } from '../../core/group-by.ts';
 import { scenarioFormat } from '../../sim/scenario/scenario-format.ts';
 import { DESIGN_OPTIONS } from '../designs/design-options.ts';
 import { SYSTEM_NAMES, systemTitle } from '../designs/system-names.ts';
@@ -30,7 +29,7 @@ function optionSchemas(): JsonSchema {
   );
   return Object.fromEntries(
     Array.from(
-      groupBy(all, ({ name }) => name),
+      Map.groupBy(all, ({ name }) => name),
       ([name, same]) => [
         name,
         { type: same[0]!.type, description: same.map(({ line }) => line).join('\n') },

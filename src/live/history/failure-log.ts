@@ -1,7 +1,6 @@
 /** The latest failures. They are kept apart from other events, so a deploy can't push them out. */
 import type { ClusterEvent } from '../../cluster/events/events.ts';
 import { isTimeout, type Failure } from '../../cluster/events/history-entry.ts';
-import { groupBy } from '../../core/group-by.ts';
 import { BoundedMap } from '../../core/index.ts';
 import type { Member } from '../../membership/api/member.ts';
 
@@ -27,7 +26,7 @@ export class FailureLog {
   }
 
   get byMember(): Map<string, Failure[]> {
-    return groupBy([...this.#failures], ({ name }) => name);
+    return Map.groupBy([...this.#failures], ({ name }) => name);
   }
 
   handleEvent(event: ClusterEvent, now: number): void {

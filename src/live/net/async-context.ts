@@ -27,14 +27,12 @@ function runIn<R>(resource: AsyncResource, run: () => R): R {
 function createEmptyResource(): AsyncResource {
   const resource = new AsyncResource(TYPE);
   for (const key of Object.getOwnPropertySymbols(resource)) {
-    if (STORE_KEYS.has(key.description)) Reflect.set(resource, key, undefined);
+    if (key.description === 'context_frame') Reflect.set(resource, key, undefined);
   }
   return resource;
 }
 
 const TYPE = 'Hearsay';
-/** Where Node.js keeps the stores of a resource: up to version 22, and from version 24. */
-const STORE_KEYS = new Set<unknown>(['kResourceStore', 'context_frame']);
 /** Deno keeps them elsewhere, and takes some microseconds for a new resource. */
 const HAS_STORES_ON_RESOURCES = !('deno' in process.versions);
 const EMPTY = createEmptyResource();

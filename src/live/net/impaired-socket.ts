@@ -27,7 +27,7 @@ export class ImpairedSocket {
     this.remote = remote;
     this.#socket = socket;
     this.#impairments = impairments;
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       if (chunk.length >= READ_BYTES_MAX) this.#pauseReading();
       this.afterInput(() => onData(chunk));
     });

@@ -1,5 +1,4 @@
 import { type MemberView, isLive } from '../../core/index.ts';
-import { groupBy } from '../../core/group-by.ts';
 import { onceForEachList, type Checker, type Observed, type Report } from './checker.ts';
 
 /**
@@ -26,7 +25,7 @@ export class Convergence implements Checker {
   observe(run: Observed, report: Report): void {
     const { elapsedMs, quietSinceMs } = run;
     const up = run.nodes.filter(({ isUp }) => isUp);
-    for (const [cluster, nodes] of groupBy(up, (node) => node.cluster)) {
+    for (const [cluster, nodes] of Map.groupBy(up, (node) => node.cluster)) {
       const [first] = nodes;
       const checksum = first!.checksum();
       const living = liveMembersOf(first!.members());

@@ -2,7 +2,6 @@
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import type { ClusterStatus } from '../../../src/agent/client/status/cluster-status.ts';
-import { groupBy } from '../../../src/core/group-by.ts';
 import { stillFlapping } from '../status.ts';
 
 /** Kinds of tile, in drawing order. */
@@ -29,7 +28,7 @@ export function groupMembers(
   lookOf: (member: ListedMember) => Look,
 ): TileGroup[] {
   const isAffected = (member: ListedMember): boolean => !CALM.has(lookOf(member));
-  const byValue = groupBy(members, (member) => tagValue(member, key));
+  const byValue = Map.groupBy(members, (member) => tagValue(member, key));
   const ranked = Array.from(byValue, ([value, all]) => {
     return { value, all, affected: all.filter(isAffected).length };
   }).sort((a, b) => b.affected - a.affected || b.all.length - a.all.length);
@@ -37,7 +36,7 @@ export function groupMembers(
   ranked.sort((a, b) => compareValues(a.value, b.value));
   return [...ranked.map((part) => [part]), ...overflow].map((parts) => {
     const grouped = parts.flatMap(({ all }) => all);
-    const byLook = groupBy(grouped, lookOf);
+    const byLook = Map.groupBy(grouped, lookOf);
     const looks = LOOKS.filter((look) => byLook.has(look));
     return {
       key,

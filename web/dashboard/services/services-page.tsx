@@ -2,7 +2,6 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ServiceInstance } from '../../../src/features/services/instance.ts';
 import type { ServiceCounts } from '../../../src/agent/client/status/cluster-status.ts';
-import { groupBy } from '../../../src/core/group-by.ts';
 import { healthyIn } from '../../../src/features/services/by-service.ts';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
@@ -62,7 +61,7 @@ export function ServicesPage(): JSX.Element {
     ({ member, service, tags }) =>
       hasTags(tags, chosen.value) && `${service} ${member}`.toLowerCase().includes(wanted),
   );
-  const byName = groupBy(shown, ({ service }) => service);
+  const byName = Map.groupBy(shown, ({ service }) => service);
   const hasTagFilter = Object.keys(chosen.value).length > 0;
   const services = all.filter(
     ({ name }) => byName.has(name) || (!hasTagFilter && name.toLowerCase().includes(wanted)),
@@ -123,7 +122,7 @@ function withOmitted(
   counted: readonly ServiceCounts[],
   instances: readonly ServiceInstance[],
 ): ServiceCounts[] {
-  const omitted = groupBy(instances, ({ service }) => service);
+  const omitted = Map.groupBy(instances, ({ service }) => service);
   for (const { name } of counted) omitted.delete(name);
   const added = Array.from(omitted, ([name, own]) => {
     const healthy = healthyIn(own);

@@ -1,5 +1,4 @@
 /** Counts members by status and tag, and service instances by health. */
-import { groupBy } from '../../../core/group-by.ts';
 import type { CommonTag, ServiceCounts, StatusCounts, TagCounts } from './cluster-status.ts';
 import type { Facts, KnownMember } from './facts.ts';
 
@@ -15,7 +14,7 @@ export function tagCounts(
   common: readonly CommonTag[],
 ): TagCounts {
   const named = new Set(common.filter((tag) => tag.key === key).map(({ value }) => value));
-  const values = [...groupBy(members, ({ tags }) => tags[key]!)]
+  const values = [...Map.groupBy(members, ({ tags }) => tags[key]!)]
     .filter(([value]) => typeof value === 'string')
     .map(([value, group]) => ({ value, ...statusCounts(group) }))
     .filter(({ alive, suspect, dead }) => alive + suspect + dead > 0)
@@ -37,7 +36,7 @@ export function serviceCounts(
 ): ServiceCounts[] {
   const dead = new Set(facts.members.filter(({ status }) => status === 'dead').map(nameOf));
   const recent = new Set(failed.map(nameOf));
-  return [...groupBy(facts.instances, ({ service }) => service)]
+  return [...Map.groupBy(facts.instances, ({ service }) => service)]
     .map(([name, instances]) => {
       const live = instances.filter(({ member }) => !dead.has(member));
       const healthy = live.filter(({ isHealthy }) => isHealthy).length;

@@ -1,5 +1,4 @@
 /** Describes a group of members: how many, since when, and what they have in common. */
-import { groupBy } from '../../../core/group-by.ts';
 import { ipOf } from '../../../core/index.ts';
 import type { CommonTag, MemberGroup } from './cluster-status.ts';
 import { COMMON_MAX, commonTags, equivalentTags, has } from './common-tags.ts';
@@ -41,7 +40,7 @@ function wholeHosts(
   group: readonly Subject[],
   bystanders: Bystanders,
 ): NonNullable<MemberGroup['hosts']> {
-  const hosts = [...groupBy(group, hostOf)]
+  const hosts = [...Map.groupBy(group, hostOf)]
     .filter(([host, members]) => host !== '' && members.length > 1)
     .sort(([, a], [, b]) => b.length - a.length)
     .slice(0, COMMON_MAX)

@@ -1,5 +1,4 @@
 /** Finds the members that keep failing. */
-import { groupBy } from '../../../core/group-by.ts';
 import type { FlappingMember } from './cluster-status.ts';
 import type { Facts, KnownMember } from './facts.ts';
 import { isGenerated, patternOf } from './generated-names.ts';
@@ -53,7 +52,7 @@ function* underGeneratedNames(
     .filter((member) => member.status === 'dead' && current.has(releaseOf(member)))
     .map(({ name, start }) => ({ name, start, end: endedAt(name) ?? 0 }))
     .sort((a, b) => a.end - b.end);
-  for (const [host, onHost] of groupBy(lives, ({ name }) => patternOf(name))) {
+  for (const [host, onHost] of Map.groupBy(lives, ({ name }) => patternOf(name))) {
     const times: number[] = [];
     for (const { start, end } of onHost) {
       if (start + DETECTION_MS >= (times.at(-1) ?? 0)) times.push(end);

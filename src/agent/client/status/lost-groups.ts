@@ -1,5 +1,4 @@
 /** Finds the old failures that stay a warning: a third of a role, or most members with a tag. */
-import { groupBy } from '../../../core/group-by.ts';
 import { isLive } from '../../../membership/api/member.ts';
 import type { Casualty } from './casualties.ts';
 import type { CommonTag } from './cluster-status.ts';
@@ -24,9 +23,9 @@ export function lostGroups(
 /** The roles that lack at least a third of their members. */
 function shortRoles({ members }: Facts, unreplaced: readonly Subject[]): Set<string> {
   if (unreplaced.length === 0) return new Set();
-  const live = groupBy(members.filter(isLive), ({ tags }) => roleOf(tags));
+  const live = Map.groupBy(members.filter(isLive), ({ tags }) => roleOf(tags));
   return new Set(
-    [...groupBy(unreplaced, ({ tags }) => roleOf(tags))]
+    [...Map.groupBy(unreplaced, ({ tags }) => roleOf(tags))]
       .filter(([role, down]) => 2 * down.length >= (live.get(role)?.length ?? 0))
       .map(([role]) => role),
   );

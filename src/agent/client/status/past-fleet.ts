@@ -1,5 +1,4 @@
 /** Reconstructs the fleet at the time of a failure, so that later deploys don't matter. */
-import { groupBy } from '../../../core/group-by.ts';
 import { isLive } from '../../../membership/api/member.ts';
 import type { Facts, KnownMember } from './facts.ts';
 import { isGenerated } from './generated-names.ts';
@@ -31,7 +30,7 @@ export function bystandersOf(facts: Facts, names: ReadonlySet<string>): Bystande
 
 function fleetAt(facts: Facts, at: number): Subject[] {
   const { endedAt, historyFrom, lives = { all: [], completeFrom: historyFrom }, members } = facts;
-  const past = groupBy(
+  const past = Map.groupBy(
     lives.all.filter(({ end }) => end >= at - LINGER_MS),
     ({ name }) => name,
   );

@@ -1,5 +1,4 @@
 /** Counts the members of each role, to find the failures that still leave it short. */
-import { groupBy } from '../../../core/group-by.ts';
 import { isLive } from '../../../membership/api/member.ts';
 import type { Facts, KnownMember } from './facts.ts';
 import { isGenerated } from './generated-names.ts';
@@ -50,14 +49,14 @@ function byRole({ historyFrom, lives }: Facts, changes: readonly Change[]): Iter
     ({ at, isStart, member }) =>
       !isStart && at < knownFrom && member.status === 'dead' && !isGenerated(member.name),
   );
-  return groupBy(
+  return Map.groupBy(
     changes,
     ({ member: { tags } }) => roleOf(tags) + (lacksHistory ? signatureOf(tags, isZone) : ''),
   ).values();
 }
 
 function* changesIn({ endedAt, failures, lives, members, now }: Facts): Generator<Change> {
-  const past = groupBy(lives?.all ?? [], ({ name }) => name);
+  const past = Map.groupBy(lives?.all ?? [], ({ name }) => name);
   for (const member of members) {
     const { name, status, tags } = member;
     // Its tombstone dates from the eviction, which would look like a scale-down at that time.

@@ -7,7 +7,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
-import spawnCommand from 'cross-spawn';
+import { spawn as spawnCommand } from 'cross-spawn';
 import { HAS_GROUPS, signalGroup } from '../../../agent/hooks/process-group.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { writeError } from '../../output.ts';

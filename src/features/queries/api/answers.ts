@@ -55,7 +55,7 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
   readonly #result: Promise<QuerySummary>;
   readonly #wrapPromise: WrapPromise;
   readonly #acks = new Set<string>();
-  #resolve: (summary: QuerySummary) => void = () => {};
+  readonly #resolve: (summary: QuerySummary) => void;
 
   /**
    * @param cancel called when the reader stops or has read all answers
@@ -65,9 +65,7 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
     // Each member answers once, so the number of members limits the buffer.
     this.#stream = new EventStream({ bufferMax: Infinity, wrapPromise, onEnd: cancel });
     this.#wrapPromise = wrapPromise;
-    this.#result = new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
+    ({ promise: this.#result, resolve: this.#resolve } = Promise.withResolvers<QuerySummary>());
   }
 
   /** Names of the members that have acknowledged or answered the query. */

@@ -21,12 +21,12 @@ export class Drain {
   isDone = false;
   readonly #ownName: string;
   readonly #rounds: readonly Set<ReceivedCall>[];
-  #resolve = (): void => {};
+  readonly #resolve: () => void;
 
   constructor(ownName: string, running: readonly ReceivedCall[]) {
     this.#ownName = ownName;
     this.#rounds = [new Set(running), new Set(), new Set(), new Set()];
-    this.done = new Promise((resolve) => (this.#resolve = resolve));
+    ({ promise: this.done, resolve: this.#resolve } = Promise.withResolvers<void>());
     this.#check();
   }
 

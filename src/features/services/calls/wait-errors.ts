@@ -1,6 +1,5 @@
 /** The errors of a call that has got no turn. Each only gives advice that would help. */
 import { HearsayError, UsageError } from '../../../core/index.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { Candidate } from './instance-order.ts';
 import type { Supply } from './supply.ts';
 
@@ -14,7 +13,7 @@ export function noTurnError(
   now: number,
 ): HearsayError {
   const { ms, owner, service } = wait;
-  const groups = [...groupBy(candidates, (each) => stateOf(each, now - ms, now))].sort(
+  const groups = [...Map.groupBy(candidates, (each) => stateOf(each, now - ms, now))].sort(
     ([, a], [, b]) => b.length - a.length,
   );
   const found = groups.map(([state, { length }]) => `${length} ${state}`).join(', ');

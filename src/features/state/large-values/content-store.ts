@@ -5,7 +5,6 @@
  * be on its way, and other members may still fetch the value. It is deleted earlier if another
  * value needs the room.
  */
-import { groupBy } from '../../../core/group-by.ts';
 import type { Peer } from '../../../core/index.ts';
 import { contentKey, type Content, type ContentReference } from '../entries/content.ts';
 
@@ -106,7 +105,7 @@ export class ContentStore {
   /** Size of the stored values that have no references but these. */
   bytesOnlyOf(references: readonly ContentReference[]): number {
     let bytes = 0;
-    for (const [key, same] of groupBy(references, contentKey)) {
+    for (const [key, same] of Map.groupBy(references, contentKey)) {
       const stored = this.#contents.get(key);
       if (stored?.content && stored.references <= same.length) bytes += stored.reference.length;
     }

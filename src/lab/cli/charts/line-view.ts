@@ -1,5 +1,4 @@
 /** Draws points as lines, with their confidence intervals and their theory. */
-import { groupBy } from '../../../core/group-by.ts';
 import { ANY_SCALE } from '../../runner/experiment.ts';
 import type { ShownMeasure } from '../text/measures.ts';
 import { PAPER } from './chart.ts';
@@ -111,7 +110,7 @@ function marksOf(points: readonly Point[]): LineMark[] {
 /** A theory that is the same for all lines has none of their colours. */
 function theoryLayer(points: readonly Point[], encoding: object, color: object): object {
   const mark = { type: 'line', strokeDash: [1, 4], strokeCap: 'round' };
-  const places = [...groupBy(points, ({ panel, x }) => `${x} ${panel}`).values()];
+  const places = [...Map.groupBy(points, ({ panel, x }) => `${x} ${panel}`).values()];
   const isShared = places.every((same) => same.every(({ theory }) => theory === same[0]!.theory));
   return isShared
     ? {

@@ -1,5 +1,4 @@
 /** The data of a chart that compares settings: one point for each of them. */
-import { groupBy } from '../../../core/group-by.ts';
 import { bySetting } from '../../runner/experiment.ts';
 import { mean as meanOf, sorted } from '../../basics/statistics.ts';
 import { dimensionsOf, summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
@@ -72,7 +71,7 @@ export function pointsOf(samples: Samples, key: string, { lines, units, x }: Lay
 }
 
 export function byLine(points: readonly Point[]): Point[][] {
-  return [...groupBy(points, ({ line, panel }) => JSON.stringify([line, panel])).values()];
+  return [...Map.groupBy(points, ({ line, panel }) => JSON.stringify([line, panel])).values()];
 }
 
 /**

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../core/group-by.ts';
 import type { Opinion, Timeline } from '../../scenario/timeline.ts';
 import type { SimTexts } from '../text/english.ts';
 import type { Chart } from './chart.ts';
@@ -71,7 +70,7 @@ export function timelineChart(
 /** Dashed lines with their texts. A text without room is left out. */
 function faultLayers(faults: readonly FaultMark[], untilMs: number): object[] {
   const marks = Array.from(
-    groupBy(faults, ({ atMs }) => atMs),
+    Map.groupBy(faults, ({ atMs }) => atMs),
     ([atMs, together]) => ({
       at: atMs / 1000,
       text: together.map(({ text }) => text).join(', '),

@@ -2,7 +2,6 @@ import { InvalidArgumentError, type Command, type Option } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
 import { writeError, writeJson } from '../../../cli/output.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { splitList } from '../../../core/setting-text.ts';
 import { pick } from '../../runner/experiment.ts';
 import { readList } from '../../basics/parameter.ts';
@@ -235,7 +234,7 @@ function comparisonReport({ head, rows: all }: SweepResults, texts: SimTexts): R
   const more = head.parameters.slice(3);
   const names = more.map(({ name }) => name);
   const runs = more.reduce((left, { values }) => left / values.length, head.runs);
-  const groups = groupBy(all, ({ settings }) => JSON.stringify(pick(settings, names)));
+  const groups = Map.groupBy(all, ({ settings }) => JSON.stringify(pick(settings, names)));
   const parts = Array.from(groups.values(), (rows) => {
     const results = { head: { ...head, runs }, rows };
     const charts = comparisonCharts(results, texts);

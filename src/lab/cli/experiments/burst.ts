@@ -1,5 +1,4 @@
 import type { Language } from '../../../cli/text/language.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import type { BurstSetting } from '../../studies/burst/burst-setting.ts';
 import type { BurstResult } from '../../studies/burst/burst.ts';
@@ -148,7 +147,7 @@ Examples:
     text({ runs }, lang) {
       const { agreed, answer, ends } = TEXTS[lang];
       const changes = Array.from(
-        groupBy(runs, ({ settings }) => settings.change).values(),
+        Map.groupBy(runs, ({ settings }) => settings.change).values(),
         (same) => {
           const designs = bySetting(same).map((repeated) => agreementOf(repeated, lang));
           const timesOf = (isReached: boolean): string[] =>
@@ -171,7 +170,7 @@ Examples:
   caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],
   chart(results, lang) {
     const others = results.varied.filter((name) => name !== 'design');
-    const pairs = groupBy(groupsOf(results, lang), ({ runs }) =>
+    const pairs = Map.groupBy(groupsOf(results, lang), ({ runs }) =>
       JSON.stringify(pick(runs[0]!, others)),
     );
     const groups = [...pairs.values()].flat();
@@ -269,7 +268,7 @@ function agreementOf(
 function countNotes(settings: readonly BurstSetting[], lang: Language): string[] {
   if (settings.every(({ count }) => count === settings[0]!.count)) return [];
   return Array.from(
-    groupBy(settings, ({ nodes }) => nodes),
+    Map.groupBy(settings, ({ nodes }) => nodes),
     ([nodes, same]) => {
       const counts = same.map(({ change, count }) => `${label(change, lang)} ${count}`);
       return TEXTS[lang].counts(nodes, [...new Set(counts)]);

@@ -1,5 +1,4 @@
 import type { ViewOf } from '../runner/view.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { detect } from '../../experiments/detect.ts';
 import { isOwn } from '../../runner/common-settings.ts';
 import { avoidsSuspects } from '../../sweep/system-results.ts';
@@ -67,7 +66,9 @@ Examples:
   unwrap: 'without-runs',
   notes({ given, runs }, lang) {
     const results = runs.map(({ result }) => result);
-    const groups = groupBy(results, ({ crash, design, nodes }) => [crash, design, nodes].join());
+    const groups = Map.groupBy(results, ({ crash, design, nodes }) =>
+      [crash, design, nodes].join(),
+    );
     const reasons = Array.from(groups.values(), (same) => detectReasons(same, SIM_TEXTS[lang]));
     return [!given.design && SIM_TEXTS[lang].textbookProtocol, ...new Set(reasons)];
   },

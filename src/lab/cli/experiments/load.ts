@@ -1,5 +1,4 @@
 import { load } from '../../experiments/load.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { changesOf } from '../text/finding.ts';
 import { listed } from '../text/finding-texts.ts';
@@ -38,7 +37,7 @@ Examples:
       const sizes = [rows[0]!.x, rows.at(-1)!.x];
       if (sizes[0] === sizes[1]) return undefined;
       const series = Array.from(
-        groupBy(rows, ({ settings }) => texts.system(String(settings['design']))),
+        Map.groupBy(rows, ({ settings }) => texts.system(String(settings['design']))),
         ([name, points]) => ({ name, points }),
       );
       const { caveat, changes } = changesOf(series, (mean) => mean.toFixed(digits), texts);

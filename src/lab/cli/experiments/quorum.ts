@@ -1,6 +1,5 @@
 import { quorum, QUORUM_PHASES } from '../../experiments/quorum.ts';
 import type { ViewOf } from '../runner/view.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { mean } from '../../basics/statistics.ts';
 import { BAR_SHARE, ROW_HEIGHT } from '../charts/row-charts.ts';
 import { numberText } from '../text/results.ts';
@@ -132,7 +131,7 @@ Examples:
   chart({ runs }, lang) {
     const { labels } = { en, zh }[lang];
     const attempts = runs.flatMap(({ result }) => result);
-    const cells = groupBy(attempts, ({ operation, side, second }) => operation + side + second);
+    const cells = Map.groupBy(attempts, ({ operation, side, second }) => operation + side + second);
     const values = Array.from(cells.values(), (same) => {
       const { operation, side, second } = same[0]!;
       const done = mean(same.map(({ delayMs }) => (delayMs === null ? 0 : 100)));

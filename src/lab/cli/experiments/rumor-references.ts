@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { writeJson } from '../../../cli/output.ts';
 import type { Language } from '../../../cli/text/language.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import { compare, REFERENCES, runsFor, type Comparison } from '../../studies/rumor/references.ts';
 import { pick } from '../../runner/experiment.ts';
@@ -41,7 +40,7 @@ function referencesReport(comparisons: readonly Comparison[], lang: Language): R
   const { agreeing, columns, heading, question: title, summary } = TEXTS[lang];
   const count = (some: readonly Comparison[]): number => some.filter(({ agrees }) => agrees).length;
   const bars = Array.from(
-    groupBy(comparisons, ({ reference }) => reference.source),
+    Map.groupBy(comparisons, ({ reference }) => reference.source),
     ([row, all]) => ({
       row,
       value: count(all),
@@ -49,7 +48,7 @@ function referencesReport(comparisons: readonly Comparison[], lang: Language): R
     }),
   );
   const tables = Array.from(
-    groupBy(comparisons, ({ reference }) => heading(reference)),
+    Map.groupBy(comparisons, ({ reference }) => heading(reference)),
     ([head, all]) =>
       `${head}\n${alignedTable(
         all.map((one) => comparisonRow(one, lang)),

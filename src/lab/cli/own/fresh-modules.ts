@@ -1,5 +1,6 @@
 /** Evaluates a user's file again, together with the files that it imports. */
 import * as nodeModule from 'node:module';
+import type { ResolveHookSync } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 const { cache } = nodeModule.createRequire(import.meta.url);
@@ -9,7 +10,7 @@ export function freshUrls(url: string): () => string {
   const foreign = new Set(Object.keys(cache));
   let copies = 0;
   return () => {
-    if (copies === 0) registerResolve();
+    if (copies === 0) nodeModule.registerHooks({ resolve });
     // CommonJS files are cached by their path.
     for (const path of Object.keys(cache))
       if (!foreign.has(path) && !path.includes('node_modules')) delete cache[path];
@@ -18,20 +19,8 @@ export function freshUrls(url: string): () => string {
   };
 }
 
-function registerResolve(): void {
-  const { registerHooks } = nodeModule as { registerHooks?: (hooks: object) => void };
-  if (registerHooks) return registerHooks({ resolve });
-  // Node.js 20 has only `register`, which later releases deprecate.
-  const source = `export const resolve = ${String(resolve)}`;
-  nodeModule.register(`data:text/javascript,${encodeURIComponent(source)}`);
-}
-
-/** Passes the number of a copy on to relative imports. It can't use anything outside itself. */
-function resolve(
-  specifier: string,
-  context: { readonly parentURL?: string },
-  next: (specifier: string, context: object) => unknown,
-): unknown {
+/** Passes the number of a copy on to relative imports. */
+const resolve: ResolveHookSync = (specifier, context, next) => {
   const [copy = ''] = /\?copy=\d+$/.exec(context.parentURL ?? '') ?? [];
   return next(/^\.[^?#]*$/.test(specifier) ? specifier + copy : specifier, context);
-}
+};

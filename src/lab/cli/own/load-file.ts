@@ -145,11 +145,6 @@ export function checkedUrl(design: string): string {
     throw new FileError(path, 'save it as UTF-8 text');
   if (!/\.[cm]?[jt]s$/.test(path))
     throw new FileError(path, '--design needs a JavaScript file, such as agent.mjs');
-  if (path.endsWith('ts') && !(process.features as { typescript?: unknown }).typescript)
-    throw new FileError(
-      path,
-      'TypeScript needs Node.js 22.18 or newer: upgrade, or use an .mjs file',
-    );
   return pathToFileURL(realpathSync(path)).href;
 }
 

@@ -1,5 +1,4 @@
 /** Shows the results of a file's `measure` round by round. */
-import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import { refuse } from '../../basics/parameter.ts';
 import { ownMeasureNames, type MeasuredRun } from '../../scenario/measure-scenario.ts';
@@ -41,11 +40,11 @@ export function checkMeasureNames(
 /** The means over all runs, with a column for each measure. */
 export function roundsText(runs: readonly MeasuredRun[], texts: SimTexts): string {
   const names = ownMeasureNames(runs[0]!);
-  const byRound = groupBy(
+  const byRound = Map.groupBy(
     runs.flatMap(({ rounds = [] }) => thinned(rounds, ROWS)),
     ({ round }) => round,
   );
-  const groups = groupBy(names, (name) => Math.floor(names.indexOf(name) / MEASURES_PER_TABLE));
+  const groups = Map.groupBy(names, (name) => Math.floor(names.indexOf(name) / MEASURES_PER_TABLE));
   const tables = Array.from(groups.values(), (keys) =>
     Array.from(byRound, ([round, all]) => ({
       [texts.run.round]: round,

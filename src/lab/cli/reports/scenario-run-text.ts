@@ -15,7 +15,6 @@ import { scenarioReasons } from '../text/reasons.ts';
 import { scenarioText } from './replay-text.ts';
 import { alignedTable, numberText, runLabel, wrapped } from '../text/results.ts';
 import { curvesText, earlyFaultText, runSummary } from '../text/run-summary.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { printable } from '../../../core/printable.ts';
 import { happenedFaults } from '../../measures/lasting-faults.ts';
 import { roundsText } from './round-report.ts';
@@ -68,7 +67,7 @@ function commandsText(runs: readonly MeasuredRun[], { columns }: SimTexts): stri
   const perRun = (counts: readonly number[]): number =>
     Math.ceil((10 * counts.reduce((a, b) => a + b, 0)) / runs.length) / 10;
   const rows = Array.from(
-    groupBy(all, ([name]) => name),
+    Map.groupBy(all, ([name]) => name),
     ([name, results]): Row => {
       const refusals = results.flatMap(([, { refused }]) => Object.entries(refused));
       return {

@@ -1,5 +1,4 @@
 /** Answers an experiment's fixed question, separately for each setting that the user varied. */
-import { groupBy } from '../../../core/group-by.ts';
 import { pick } from '../../runner/experiment.ts';
 import { summarize, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import type { ShownMeasure } from '../text/measures.ts';
@@ -16,7 +15,7 @@ export function answersText(shown: Shown, measure: ShownMeasure): string | undef
   const { answer, experiment } = view;
   if (answer === undefined) return undefined;
   const others = shown.varied.filter((name) => !answer.across.includes(name));
-  const all = [...groupBy(runs, (run) => keyOf(run, others)).values()];
+  const all = [...Map.groupBy(runs, (run) => keyOf(run, others)).values()];
   const groups = (all.length > ANSWERS_MAX ? endsOf(shown, all, others) : all).map((same) => {
     const samples = same.flatMap((run) => rawSamplesOf(experiment, run, answer.across));
     const { settings } = same[0]!;

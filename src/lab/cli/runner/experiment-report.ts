@@ -1,6 +1,5 @@
 /** The standard table and notes of an experiment. */
 import type { Language } from '../../../cli/text/language.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import { pick, type Results } from '../../runner/experiment.ts';
 import { dimensionsOf, summarize, xAxisOf, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { theoryKey } from '../charts/setting-points.ts';
@@ -124,7 +123,7 @@ function fixedText(shown: Shown, varied: readonly string[]): string {
   const all = firstRuns(shown).flatMap(({ settings }) =>
     Object.entries(labelled(shown, settings, names)),
   );
-  const byName = groupBy(
+  const byName = Map.groupBy(
     all.filter(([, value]) => value !== '-'),
     ([name]) => name,
   );

@@ -1,5 +1,4 @@
 /** States the result of an experiment or a sweep in a sentence. */
-import { groupBy } from '../../../core/group-by.ts';
 import { ANY_SCALE, pick } from '../../runner/experiment.ts';
 import { dimensionsOf, xAxisOf, type SettingSummary } from '../../sweep/sweep-summary.ts';
 import { couldBeNoise, differsClearly, growthOf, sharedDirection } from '../../sweep/trend.ts';
@@ -224,7 +223,7 @@ function alongDimension(
   name: string,
 ): Map<string, SettingSummary[]> {
   const others = othersThan(data, name);
-  return groupBy(summaries, ({ settings }) =>
+  return Map.groupBy(summaries, ({ settings }) =>
     settingsWithUnits(pick(settings, others), data.units),
   );
 }

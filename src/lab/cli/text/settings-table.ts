@@ -1,7 +1,6 @@
 /** Compares settings in text, for experiments and sweeps. */
 import { kebabCase } from '../../../cli/flag-names.ts';
 import { widthOf } from '../../../cli/text/width.ts';
-import { groupBy } from '../../../core/group-by.ts';
 import type { Row } from '../../../core/table.ts';
 import { pick } from '../../runner/experiment.ts';
 import { dimensionsOf, summarize, xAxisOf } from '../../sweep/sweep-summary.ts';
@@ -86,7 +85,7 @@ function underHeadings(
 ): string {
   const kept = Object.keys(rows[0]!).filter((name) => !moved.includes(name));
   return Array.from(
-    groupBy(rows, (row) => settingsText(pick(row, moved))),
+    Map.groupBy(rows, (row) => settingsText(pick(row, moved))),
     ([heading, same]) =>
       wrapped(heading && `${heading}:`) + table(same.map((row) => pick(row, kept))),
   ).join('\n');
@@ -101,7 +100,7 @@ export function curvesText(
   const summaries = summarize(samples, key);
   const x = xAxisOf(summaries);
   const others = dimensionsOf(summaries).flatMap(({ name }) => (name === x ? [] : name));
-  const curves = groupBy(summaries, ({ settings }) => settingsText(pick(settings, others)));
+  const curves = Map.groupBy(summaries, ({ settings }) => settingsText(pick(settings, others)));
   const points = summaries.length / curves.size;
   if (x === undefined || curves.size > CURVES_MAX || points < 3 || points > ROWS_MAX) return '';
   const most = Math.max(...summaries.map(({ mean }) => mean || 0));

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../core/group-by.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
 import { summarize, troubleMeasures } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
@@ -52,7 +51,7 @@ export function sweepText(
 function reasonsText(rows: SweepResults['rows'], { key }: ShownMeasure, texts: SimTexts): string {
   const lacking = rows.filter(({ measures }) => measures[key] === null);
   return Array.from(
-    groupBy(lacking, (row) => majorityReason([row], texts) || texts.reasons.unfinished),
+    Map.groupBy(lacking, (row) => majorityReason([row], texts) || texts.reasons.unfinished),
     ([reason, same]) =>
       wrapped(
         `${[...new Set(same.map((row) => settingsText(row.settings)))].join('; ')}: ${reason}`,

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../core/group-by.ts';
 import type { Opinion, OpinionSpan, Timeline } from '../../scenario/timeline.ts';
 import { fit, padEnd, padStart, widthOf, wrap } from '../../../cli/text/width.ts';
 import type { SimTexts } from './english.ts';
@@ -24,8 +23,8 @@ const LINE_COLUMNS = 80;
 
 /** One line for all viewers with the same opinions; time runs from left to right. */
 export function timelineText({ member, spans, untilMs }: Timeline, texts: SimTexts): string {
-  const byViewer = groupBy(spans, ({ viewer }) => viewer);
-  const byLine = groupBy(byViewer.keys(), (viewer) => lineOf(byViewer.get(viewer)!, untilMs));
+  const byViewer = Map.groupBy(spans, ({ viewer }) => viewer);
+  const byLine = Map.groupBy(byViewer.keys(), (viewer) => lineOf(byViewer.get(viewer)!, untilMs));
   const rows = Array.from(
     byLine,
     ([line, viewers]) => `${padEnd(namesText(viewers, texts), NAMES_COLUMNS)}|${line}|`,

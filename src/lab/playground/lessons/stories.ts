@@ -2,7 +2,6 @@
  * The decisive moments of each step, with one sentence each. They are searched in the run itself,
  * so a sentence about something that does not happen with a seed is left out.
  */
-import { groupBy } from '../../../core/group-by.ts';
 import { count } from '../answer-text.ts';
 import type { LogEntry } from '../event-log.ts';
 import type { Packet } from '../packet-log.ts';
@@ -15,7 +14,7 @@ import { LOCK_MS, REPAIR, SERVICE_BREAKS_MS, SLOT_MOVES_MS, SPLIT_MS } from '../
 /** Returns the moments in the order of time. Sentences of the same millisecond share a moment. */
 export function lessonMoments(choice: LessonChoice): readonly Moment[] {
   const found = storyOf(choice).filter(({ atMs }) => atMs !== NEVER);
-  return Array.from(groupBy(found, ({ atMs }) => atMs).values(), (same) => ({
+  return Array.from(Map.groupBy(found, ({ atMs }) => atMs).values(), (same) => ({
     ...same[0]!,
     en: same.map(({ en }) => en).join(' '),
     zh: same.map(({ zh }) => zh).join(''),

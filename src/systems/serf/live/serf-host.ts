@@ -288,7 +288,7 @@ export class SerfHost {
       this.#streams.delete(socket);
     });
     const decoder = new StreamDecoder(this.#options.secrets, true);
-    socket.on('data', (data) => {
+    socket.on('data', (data: Buffer) => {
       this.#counters.inputs++;
       try {
         const request = decoder.push(data);
