@@ -19,11 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: ubuntu-latest, node: 20 }
-          - { os: ubuntu-latest, node: 24 }
-          - { os: macos-latest, node: 22 }
-          - { os: windows-latest, node: 22 }
+        os: [ubuntu-latest, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     defaults:
@@ -36,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - name: Install, build and play the demo
         run: npm start -- --once
@@ -45,7 +41,7 @@ jobs:
       - name: Quick tests
         run: npm test
       - name: Static checks
-        if: runner.os == 'Linux' && matrix.node == 20
+        if: runner.os == 'Linux'
         run: npm run check -- --static
 
   guarantees:
@@ -73,7 +69,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - name: Install and build
         run: npm run build

@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 120
     container:
       # `.ci/run` installs Debian packages as root.
-      image: node:20-bookworm
+      image: node:26-bookworm
       # Tests create network namespaces, and expect an init process to reap orphans.
       options: --privileged --init
     steps:

@@ -1,6 +1,6 @@
 # The application image. First run this in a hearsay checkout:
 #   npm pack --pack-destination examples/app
-FROM node:24-alpine
+FROM node:26-alpine
 WORKDIR /app
 
 COPY hearsay-*.tgz ./

@@ -1,6 +1,6 @@
 # Image of an agent. Build it in a checkout of hearsay:
 #   npm pack && docker build -f examples/deploy/Dockerfile -t hearsay .
-FROM node:24-alpine
+FROM node:26-alpine
 
 # Process 1 must clean up the ended processes of `--on` commands.
 RUN apk add --no-cache tini
