@@ -90,6 +90,28 @@ describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
     expect(await settle(...calls)).toEqual(['ran', 'MAP_UNAVAILABLE', 1, 'MAP_UNAVAILABLE']);
   });
 
+  test.for([1, 5000])('a full map misses none of %i writes of an earlier term', async (count) => {
+    const names = ['a', 'b', 'c', 'd', 'e'] as const;
+    const tuning = { mapEntriesMax: count };
+    const { nodes, settle, world } = await lockCluster(decider, { tuning }, names);
+    const [writer, reader] = [nodes.a, nodes.e];
+    const keys = Array.from({ length: count }, (_, i) => `k${i}`);
+    await settle(writer.lock('first', () => {}));
+    world.partition([['e']]);
+    await settle(...keys.map((key) => reader.map.set(`own-${key}`, 1, { replicas: 0 })));
+    await settle(writer.lock('n', () => keys.forEach((key) => void writer.map.set(key, 1))));
+    world.crash(writer.lockStatus.leader!);
+    await world.run(30_000);
+    world.heal();
+    await world.run(30_000);
+    const read = () => keys.filter((key) => reader.map.has(key)).length;
+    expect(await settle(reader.lock('n', read))).toEqual(['MAP_UNAVAILABLE']);
+    expect(await settle(reader.lock('n', () => 'ran'))).toEqual(['ran']);
+    await settle(...keys.map((key) => reader.map.delete(`own-${key}`)));
+    await world.run(120_000);
+    expect(await settle(reader.lock('n', read))).toEqual([count]);
+  });
+
   test('a large value on its way delays no first lock, and cannot be read in it', async () => {
     const { nodes, settle, world } = await lockCluster(decider);
     world.bandwidth(1e7);

@@ -11,6 +11,7 @@ import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { scopesOf } from '../../kit/lock-cover.ts';
 import type { GrantedWrites, Leadership, LockRoles, Route } from '../../kit/lock-cover.ts';
+import type { Entry } from '../entries/entry.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import { PARTIAL_SYNCS_MAX } from '../sync/sync-attempts.ts';
@@ -106,7 +107,7 @@ export class CatchUp {
   /** Call it after the entries were applied. */
   handleEntries(env: StateEnv, { entries, id, isComplete, position }: LockedEntries): void {
     const progress = this.#progress;
-    if (progress.fetch?.request.id !== id || this.#missing.size >= MISSING_MAX) return;
+    if (progress.fetch?.request.id !== id) return;
     const { readers, request } = progress.fetch;
     for (const reader of readers) {
       const needed = Math.min(position, reader.writes.position);
@@ -134,12 +135,17 @@ export class CatchUp {
     this.#advance(env);
   }
 
+  handleNoRoom(entry: Entry): void {
+    if (this.#syncs.size > 0 && entry.type === 'map') this.#missing.addRefused(entry);
+  }
+
   handleValues(env: StateEnv): void {
     if (this.#missing.size > 0) this.#advance(env);
   }
 
   #advance(env: StateEnv): void {
     this.#missing.removeSettled();
+    if (this.#missing.endOverflow()) this.#startOver();
     if (this.#readers.size === 0) return;
     const leadership = this.#parts.locks().leadership(env);
     if (leadership !== undefined) this.#follow(env, leadership);
@@ -152,6 +158,12 @@ export class CatchUp {
       }
     }
     if (this.#readers.size > 0) this.#ticks.set(env, TICK_MS);
+  }
+
+  /** Only another sync shows which of the unlisted keys are still missing. */
+  #startOver(): void {
+    this.#progress = progressOf(0);
+    for (const reader of this.#readers.values()) reader.isPartial = false;
   }
 
   #checkKeys(env: StateEnv, id: number, reader: Reader): void {
@@ -269,7 +281,5 @@ const TICK_MS = 25;
 const PATIENCE = 10;
 /** The same where success is unlikely or probably not needed. */
 const BRIEF_PATIENCE = 1 / 2;
-/** Only a node whose limits are lower than the others' lacks so many. */
-const MISSING_MAX = 4096;
 /** Attempts are then two probe timeouts apart. */
 const BACKOFFS_MAX = 3;

@@ -13,6 +13,8 @@ interface MissingKey {
 export class MissingKeys {
   readonly #replica: StateReplica;
   readonly #keys = new Map<string, MissingKey>();
+  /** True if there were too many to list, so that any key may be missing. */
+  #hasOverflowed = false;
 
   constructor(replica: StateReplica) {
     this.#replica = replica;
@@ -29,14 +31,19 @@ export class MissingKeys {
       const known = this.#keys.get(entry.key);
       const all =
         known && !known.scopes ? undefined : new Set([...scopes, ...(known?.scopes ?? [])]);
-      this.#keys.set(entry.key, { entry, scopes: all && [...all], untilMs: Infinity });
+      this.#add({ entry, scopes: all && [...all], untilMs: Infinity });
     }
+  }
+
+  /** Adds an entry of a sync for which this node has no room. */
+  addRefused(entry: Entry): void {
+    this.#add({ entry, scopes: undefined, untilMs: 0 });
   }
 
   /** Adds all large values of the map that are on their way. */
   addPending(untilMs: number): void {
     for (const { entry } of this.#replica.visible.pendingRows())
-      if (entry.type === 'map') this.#keys.set(entry.key, { entry, scopes: undefined, untilMs });
+      if (entry.type === 'map') this.#add({ entry, scopes: undefined, untilMs });
   }
 
   /** A value that no member delivers was never confirmed. */
@@ -48,26 +55,43 @@ export class MissingKeys {
     }
   }
 
+  /** Returns true once all listed keys have settled, if there were more. */
+  endOverflow(): boolean {
+    if (!this.#hasOverflowed || this.size > 0) return false;
+    this.#hasOverflowed = false;
+    return true;
+  }
+
   /** Returns until when a holder should wait, or undefined if it lacks nothing. */
   awaitedUntilMs(scopes: readonly number[]): number | undefined {
-    const times = this.#of(scopes).map((one) => (this.#isRefused(one.entry) ? 0 : one.untilMs));
+    const needed = [...this.#keys.values()].filter((one) => isNeeded(one, scopes));
+    const times = needed.map((one) => (this.#isRefused(one.entry) ? 0 : one.untilMs));
+    if (this.#hasOverflowed) times.push(0);
     return times.length === 0 ? undefined : times.reduce((a, b) => Math.max(a, b));
   }
 
   /** @param key undefined for any */
   has(scopes: readonly number[], key: string | undefined): boolean {
-    return this.#of(scopes).some(
-      ({ entry }) => (key === undefined || entry.key === key) && !this.#replica.holds(entry),
-    );
+    const isMissing = (one: MissingKey | undefined): boolean =>
+      one !== undefined && isNeeded(one, scopes) && !this.#replica.holds(one.entry);
+    if (this.#hasOverflowed) return true;
+    return key === undefined ? this.#keys.values().some(isMissing) : isMissing(this.#keys.get(key));
   }
 
-  #of(scopes: readonly number[]): MissingKey[] {
-    const isNeeded = (one: MissingKey): boolean =>
-      one.scopes?.some((scope) => scopes.includes(scope)) ?? true;
-    return this.#keys.size === 0 ? [] : [...this.#keys.values()].filter(isNeeded);
+  #add(missing: MissingKey): void {
+    const { key } = missing.entry;
+    if (this.size < KEYS_MAX || this.#keys.has(key)) this.#keys.set(key, missing);
+    else this.#hasOverflowed = true;
   }
 
   #isRefused(entry: Entry): boolean {
     return !this.#replica.knows(entry) || this.#replica.visible.isRefused(entry);
   }
 }
+
+function isNeeded(missing: MissingKey, scopes: readonly number[]): boolean {
+  return missing.scopes?.some((scope) => scopes.includes(scope)) ?? true;
+}
+
+/** Each may hold a value of up to a kilobyte. */
+const KEYS_MAX = 4096;

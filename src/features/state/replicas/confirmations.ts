@@ -4,7 +4,7 @@ import { Fifo } from '../../../core/limits/fifo.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import type { Witness } from '../locked/witness.ts';
-import type { ApplyResult, StateReplica } from '../store/state-replica.ts';
+import { isForLackOfRoom, type ApplyResult, type StateReplica } from '../store/state-replica.ts';
 import type { StateEnv } from '../wire/env.ts';
 import type { LockedWrite } from '../wire/locked-messages.ts';
 import type { StateParcel } from '../wire/mail-messages.ts';
@@ -39,7 +39,7 @@ export class Confirmations {
       if (ack !== undefined) this.#channels.post(env, from, ack, use);
       return;
     }
-    const isFull = result === 'no-room' || result === 'value-too-large';
+    const isFull = isForLackOfRoom(result);
     if (!isFull && result !== 'stamp-ahead' && !this.#replica.visible.isRefused(entry))
       return this.#keep(from, request);
     const why = result === 'stamp-ahead' ? 'clock' : 'full';

@@ -49,14 +49,19 @@ export class StateReplica {
   /** Time at which the restored map becomes stale, if this node has not joined by then. */
   staleAtMs = Infinity;
   readonly #view: FeatureView;
-  readonly #mail: Mail;
+  readonly #hooks: ReplicaHooks;
   readonly #mapClock: MapClock;
   readonly #noRoomReports = new ReportLimit(NO_ROOM_REPORT_MS);
   #joinedMs = -Infinity;
 
-  constructor(view: FeatureView, shared: ProcessSharedData, channels: Channels, mail: Mail) {
+  constructor(
+    view: FeatureView,
+    shared: ProcessSharedData,
+    channels: Channels,
+    hooks: ReplicaHooks,
+  ) {
     this.#view = view;
-    this.#mail = mail;
+    this.#hooks = hooks;
     this.#mapClock = new MapClock(view);
     this.table = new EntryTable(shared.crypto, view.config);
     this.owners = new OwnerNames(view);
@@ -211,6 +216,7 @@ export class StateReplica {
       this.#repeatDeletion(env, entry as StateEntry);
     }
     if (rejection === 'no-room') this.#reportNoRoom(env, entry);
+    if (isForLackOfRoom(rejection)) this.#hooks.handleNoRoom(entry);
     if (rejection === 'stamp-ahead') {
       this.rejectedStamps.add(entry as MapEntry, env.now);
       this.clockSkew.handleFutureStamp(env, entry as MapEntry, from);
@@ -347,7 +353,7 @@ export class StateReplica {
     // The map must count as complete by the time that this tombstone expires.
     if (entry.value === undefined)
       this.completeness.updateStatus(env.now, this.#view.config.tombstoneMs);
-    const isMailed = from === env.self && this.#mail(env, row);
+    const isMailed = from === env.self && this.#hooks.mail(env, row);
     if (shouldBroadcast && !isMailed) this.broadcast.enqueue(env, row);
     else if (before !== undefined) this.broadcast.dequeue(row);
     this.log.save(env, row);
@@ -416,8 +422,15 @@ export class StateReplica {
   }
 }
 
-/** Sends a write of this node directly to other members. Returns false if it needs gossip. */
-type Mail = (env: StateEnv, row: EntryRow) => boolean;
+interface ReplicaHooks {
+  /** Sends a write of this node directly to other members. Returns false if it needs gossip. */
+  mail(env: StateEnv, row: EntryRow): boolean;
+  handleNoRoom(entry: Entry): void;
+}
+
+export function isForLackOfRoom(result: ApplyResult | undefined): boolean {
+  return result === 'no-room' || result === 'value-too-large';
+}
 
 /** `old`: the known entry is the same or newer. */
 export type ApplyResult = 'new' | 'old' | EntryRejection;
