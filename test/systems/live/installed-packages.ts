@@ -39,7 +39,7 @@ export async function goProgram(file: string, module: string, version: string): 
   const hash = createHash('sha256').update(source).update(version).digest('hex').slice(0, 12);
   const folder = await installed(`${name}-${hash}`, name, async (to) => {
     writeFileSync(join(to, 'main.go'), source);
-    writeFileSync(join(to, 'go.mod'), `module ${name}\ngo 1.22\nrequire ${module} ${version}\n`);
+    writeFileSync(join(to, 'go.mod'), `module ${name}\ngo 1.27\nrequire ${module} ${version}\n`);
     return runProgram('go', ['build', '-C', to, '-mod=mod', '-o', name, '.']);
   });
   return join(folder, name);
