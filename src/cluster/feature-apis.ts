@@ -86,7 +86,7 @@ export class FeatureApis {
     );
     this.live = new LiveMembers(node);
     this.members = new Members(
-      (onlyLive) => node.last?.allMembers(onlyLive) ?? [],
+      (onlyLive, where) => node.last?.allMembers(onlyLive, where) ?? [],
       (member) => node.last?.member(member),
       () => node.last?.live ?? 0,
       this.live,

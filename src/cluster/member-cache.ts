@@ -1,5 +1,6 @@
 import { publicMember, type Member } from '../membership/api/member.ts';
 import { isGuest } from '../membership/members/guest.ts';
+import { hasTags, type Tags } from '../membership/members/member-info.ts';
 import type { HearsayProtocol } from './protocol/protocol.ts';
 
 /** Lists the members without guests, and rebuilds only those that have changed or been probed. */
@@ -16,11 +17,12 @@ export class MemberCache {
   }
 
   /** Yields copies, because callers may modify them. */
-  *list(onlyLive: boolean): Generator<Member> {
+  *list(onlyLive: boolean, where?: Tags): Generator<Member> {
     for (const slot of this.#protocol.slots(onlyLive)) {
       let member = this.#members[slot];
       if (member === undefined) member = this.#members[slot] = this.#read(slot);
-      if (member !== null) yield publicMember(member, member.probe);
+      if (member === null || (where !== undefined && !hasTags(member.tags, where))) continue;
+      yield publicMember(member, member.probe);
     }
   }
 

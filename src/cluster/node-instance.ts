@@ -13,6 +13,7 @@ import type { EventRouter, NodeEvent } from '../membership/api/node-handle.ts';
 import { GuestFilter } from './events/guest-filter.ts';
 import { MemberCache } from './member-cache.ts';
 import { isGuest } from '../membership/members/guest.ts';
+import { hasTags, type Tags } from '../membership/members/member-info.ts';
 
 /**
  * One instance of the node, from open sockets to closed ones. Its last member list and counters
@@ -144,10 +145,10 @@ export class NodeInstance {
     await this.closed;
   }
 
-  allMembers(onlyLive = false): Iterable<Member> {
+  allMembers(onlyLive = false, where?: Tags): Iterable<Member> {
     const final = this.#finalSnapshot?.members.values();
-    if (final === undefined) return this.#currentMembers(onlyLive);
-    return onlyLive ? [...final].filter(isLive) : final;
+    if (final === undefined) return this.#currentMembers(onlyLive, where);
+    return final.filter((one) => (!onlyLive || isLive(one)) && hasTags(one.tags, where ?? {}));
   }
 
   /** Number of live members. */
@@ -201,8 +202,8 @@ export class NodeInstance {
     return addresses;
   }
 
-  #currentMembers(onlyLive = false): Iterable<Member> {
-    return (this.#members ??= new MemberCache(this.protocol)).list(onlyLive);
+  #currentMembers(onlyLive = false, where?: Tags): Iterable<Member> {
+    return (this.#members ??= new MemberCache(this.protocol)).list(onlyLive, where);
   }
 
   #handleEnd(closed: Closed): void {

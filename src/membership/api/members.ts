@@ -1,4 +1,4 @@
-import { hasTags, type Tags } from '../members/member-info.ts';
+import type { Tags } from '../members/member-info.ts';
 import type { Quality } from '../members/quality.ts';
 import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
@@ -15,14 +15,14 @@ import type { SubscribeOptions } from './subscription.ts';
  * for (const { name, address } of cluster.members) console.log(name, address);
  */
 export class Members implements Iterable<Member> {
-  readonly #all: (onlyLive?: boolean) => Iterable<Member>;
+  readonly #all: (onlyLive?: boolean, where?: Tags) => Iterable<Member>;
   readonly #get: (name: string) => Member | undefined;
   readonly #live: () => number;
   readonly #subscriptions: Subscriptions<MembersChange>;
 
   /** @internal */
   constructor(
-    all: (onlyLive?: boolean) => Iterable<Member>,
+    all: (onlyLive?: boolean, where?: Tags) => Iterable<Member>,
     get: (name: string) => Member | undefined,
     live: () => number,
     changes?: LiveMembers,
@@ -68,9 +68,7 @@ export class Members implements Iterable<Member> {
     if (![undefined, 'sound', 'unsound'].includes(quality)) {
       throw badArgument('where: quality', 'expected sound or unsound');
     }
-    return [...this].filter(
-      (member) => hasTags(member.tags, tags) && member.quality === (quality ?? member.quality),
-    );
+    return [...this.#all(true, tags)].filter((one) => one.quality === (quality ?? one.quality));
   }
 
   /** Returns all known members, including dead, left and evicted ones. */

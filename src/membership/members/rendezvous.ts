@@ -45,13 +45,22 @@ export class Rendezvous<M extends { readonly name: string }> {
     return this.#members[best];
   }
 
-  /** All members, highest score first. */
-  ranked(key: string): M[] {
+  /** The `count` members with the highest scores, highest first. */
+  ranked(key: string, count = Infinity): M[] {
     const keyHash = hashText(key, this.#seed);
-    return this.#members
-      .map((member, i) => ({ member, score: this.#score(i, keyHash) }))
-      .sort((a, b) => b.score - a.score || byName(a.member, b.member))
-      .map(({ member }) => member);
+    const best: { readonly member: M; readonly score: number }[] = [];
+    const trim = (): unknown =>
+      best.sort((a, b) => b.score - a.score || byName(a.member, b.member)).splice(count);
+    let scoreMin = -1;
+    for (let i = 0; i < this.#hashes.length; i++) {
+      const score = this.#score(i, keyHash);
+      if (score < scoreMin) continue;
+      if (best.push({ member: this.#members[i]!, score }) < 2 * count) continue;
+      trim();
+      scoreMin = best.at(-1)?.score ?? Infinity;
+    }
+    trim();
+    return best.map(({ member }) => member);
   }
 
   #score(index: number, keyHash: number): number {

@@ -114,7 +114,7 @@ export class Ring {
   owners(key: string, count: number): Member[] {
     checkText('ring: key', key);
     checkCount('ring.owners: count', count, 0);
-    return this.#hashing.ranked(key).slice(0, count);
+    return this.#hashing.ranked(key, count);
   }
 
   /** True if this node owns the key. */

@@ -33,9 +33,10 @@ export interface KeyValueSource<C extends KeyValueChange, E extends KeyValueEntr
   readonly label: string;
   readonly type: C['type'];
   value(key: string): HeldValue | undefined;
-  entries(): Iterable<E>;
+  size(): number;
+  entries(prefix: string): Iterable<E>;
   /** Like `entries`, if that can throw because they are incomplete. */
-  entriesSoFar?(): Iterable<E>;
+  entriesSoFar?(prefix: string): Iterable<E>;
   /** Returns the change event for an existing entry. */
   readonly toChange: (entry: E) => C;
   /** True if the change belongs to this source. */
@@ -63,9 +64,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
 
   /** Number of keys. */
   get size(): number {
-    let size = 0;
-    for (const _ of this.#source.entries()) size++;
-    return size;
+    return this.#source.size();
   }
 
   /**
@@ -120,7 +119,8 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     checkText(`${label}.watch: prefix`, prefix);
     checkCount('bufferMax', bufferMax, 1);
     const start = literalPrefix(node, label, prefix);
-    const existing = present ? [...this.#entries(prefix, this.#source.entriesSoFar?.())] : [];
+    const source = this.#source;
+    const existing = present ? [...(source.entriesSoFar?.(start) ?? source.entries(start))] : [];
     const isChange = (event: { readonly type: string }): event is C => event.type === type;
     const listener = (event: { readonly type: string }): void => {
       if (event.type === 'closed') stream.end();
@@ -144,9 +144,8 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     return this.#source.value(typeof key === 'number' ? String(key) : key);
   }
 
-  *#entries(prefix: string, all = this.#source.entries()): Generator<E> {
-    const start = literalPrefix(this.#handle.node, this.#source.label, prefix);
-    for (const entry of all) if (entry.key.startsWith(start)) yield entry;
+  #entries(prefix: string): Iterable<E> {
+    return this.#source.entries(literalPrefix(this.#handle.node, this.#source.label, prefix));
   }
 }
 

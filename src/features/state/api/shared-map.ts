@@ -34,9 +34,10 @@ export class SharedMap extends KeyValueView<MapChange, VisibleEntry<MapEntry>> {
       label: 'map',
       type: 'map-changed',
       value: (key) => readable(handle, locked.behind(key))?.mapGet(key),
-      entries: () => readable(handle, locked.behind())?.mapEntries() ?? [],
+      size: () => readable(handle, locked.behind())?.mapSize ?? 0,
+      entries: (prefix) => readable(handle, locked.behind())?.mapEntries(prefix) ?? [],
       // A watch also delivers the keys that arrive later.
-      entriesSoFar: () => handle.feature?.mapEntries() ?? [],
+      entriesSoFar: (prefix) => handle.feature?.mapEntries(prefix) ?? [],
       toChange: ({ key, value, stamp }) => ({
         type: 'map-changed',
         key,

@@ -229,3 +229,16 @@ test('a write to the map fails after three seconds if the node cannot join', asy
   await world.until(lonely.synced);
   expect(lonely.map.has('k')).toBe(false);
 });
+
+test('the size of the map leaves out deleted keys, and values that are on their way', async () => {
+  const world = new SimulatedWorld();
+  const { a, b } = await pair(world);
+  for (const key of ['kept', 'replaced', 'deleted', 'returned'])
+    await world.until(a.map.set(key, 1));
+  for (const key of ['deleted', 'returned']) await world.until(a.map.delete(key));
+  const sizes = new Set();
+  b.on('map-changed', () => sizes.add(`${b.map.size} of ${[...b.map.keys()].length}`));
+  for (const key of ['new', 'returned', 'replaced']) void a.map.set(key, key.repeat(500_000));
+  await world.run(5000);
+  expect([...sizes].sort()).toEqual(['3 of 3', '4 of 4']);
+});

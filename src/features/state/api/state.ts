@@ -24,7 +24,8 @@ export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEnt
       label: 'state',
       type: 'state-changed',
       value: (key) => handle.feature?.get(name, key),
-      entries: () => handle.feature?.entries(name) ?? [],
+      size: () => handle.feature?.entries(name).toArray().length ?? 0,
+      entries: (prefix) => handle.feature?.entries(name, prefix) ?? [],
       toChange: ({ key, value, version }) => ({
         type: 'state-changed',
         name,

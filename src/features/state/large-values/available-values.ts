@@ -9,7 +9,7 @@
  */
 import { bytesOf, isInline, type HeldValue, type Value } from '../entries/value.ts';
 import type { Content, ContentReference, Peer } from '../../../core/index.ts';
-import type { Entry, StateEntry } from '../entries/entry.ts';
+import type { Entry, MapEntry, StateEntry } from '../entries/entry.ts';
 import type { StateEnv } from '../wire/env.ts';
 import type { ProcessSharedData } from '../../../membership/contract/process-shared-data.ts';
 import { decodeTags, isReserved, TAGS_KEY } from '../../../membership/wire/tags.ts';
@@ -54,11 +54,21 @@ export class AvailableValues {
     return entry && value && { ...entry, value };
   }
 
-  *entriesIn<E extends Entry>(keySpace: KeySpace<E> | undefined): Generator<VisibleEntry<E>> {
-    for (const row of keySpace?.rows.values() ?? []) {
-      const visible = this.entryOf(row);
+  *entriesIn<E extends Entry>(
+    keySpace: KeySpace<E> | undefined,
+    prefix: string,
+  ): Generator<VisibleEntry<E>> {
+    if (keySpace === undefined) return;
+    for (const key of keySpace.rows.keys()) {
+      const visible = key.startsWith(prefix) ? this.entryOf(keySpace.rows.get(key)) : undefined;
       if (visible !== undefined) yield visible;
     }
+  }
+
+  /** Leaves out the keys whose first large value hasn't arrived yet. */
+  sizeOfMap({ rows, tombstones }: KeySpace<MapEntry>): number {
+    const isHidden = (row: EntryRow): boolean => row.entry.type === 'map' && !this.entryOf(row);
+    return rows.size - tombstones.size - this.pendingRows().filter(isHidden).length;
   }
 
   /** Rows without their newest value. */
