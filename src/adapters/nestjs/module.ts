@@ -85,9 +85,16 @@ function placeOutermost(modules: ModulesContainer): void {
   const own = [...modules.values()].filter(({ metatype }) => metatype === HearsayModule);
   const advice = 'it is imported more than once: keep only the import in the root module';
   if (own.length > 1) throw badArgument('HearsayModule', advice);
-  for (const each of own) each.distance = -1;
+  for (const each of own) setHookRank(each, -1);
   for (const each of modules.values())
-    if (each.metatype === HearsayLeaveModule) each.distance = Infinity;
+    if (each.metatype === HearsayLeaveModule) setHookRank(each, Infinity);
+}
+
+/** A module with a higher rank starts earlier and ends later. */
+function setHookRank(module: { distance: number }, rank: number): void {
+  module.distance = rank;
+  // NestJS 12.9 sorts by this first, and overwrites it for global modules just before it sorts.
+  Object.defineProperty(module, 'hooksPriority', { get: () => rank, set() {}, configurable: true });
 }
 
 function withLogger(options: DiscoveryOptions): DiscoveryOptions & LifecycleOptions {
