@@ -11,9 +11,18 @@ import {
   trace,
 } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
+import {
+  CompositePropagator,
+  W3CBaggagePropagator,
+  W3CTraceContextPropagator,
+} from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
-import { detectResources, envDetector } from '@opentelemetry/resources';
-import { BatchSpanProcessor, NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
+import {
+  detectResources,
+  resourceAttributesEnvDetector,
+  serviceNameEnvDetector,
+} from '@opentelemetry/resources';
+import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 
 // A channel makes a span active through an AsyncLocalStorage, and the SDK keeps its own private.
 const storage = new AsyncLocalStorage();
@@ -24,14 +33,25 @@ class ContextManager extends AsyncLocalStorageContextManager {
   with(active, run, self, ...args) {
     return storage.run(active, () => run.apply(self, args));
   }
+  attach(active) {
+    return storage.withScope(active);
+  }
 }
 
 // Await `provider.shutdown()` before the process ends, so that the last spans are sent.
-export const provider = new NodeTracerProvider({
-  resource: detectResources({ detectors: [envDetector] }),
-  spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())],
+export const provider = new TracerProvider({
+  resource: detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] }),
+  spanProcessors: [
+    new BatchSpanProcessor({
+      exporter: new OTLPTraceExporter(),
+      scheduledDelayMillis: Number(process.env.OTEL_BSP_SCHEDULE_DELAY || 5000),
+    }),
+  ],
 });
-provider.register({ contextManager: new ContextManager() });
+const propagators = [new W3CTraceContextPropagator(), new W3CBaggagePropagator()];
+trace.setGlobalTracerProvider(provider);
+context.setGlobalContextManager(new ContextManager());
+propagation.setGlobalPropagator(new CompositePropagator({ propagators }));
 const tracer = trace.getTracer('hearsay');
 
 const { CLIENT, SERVER, PRODUCER, INTERNAL } = SpanKind;
