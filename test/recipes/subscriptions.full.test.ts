@@ -18,7 +18,8 @@ beforeAll(async () => {
     const [, code] = page.split(`### ${name}\n`)[1]!.split(/```\w*\n/);
     writeFileSync(join(folder, `${name}.ts`), code!);
   }
-  const flags = '--strict --declaration --skipLibCheck --module nodenext --types node'.split(' ');
+  const checks = '--strict --declaration --skipLibCheck --module nodenext --types node';
+  const flags = ['--ignoreConfig', ...checks.split(' ')];
   const tsc = ['node_modules/typescript/bin/tsc', ...flags, ...RECIPES.map((name) => `${name}.ts`)];
   const { status, stdout } = spawnSync(process.execPath, tsc, { cwd: folder, encoding: 'utf8' });
   if (status !== 0) throw new Error(stdout);
