@@ -100,6 +100,8 @@ export class NextSite {
       NODE_ENV: 'production',
       HOSTNAME: '127.0.0.1',
       DATABASE: `http://127.0.0.1:${(this.#database.address() as AddressInfo).port}`,
+      // The seed's generated secret is there.
+      HEARSAY_HOME: process.env['HEARSAY_HOME'],
       HEARSAY_JOIN: this.#seed.self.address,
       HEARSAY_CLUSTER: 'default',
       HEARSAY_BIND: '127.0.0.1:0',
