@@ -20,5 +20,5 @@ export function webServers(script: string) {
 }
 
 export function expectSoon<T>(read: () => T) {
-  return expect.poll(read, { timeout: 60_000 });
+  return expect.poll(() => read(), { timeout: 60_000 });
 }

@@ -42,6 +42,8 @@ export function exportingPrograms(project: PackageProject, paths: string[]): Map
       const generic = path === 'hearsay' ? '<C extends entry.Contract<C>>' : '';
       return [
         `import type * as entry from '${path}';`,
+        // The compiler only names the types of a linked peer if some file imports it.
+        ...(path.endsWith('socket.io') ? [`import type {} from 'socket.io';`] : []),
         ...PRELUDE,
         ...uses.map((use, index) => `export const use${index} = ${generic}() => ${use};`),
       ];

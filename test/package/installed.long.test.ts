@@ -143,7 +143,10 @@ describe('with the optional peers', () => {
   beforeAll(() => project.linkPeers());
 
   test('the adapters load', () => {
-    expectExports(ENTRIES.filter(({ isAdapter }) => isAdapter));
+    const adapters = ENTRIES.filter(({ isAdapter }) => isAdapter);
+    const hasEsmPeer = ({ name }: { name: string }) => /hono|nestjs/.test(name);
+    expectExports(adapters.filter((entry) => !hasEsmPeer(entry)));
+    expectExports(adapters.filter(hasEsmPeer), false);
   });
 });
 
@@ -163,7 +166,7 @@ function sourcesIn(code: string): string[] {
 }
 
 /** Compares the exports and their function names with those before bundling. */
-function expectExports(entries: typeof ENTRIES): void {
+function expectExports(entries: typeof ENTRIES, isCommonJs = true): void {
   const load = (how: string, paths: string[], ...flags: string[]): string => {
     project.write(
       'load.cjs',
@@ -181,5 +184,5 @@ function expectExports(entries: typeof ENTRIES): void {
   expect(load('import', names)).toBe(wanted);
   expect(load('require', names)).toBe(wanted);
   // Selects the CommonJS form.
-  expect(load('require', names, '--no-experimental-require-module')).toBe(wanted);
+  if (isCommonJs) expect(load('require', names, '--no-experimental-require-module')).toBe(wanted);
 }
