@@ -7,6 +7,9 @@
  * More likely, this node is the one that is cut off. So these deaths are only presumed, and it
  * tells nobody. Otherwise its return would make the whole cluster refute. When it hears from anyone
  * again, it pings them all: those that answer are alive, and the others become ordinary deaths.
+ *
+ * A small group that is cut off finds its deaths in the usual way. Each of its members starts the
+ * same check when it hears from one of the many that it has lost at once.
  */
 import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';
@@ -24,6 +27,8 @@ interface Check {
   /** Messages received before this pass. */
   messagesSeen: number;
   byStream?: boolean;
+  /** In a group, which already knows of the deaths: the live members that prove it was cut off. */
+  readonly liveMin?: number;
 }
 
 export class LastSurvivor {
@@ -34,6 +39,8 @@ export class LastSurvivor {
   #silentMs = 0;
   #hasGivenUp = false;
   #check: Check | undefined;
+  /** End of the last check. It has settled all earlier deaths. */
+  #checkedMs = -Infinity;
 
   constructor(view: MembershipView, pingSender: PingSender) {
     this.#view = view;
@@ -46,7 +53,7 @@ export class LastSurvivor {
   }
 
   handleMessage(env: MembershipEnv, from: Peer, message: BaseMessage): void {
-    if (!this.#hasGivenUp) return;
+    if (!this.#hasGivenUp) return this.#checkIfOutnumbered(env, from);
     const { liveWithoutGuests, roster, tombstones } = this.#view;
     const slot = roster.slotOfPeer(from);
     const isPresumed = tombstones.isPresumed(slot);
@@ -63,6 +70,7 @@ export class LastSurvivor {
   handleTimer(env: MembershipEnv): void {
     const { config, messagesReceived, roster, tombstones } = this.#view;
     const check = this.#check!;
+    if (check.passes > 0 && roster.live < (check.liveMin ?? 0)) return this.#endCheck(env, check);
     if (check.queue.length === 0) {
       check.queue = tombstones.presumed;
       if (check.queue.length === 0 || check.passes++ === PASSES) return this.#endCheck(env, check);
@@ -90,19 +98,58 @@ export class LastSurvivor {
     this.#silentMs += periodMs;
   }
 
-  #endCheck(env: MembershipEnv, { messagesSeen, queue }: Check): void {
+  #checkIfOutnumbered(env: MembershipEnv, from: Peer): void {
+    const { broadcasts, config, roster, suspicions, tombstones } = this.#view;
+    const deathsMin = Math.max(DEATHS_MIN, OUTNUMBERED * (roster.live - suspicions.size));
+    if (tombstones.size < deathsMin || !config.doubt) return;
+    const sender = roster.slotOfPeer(from);
+    const lostMs = tombstones.get(sender) ?? -Infinity;
+    if (roster.status(sender) !== 'dead' || lostMs <= this.#checkedMs) return;
+    const isOfOutage = (slot: number): boolean =>
+      roster.status(slot) === 'dead' && Math.abs(tombstones.get(slot)! - lostMs) <= 2 * this.#maxMs;
+    const lost = [...tombstones.keys()].filter(isOfOutage);
+    if (lost.length < deathsMin) return;
+    coverageMark('outnumbered');
+    for (const slot of lost) {
+      tombstones.markPresumed(slot);
+      broadcasts.delete(slot);
+    }
+    this.#hasGivenUp = true;
+    this.#view.massFailure.merge.noteOwnReturn(env.now);
+    this.#wakeGroup(env, from);
+    const liveMin = roster.live + Math.min(lost.length, PINGS_MAX) / 2;
+    this.#check = { seq: this.#view.nextSeq(), passes: 0, queue: [], messagesSeen: 0, liveMin };
+    this.handleTimer(env);
+  }
+
+  /** Has the sender ping others of this group, so that they start their checks too. */
+  #wakeGroup(env: MembershipEnv, sender: Peer): void {
+    const { config, roster, selfSlot } = this.#view;
+    for (const slot of roster.pickSome(2 * config.gossipFanout, env.random, selfSlot, -1)) {
+      const [seq, target] = [this.#view.nextSeq(), roster.info(slot)!.peer];
+      env.send(sender, { type: 'ping-request', seq, target, updates: [] });
+    }
+  }
+
+  #endCheck(env: MembershipEnv, { liveMin, messagesSeen, queue }: Check): void {
     const { broadcasts, liveWithoutGuests, messagesReceived, tombstones } = this.#view;
     this.#check = undefined;
     // Silence proves nothing if this node is cut off again.
     if (queue.length > 0 && (liveWithoutGuests <= 1 || messagesReceived === messagesSeen)) return;
     this.#hasGivenUp = false;
+    this.#checkedMs = env.now;
     tombstones.confirmPresumed();
+    if (liveMin !== undefined) return this.#view.bursts?.noteBurst(env);
     for (const slot of queue) broadcasts.push(env, slot, this.#view.updateFor(slot, env.now)!);
   }
 
+  /** The maximum suspicion timeout. */
+  get #maxMs(): number {
+    return this.#view.config.suspicionBeta * this.#view.suspicions.minMs;
+  }
+
   get #isDue(): boolean {
-    const { config, suspicions } = this.#view;
-    const maxMs = config.suspicionBeta * suspicions.minMs;
+    const [{ config }, maxMs] = [this.#view, this.#maxMs];
     // With such short-lived tombstones, the absence detector is about to clear the list anyway.
     return config.doubt && this.#silentMs >= maxMs && config.tombstoneMs > 2 * maxMs;
   }
@@ -126,6 +173,10 @@ export class LastSurvivor {
   }
 }
 
+/** Fewer refutations are cheap. */
+const DEATHS_MIN = 128;
+/** Deaths for each member that is left. A larger group would send too many pings. */
+const OUTNUMBERED = 8;
 /** With 5% loss, one live member in a thousand misses them all, and then has to refute. */
 const PASSES = 3;
 /** Per gossip interval. Their acks fit in a small receive buffer. */

@@ -18,6 +18,7 @@ export class Merge implements PartitionMerge {
   /** Slots of members that have come back from the dead, and when. Oldest first. */
   readonly #returnedAtMs = new Map<number, number>();
   #nextPingMs = -Infinity;
+  #ownReturnMs = -Infinity;
 
   constructor(view: MembershipView) {
     this.#view = view;
@@ -38,17 +39,24 @@ export class Merge implements PartitionMerge {
     env.send(roster.info(slot)!.peer, { type: 'ping', seq: this.#view.nextSeq(), updates: [] });
   }
 
+  /** Call it when this node's group turns out to have been cut off. The others may not know yet. */
+  noteOwnReturn(now: number): void {
+    this.#ownReturnMs = now;
+  }
+
   /**
-   * True if a reported death only reflects the view from behind a partition: the reporter was just
-   * listed as dead itself, has no evidence of a crash, and nobody here suspects the member.
+   * True if a reported death only reflects the view from behind a partition: the reporter or this
+   * node was just cut off, there is no evidence of a crash, and nobody here suspects the member.
    */
   ignoresDeath(now: number, slot: number, death: MemberUpdate, from: Peer): boolean {
     const { config, roster } = this.#view;
-    if (!maySlowDown(config, roster.live) || isCrash(death)) return false;
+    const isReturning = this.#isRecent(this.#ownReturnMs, now);
+    if (!(isReturning || maySlowDown(config, roster.live)) || isCrash(death)) return false;
     if (roster.info(slot)?.nodeId !== death.info.nodeId || roster.status(slot) !== 'alive')
       return false;
     const reporter = roster.slotOfPeer(from);
-    const wasCutOff = roster.status(reporter) === 'dead' || this.#hasJustReturned(reporter, now);
+    const wasCutOff =
+      isReturning || roster.status(reporter) === 'dead' || this.#hasJustReturned(reporter, now);
     if (wasCutOff) coverageMark('merge-report-ignored');
     return wasCutOff;
   }
@@ -62,9 +70,12 @@ export class Merge implements PartitionMerge {
   }
 
   #hasJustReturned(slot: number, now: number): boolean {
+    return this.#isRecent(this.#returnedAtMs.get(slot) ?? -Infinity, now);
+  }
+
+  #isRecent(returnMs: number, now: number): boolean {
     const { condition, config } = this.#view;
-    const sinceMs = now - (this.#returnedAtMs.get(slot) ?? -Infinity);
-    return sinceMs < MERGE_INTERVALS * config.gossipIntervalMs * condition.lagFactor;
+    return now - returnMs < MERGE_INTERVALS * config.gossipIntervalMs * condition.lagFactor;
   }
 }
 

@@ -61,6 +61,7 @@ export interface MassFailure {
 /** When a partition heals, each side reports the other side's members as dead. */
 export interface PartitionMerge {
   noteReturn(env: MembershipEnv, slot: number): void;
+  noteOwnReturn(now: number): void;
   ignoresDeath(now: number, slot: number, death: MemberUpdate, from: Peer): boolean;
   /** True if the member is about to refute its reported death, so it needs no early check. */
   expectsRefutation(now: number, slot: number, from: Peer): boolean;
