@@ -74,7 +74,7 @@ export function registerSearch(sim: Command): void {
       new Option(
         '--faults <set>',
         'half-broken: faults hit only a minority; cache: short cache-only runs; ' +
-          'bursts: many simultaneous changes in a cluster of 36 to 120; ' +
+          'bursts: many simultaneous changes in a cluster of 36 to 170; ' +
           'aged: a cluster that remembers thousands of departed members; ' +
           'application: deploys of a program that uses discovery; ' +
           'joins: faults during a mass start; ' +

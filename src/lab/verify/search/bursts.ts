@@ -3,6 +3,7 @@ import { Xoshiro128 } from '../../../core/index.ts';
 import type { Scenario, ScenarioFault, ScenarioNode } from '../../../sim/scenario/scenario.ts';
 import { addressOf } from '../../../sim/simulation.ts';
 import { Choices } from '../../basics/scenario-choices.ts';
+import { burstWrites } from './burst-writes.ts';
 
 /** Enough for the seeds, and for a few members in each role. */
 export const BURST_NODES_MIN = 12;
@@ -17,6 +18,10 @@ const DETECTION_MS = 18_000;
 const TAGS_SETTLED_MS = 32_000;
 /** A leaving member stops within two seconds. */
 const DOWNTIME_MS = 3000;
+
+/** Timers for each member that a minority suspects. The usual limit allows as many among forty. */
+const TIMERS_EACH = 30;
+const DATA_CHECK = { type: 'data', boundMs: AGREEMENT_MS, rememberedMs: 86_400_000 } as const;
 
 interface Fleet {
   readonly choices: Choices;
@@ -36,23 +41,36 @@ interface Burst {
 }
 
 const BURSTS = [massUpdate, rollingRestart, massLeave, massStart, crowd, outage, outages, merge];
+/** These take ten times as long as the others. */
+const MINORITY_SHARE = 0.06;
+/**
+ * Clusters of up to 32 members gossip everything. A wave needs more for a second level, and a
+ * minority only checks its deaths if they are many.
+ */
+const SIZES = new Map([
+  [crowd, [60, 120] as const],
+  [minority, [150, 170] as const],
+]);
 
 export function bursts(
   seed: number,
   size: number | undefined,
 ): Omit<Scenario, 'version' | 'build' | 'seed' | 'design'> {
   const choices = new Choices(new Xoshiro128(seed, 'bursts'));
-  const generate = choices.pick(BURSTS);
-  // Clusters of up to 32 members gossip everything, and a wave needs more for a second level.
-  const length = size ?? (generate === crowd ? choices.between(60, 120) : choices.between(36, 64));
+  const extras = new Choices(new Xoshiro128(seed, 'burst-extras'));
+  const generate = extras.chance(MINORITY_SHARE) ? minority : choices.pick(BURSTS);
+  const [least, most] = SIZES.get(generate) ?? [36, 64];
+  const length = size ?? choices.between(least, most);
   const all = Array.from({ length }, (_, i) => `n${i}`);
   const tagBytes = choices.between(200, 450);
   const fleet = { choices, tagBytes, names: choices.pickSome(all.slice(SEEDS), all.length) };
   const loss = choices.pick([0, 0, 0.01]);
   const { faults: main, hasFailures, newcomers = [], peakMs = FROM_MS } = generate(fleet);
   const chatterMs = choices.chance(0.2) ? choices.between(1000, 5000) : 0;
+  const writes = extras.chance(0.3) ? burstWrites(extras, all, peakMs - extras.below(2000)) : [];
   const faults = [
     ...main,
+    ...writes,
     ...(choices.chance(0.25) ? massUpdate(fleet, peakMs + choices.below(2000)).faults : []),
     ...chatter(fleet, peakMs, chatterMs),
     ...removals(fleet, peakMs),
@@ -82,6 +100,10 @@ export function bursts(
       { type: 'accuracy', graceMs: AGREEMENT_MS },
       { type: 'one-life', boundMs: goneMs },
       { type: 'no-false-failure' },
+      ...(generate === minority
+        ? [{ type: 'bounded', timersMax: TIMERS_EACH * length } as const]
+        : []),
+      ...(writes.length > 0 ? [DATA_CHECK] : []),
       ...(hasFailures ? [] : [{ type: 'watched-crash', boundMs: crashMs } as const]),
     ],
   };
@@ -206,6 +228,26 @@ function merge(fleet: Fleet): Burst {
       type: 'crash',
       node: choices.pick(names),
     });
+  return { faults, peakMs, hasFailures: true };
+}
+
+/**
+ * A small group is cut off, and returns before or after it has given up on the others. Some of
+ * those die meanwhile. If all of them do, a member that has slept through it wakes up.
+ */
+function minority({ choices, names }: Fleet): Burst {
+  const group = names.slice(0, choices.between(3, Math.max(3, Math.floor(names.length / 12))));
+  const others = names.slice(group.length);
+  const peakMs = FROM_MS + choices.between(DETECTION_MS / 3, 2 * DETECTION_MS);
+  const lost = choices.pick([[], [], choices.pickSome(others, 5), ['n0', 'n1', ...others]]);
+  const faults = lost.map((node): ScenarioFault => ({ atMs: FROM_MS, type: 'power-off', node }));
+  if (lost.length > others.length) {
+    faults.push({ atMs: FROM_MS - 1, type: 'pause', node: group[0]! });
+    faults.push({ atMs: peakMs, type: 'resume', node: group[0]! });
+  } else {
+    faults.push({ atMs: FROM_MS, type: 'partition', groups: [group] });
+    faults.push({ atMs: peakMs, type: 'heal' });
+  }
   return { faults, peakMs, hasFailures: true };
 }
 

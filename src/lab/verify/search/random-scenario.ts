@@ -46,7 +46,7 @@ export interface RandomScenarioOptions {
    * `half-broken`: in a cluster of three or more, only a minority has faults, and it must not harm
    * the rest.
    * `cache`: short runs of nodes that use only a cache, with all kinds of faults.
-   * `bursts`: many of 36 to 120 members change at once, and must converge within seconds.
+   * `bursts`: many of 36 to 170 members change at once, and must converge within seconds.
    * `aged`: like `all`, in a cluster that remembers thousands of departed members.
    * Default: `all`, in which some scenarios have a broken minority, and some a cache.
    */
@@ -226,7 +226,8 @@ function burstScenario(options: RandomScenarioOptions, target: SearchTarget): Sc
   const { checks, ...scenario } = bursts(seed, nodes);
   // These runs end before the usual time bounds, so they bring their own.
   const untimed = [...CHECKS, ...target.checks].filter(
-    (check) => !('boundMs' in check || 'graceMs' in check),
+    (check) =>
+      !('boundMs' in check || 'graceMs' in check || checks.some(({ type }) => type === check.type)),
   );
   return { version: 1, build, seed, design, ...scenario, checks: [...checks, ...untimed] };
 }
