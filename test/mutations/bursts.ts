@@ -20,8 +20,8 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
     id: 'burst-ends-early',
     what: 'a burst gets a single round of push-pull',
     file: 'membership/dissemination/push-pull-scheduler.ts',
-    text: 'step >= FREQUENT_ROUNDS + BACKOFF_ROUNDS',
-    instead: 'step >= 1',
+    text: 'if (step > BACKOFF_ROUNDS) return undefined;',
+    instead: 'if (this.#plan!.rounds >= 1) return undefined;',
   },
   {
     id: 'burst-watchers-not-told',

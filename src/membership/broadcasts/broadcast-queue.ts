@@ -3,8 +3,7 @@
  * gossip rounds. The gossip timer stops while the queue is empty.
  *
  * Crashes go first, so that an outage can't delay them, and then the other urgent updates. When
- * routine ones pile up in a large cluster, they are dropped and left to push-pull, which sends each
- * about once instead of a dozen times.
+ * routine ones come in a burst, they are dropped and left to push-pull.
  *
  * After ln N + c copies from each node, all have an update with probability exp(−e^−c) (Kermarrec
  * et al. 2003). Later rounds come slowly, so that pings and acks carry the remaining copies.
@@ -17,6 +16,7 @@ import { coverageMark } from '../../core/index.ts';
 import { ln } from '../../core/logarithm.ts';
 import { trimAccusers, updateListBytes, updateBytes } from '../wire/member-codec.ts';
 import { MESSAGE_BYTES } from '../wire/codec.ts';
+import { Burst, type BurstingNode } from '../contract/burst.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { SharedConfig } from '../contract/process-shared-data.ts';
 import { Timer } from '../contract/timers.ts';
@@ -29,9 +29,7 @@ export class BroadcastQueue {
   readonly #urgent = new TransmitQueue<MemberUpdate>();
   readonly #routine = new TransmitQueue<MemberUpdate>();
   readonly verdicts = new ShortVerdicts();
-  #overflowMs = -Infinity;
-  /** Rounds for which routine updates wait, in case the queue overflows again. */
-  #heldRounds = 0;
+  readonly burst: Burst;
   isGossiping = false;
   /** Number of updates queued since the queue was empty. */
   #queuedSinceIdle = 0;
@@ -48,9 +46,10 @@ export class BroadcastQueue {
   queuedTotal = 0;
   sentTotal = 0;
 
-  constructor(config: SharedConfig, node: { readonly condition: Pace }) {
+  constructor(node: BurstingNode & { readonly condition: Pace }) {
     this.#node = node;
-    this.#config = config;
+    this.#config = node.config;
+    this.burst = new Burst(node, BURST_INTERVALS);
   }
 
   get size(): number {
@@ -79,22 +78,19 @@ export class BroadcastQueue {
     this.#enqueue(env, queue, slot, update, skipped);
   }
 
-  /** Queues a routine update. Returns false if the queue overflows, and drops all of those. */
+  /** Queues a routine update. In a burst, it drops all of those instead, and returns false. */
   offer(env: MembershipEnv, slot: number, update: MemberUpdate, live: number): boolean {
     if (this.hasUrgent(slot)) {
       this.push(env, slot, update); // It has to catch up with the update that it replaces.
       return true;
     }
-    if (env.now === this.#overflowMs) return false; // The rest of the same message.
-    this.#enqueue(env, this.#routine, slot, update, 0);
-    if (this.packets <= 1 || !maySlowDown(this.#config, live)) return true;
-    // Other queues may overflow even if this one doesn't, so it counts as crowded.
-    this.#queuedSinceIdle = CROWDED_MIN;
-    if (this.packets <= PACKETS_QUEUED_MAX) return true;
+    if (this.burst.holdsGossip(env.now)) this.#noteNews(env.now, updateBytes(update));
+    else this.#enqueue(env, this.#routine, slot, update, 0);
+    // Other nodes may be in a burst even if this one isn't, so it counts as crowded.
+    if (this.packets > 1 && maySlowDown(this.#config, live)) this.#queuedSinceIdle = CROWDED_MIN;
+    if (!this.burst.holdsGossip(env.now)) return true;
     coverageMark('queue-overflow');
     this.dropRoutine();
-    this.#overflowMs = env.now;
-    this.#heldRounds = HELD_ROUNDS;
     return false;
   }
 
@@ -141,11 +137,7 @@ export class BroadcastQueue {
     const isUrgent = isLeaving || this.roundsAtOnce > 1;
     this.#roundsSinceUpdate += this.roundsAtOnce;
     this.roundsAtOnce = 1;
-    if (this.#heldRounds > 0) {
-      this.#heldRounds--;
-      this.#roundsSinceUpdate = 0;
-    }
-    this.isGossiping = this.size > 0 || this.#heldRounds > 0;
+    this.isGossiping = this.size > 0;
     if (!this.isGossiping) return false;
     this.gossipRounds++;
     const { gossipFanout, gossipIntervalMs } = this.#config;
@@ -181,7 +173,7 @@ export class BroadcastQueue {
     const limit = transmitLimit(this.#config.transmitLambda, live);
     let taken: readonly MemberUpdate[] = [];
     for (const queue of this.#queues) {
-      if (queue.size === 0 || (queue === this.#routine && this.#heldRounds > 0)) continue;
+      if (queue.size === 0) continue;
       const isInOutage = queue === this.#crashes && this.#urgent.size > queue.size;
       const copies = isInOutage ? OUTAGE_FACTOR * limit : limit;
       const more = queue.take(room - updateListBytes(taken), times, copies);
@@ -206,11 +198,17 @@ export class BroadcastQueue {
   ): void {
     const short = this.verdicts.shorten(env.now, slot, update);
     const trimmed = trimAccusers(short, this.#config.packetBytesMax - MESSAGE_BYTES.ping);
-    queue.push(slot, trimmed, updateBytes(trimmed), skipped);
+    const bytes = updateBytes(trimmed);
+    queue.push(slot, trimmed, bytes, skipped);
+    this.#noteNews(env.now, bytes);
     this.queuedTotal++;
     this.#queuedSinceIdle = this.isGossiping && !this.#isSlow ? this.#queuedSinceIdle + 1 : 1;
     this.#roundsSinceUpdate = 0;
     if (!this.isGossiping || this.#isSlow) this.#startGossip(env);
+  }
+
+  #noteNews(now: number, bytes: number): void {
+    this.burst.add(now, bytes / (BURST_PACKETS * this.#config.packetBytesMax));
   }
 
   #startGossip(env: MembershipEnv): void {
@@ -242,11 +240,11 @@ export function transmitLimit(lambda: number, live: number): number {
 }
 
 /** With more, an update would get a turn in fewer than half of the rounds. */
-const PACKETS_QUEUED_MAX = 2;
+const BURST_PACKETS = 2;
+/** Gossip intervals between two push-pulls of a long burst. Each may cost a connection. */
+const BURST_INTERVALS = 2;
 /** In an outage, many copies of a crash go to failed members. This makes up for half of them. */
 const OUTAGE_FACTOR = 2;
-/** Covers two push-pulls, which fill the queue again if the burst goes on. */
-const HELD_ROUNDS = 4;
 /** A tenth of the interval: 20 ms by default. */
 const GATHER_SHARE = 0.1;
 /** Fewer updates fit into each packet, so they do not compete. */

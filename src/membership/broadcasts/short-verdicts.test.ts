@@ -62,7 +62,7 @@ test('a short verdict about an unknown version starts a push-pull instead of bei
     const world = taggedSince(30_000);
     world.gossip('b', world.suspicion(name, ['b'], { ...OMITTED, incarnation: 2 }));
     expect(world.events).toEqual([]);
-    world.run(400);
+    world.run(100);
     expect(world.sentOf('sync')).toHaveLength(1);
   }
 });

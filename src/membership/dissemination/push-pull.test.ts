@@ -248,10 +248,10 @@ test('if too many members join for gossip, push-pulls find them', () => {
   const joined = Array.from({ length: 60 }, (_, i) => world.update(`m${i}`, 'alive', { tags }));
   world.gossip('b', ...joined);
   for (const { info } of joined) world.responsive.add(info.name);
-  world.run(1600);
-  expect(world.sentOf('sync')).toHaveLength(4);
+  world.run(1000);
+  expect(world.sentOf('sync')).toHaveLength(10);
   world.run(60_000);
-  expect(world.sentOf('sync')).toHaveLength(8); // Four more at growing intervals, then no others.
+  expect(world.sentOf('sync')).toHaveLength(17); // Then at growing intervals, then no others.
   expect(
     new Set(world.sentOf('gossip').flatMap(({ message }) => message.updates)).size,
   ).toBeLessThan(joined.length);

@@ -102,7 +102,7 @@ export abstract class MemberList {
     this.interner = shared.interner;
     this.roster = new MemberTable(shared.interner);
     this.clusterClock = new ClusterClock(shared.book);
-    this.broadcasts = new BroadcastQueue(this.config, this);
+    this.broadcasts = new BroadcastQueue(this);
     this.tombstones = new Tombstones(this.config);
     this.zones = config.zones ? new Zones(this.roster, self, config.zoneRelays) : undefined;
   }

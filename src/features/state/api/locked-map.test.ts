@@ -91,9 +91,14 @@ describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
   });
 
   test.for([1, 5000])('a full map misses none of %i writes of an earlier term', async (count) => {
-    const names = ['a', 'b', 'c', 'd', 'e'] as const;
     const tuning = { mapEntriesMax: count };
-    const { nodes, settle, world } = await lockCluster(decider, { tuning }, names);
+    const { nodes, settle, world } = await lockCluster(decider, { tuning }, [
+      'a',
+      'b',
+      'c',
+      'd',
+      'e',
+    ]);
     const [writer, reader] = [nodes.a, nodes.e];
     const keys = Array.from({ length: count }, (_, i) => `k${i}`);
     await settle(writer.lock('first', () => {}));

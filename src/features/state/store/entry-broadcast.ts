@@ -12,6 +12,7 @@ import { Alarm, coverageMark, type ResourceUsage } from '../../../core/index.ts'
 import { STATE_MESSAGE_BYTES } from '../wire/codec.ts';
 import { transmitLimit } from '../../../membership/broadcasts/broadcast-queue.ts';
 import { type StateEnv, Timer } from '../wire/env.ts';
+import { Burst } from '../../../membership/contract/burst.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { MapCompleteness } from '../map/map-completeness.ts';
 import { entryWithAge, type EntryRow } from '../table/entry-table.ts';
@@ -19,6 +20,7 @@ import { entryWithAge, type EntryRow } from '../table/entry-table.ts';
 export class EntryBroadcast {
   /** Number of entries not broadcast because the queue was full. */
   droppedEntries = 0;
+  readonly burst: Burst;
   readonly #view: FeatureView;
   readonly #completeness: MapCompleteness;
   readonly #stateQueue = new TransmitQueue<EntryRow>();
@@ -29,6 +31,7 @@ export class EntryBroadcast {
 
   constructor(view: FeatureView, completeness: MapCompleteness) {
     this.#view = view;
+    this.burst = new Burst(view, 1);
     this.#completeness = completeness;
   }
 
@@ -41,6 +44,19 @@ export class EntryBroadcast {
         countMax: QUEUE_BYTES_MAX,
       },
     ];
+  }
+
+  /** Counts a new entry towards a burst. */
+  noteNews(now: number, tableSize: number): void {
+    const { progress, zones } = this.#view;
+    // A first sync brings no news. Few syncs cross zones, so their relays have to forward.
+    if (progress.isSyncing || zones !== undefined) return;
+    this.burst.add(now, 1 / (BURST_ENTRIES + tableSize / ROWS_PER_BURST_ENTRY));
+  }
+
+  /** The message that starts a burst is still forwarded, because it may be the only one. */
+  mayForward(now: number): boolean {
+    return !this.burst.holdsGossip(now) || this.burst.isStarting(now);
   }
 
   enqueue(env: StateEnv, row: EntryRow): void {
@@ -74,6 +90,9 @@ export class EntryBroadcast {
     this.#nextRoundMs = env.now + config.gossipIntervalMs;
     this.#round.set(env, config.gossipIntervalMs);
     for (let packet = 0; packet < PACKETS_MAX && this.#queued > 0; packet++) this.#sendPacket(env);
+    if (!this.burst.holdsGossip(env.now)) return;
+    this.#stateQueue.clear();
+    this.#mapQueue.clear();
   }
 
   get #queued(): number {
@@ -110,6 +129,10 @@ export class EntryBroadcast {
   }
 }
 
+/** For more entries at once, syncs cost less than gossip. */
+const BURST_ENTRIES = 8;
+/** A sync reads the whole table, so a large one takes more entries. */
+const ROWS_PER_BURST_ENTRY = 128;
 /** Content of a few seconds of gossip. Anti-entropy costs less for more than that. */
 const QUEUE_BYTES_MAX = 128 * 1024;
 /** With three members for each packet and five rounds a second: at most 80 kB/s. */

@@ -354,7 +354,9 @@ export class StateReplica {
     if (entry.value === undefined)
       this.completeness.updateStatus(env.now, this.#view.config.tombstoneMs);
     const isMailed = from === env.self && this.#hooks.mail(env, row);
-    if (shouldBroadcast && !isMailed) this.broadcast.enqueue(env, row);
+    this.broadcast.noteNews(env.now, this.table.size);
+    const isLeftToSyncs = from !== env.self && !this.broadcast.mayForward(env.now);
+    if (shouldBroadcast && !isMailed && !isLeftToSyncs) this.broadcast.enqueue(env, row);
     else if (before !== undefined) this.broadcast.dequeue(row);
     this.log.save(env, row);
     this.visible.replaceEntry(env, row, before, from);

@@ -37,6 +37,7 @@ export class AntiEntropy {
   /** Number of the current timer; earlier ones are ignored. 0: none. */
   #timerNumber = 0;
   #timersSet = 0;
+  #dueMs = 0;
   #abandonedSyncs = 0;
   /** Number of pages since the last end of a transfer to this node, and the time of the latest. */
   #pagesReceived = 0;
@@ -80,7 +81,8 @@ export class AntiEntropy {
 
   /** Starts the timer, if it is not running and there are entries, here or elsewhere. */
   scheduleSync(env: StateEnv): void {
-    if (this.#timerNumber === 0) this.#setTimer(env);
+    const latestMs = env.now + 2 * (this.#burstPauseMs(env.now) ?? Infinity);
+    if (this.#timerNumber === 0 || this.#dueMs > latestMs) this.#setTimer(env);
   }
 
   /** Shortens the interval to its minimum, because there are probably differences. */
@@ -245,7 +247,7 @@ export class AntiEntropy {
     this.#expectsEntries = false;
     this.#wasComplete = outcome.added === 0;
     if (outcome.added > 0) this.#shortenInterval(env);
-    else this.#syncInterval.backOff();
+    else if (this.#burstPauseMs(env.now) === undefined) this.#syncInterval.backOff();
     return outcome;
   }
 
@@ -260,8 +262,20 @@ export class AntiEntropy {
     const { roster, selfSlot } = this.#view;
     if (selfSlot < 0 || (this.#replica.table.isEmpty && !this.#expectsEntries)) return;
     this.#timerNumber = ++this.#timersSet;
-    const delayMs = this.#syncInterval.nextMs(roster.live, env.random);
+    const pauseMs = this.#burstPauseMs(env.now);
+    const delayMs =
+      pauseMs === undefined
+        ? this.#syncInterval.nextMs(roster.live, env.random)
+        : pauseMs * (0.5 + env.random.float());
+    this.#dueMs = env.now + delayMs;
     env.after(delayMs, Timer.StateAntiEntropy, this.#timerNumber);
+  }
+
+  #burstPauseMs(now: number): number | undefined {
+    const { broadcast, table } = this.#replica;
+    const pauseMs = broadcast.burst.pauseMs(now);
+    if (pauseMs === undefined) return undefined;
+    return Math.max(pauseMs, (table.size / ROWS_PER_MS) * this.#view.condition.lagFactor);
   }
 
   get #receivedCount(): number {
@@ -279,6 +293,8 @@ export class AntiEntropy {
   }
 }
 
+/** A sync reads the whole table. Pauses of this length keep that at a tenth of a core. */
+const ROWS_PER_MS = 100;
 /** Twice the number of entries that the map of one node may have. */
 const RECEIVED_ROWS_MAX = 131_072;
 /** Mail at this rate is a flood: nearly each sync would find entries that are on their way. */

@@ -16,7 +16,7 @@ import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { SymbolPreparation } from './symbol-preparation.ts';
-import { entryWithAge, type EntryRow } from '../table/entry-table.ts';
+import { entryWithAge, ROW_BYTES, type EntryRow } from '../table/entry-table.ts';
 
 export class SyncResponder {
   readonly sessions = new Map<Peer, ResponderSession>();
@@ -109,8 +109,9 @@ export class SyncResponder {
 
   /** Cost of a reply or a session, from 1 to `FULL_COST`. */
   get #cost(): number {
-    const { bytes, tombstoneBytes } = this.#replica.table;
-    return Math.min(1 + Math.floor((bytes + tombstoneBytes) / COST_BYTES), FULL_COST);
+    const { bytes, size, tombstoneBytes } = this.#replica.table;
+    const encodedBytes = bytes + tombstoneBytes - size * ROW_BYTES;
+    return Math.min(1 + Math.floor(encodedBytes / COST_BYTES), FULL_COST);
   }
 
   /** More if there are few entries, because a crowd would otherwise evict its own sessions. */
@@ -168,7 +169,7 @@ const SESSIONS_MIN = 16;
 export const RESPONDER_SESSIONS_MAX = 1024;
 /** Usually a node gets one request in each sync interval, but more after a partition. */
 const REPLIES_PER_SECOND_MAX = 32;
-/** One unit of cost for this much memory of the entries, up to `FULL_COST` at 1 MiB. */
+/** One unit of cost for this many bytes of encoded entries, up to `FULL_COST` at 1 MiB. */
 const COST_BYTES = 8192;
 const FULL_COST = 128;
 /** With at most 29 bytes for each symbol. */

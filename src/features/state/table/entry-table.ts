@@ -55,6 +55,7 @@ export class EntryTable {
   #bytes = 0;
   #tombstoneBytes = 0;
   #changes = 0;
+  #size = 0;
 
   constructor(crypto: Crypto, config: SharedConfig) {
     this.#crypto = crypto;
@@ -67,8 +68,13 @@ export class EntryTable {
     return this.#digests;
   }
 
+  /** Number of rows. Unlike `digests`, it hashes none. */
+  get size(): number {
+    return this.#size;
+  }
+
   get isEmpty(): boolean {
-    return this.map.rows.size === 0 && this.#stateByOwner.size === 0;
+    return this.#size === 0;
   }
 
   /** Memory of the keys with a value. */
@@ -169,7 +175,10 @@ export class EntryTable {
     row.writtenMs = now - entry.ageMs;
     if (!isQueued) this.#unhashed.push(row);
     this.#hashRows(UNHASHED_MAX);
-    if (known === undefined) keySpace.rows.set(entry.key, row);
+    if (known === undefined) {
+      keySpace.rows.set(entry.key, row);
+      this.#size++;
+    }
     if (entry.value === undefined) {
       keySpace.tombstones.add(row);
       keySpace.tombstoneBytes += row.bytes + ROW_BYTES;
@@ -208,6 +217,7 @@ export class EntryTable {
     const keySpace = this.#keySpaceFor(entry);
     if (keySpace.rows.get(entry.key) !== row) return;
     keySpace.rows.delete(entry.key);
+    this.#size--;
     row.change = 0;
     this.#found = undefined;
     this.#changes++;

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { LargeCluster } from '../../../test/membership/large-cluster.ts';
+import type { StateMessage } from './wire/messages.ts';
+
+const SIZE = 100;
+const VALUE = { kind: 'bytes', bytes: Uint8Array.of(1) } as const;
+
+function cluster(config = {}) {
+  const { names, simulation } = new LargeCluster(SIZE, { config, zoneSize: 34 });
+  const write = (node: string, key: string) =>
+    simulation.host(node).call(({ data }, env) => data.mapSet(env, key, VALUE));
+  const sizes = () =>
+    new Set(simulation.hosts.filter(({ isUp }) => isUp).map((one) => one.protocol.data.mapSize));
+  for (const node of names) write(node, 'first'); // A first write waits for a sync.
+  simulation.run(20_000);
+  return { names, simulation, sizes, write };
+}
+
+test('a write by every member is everywhere in 0.6 s, with few gossiped copies', () => {
+  const { names, simulation, sizes, write } = cluster();
+  let copies = 0;
+  simulation.observeMessages({
+    handleSend: (message: StateMessage) =>
+      void (copies += message.type === 'data-gossip' ? message.entries.length : 0),
+    handleReceipt() {},
+  });
+  for (const node of names) write(node, node);
+  simulation.run(600);
+  expect([...sizes()]).toEqual([SIZE + 1]);
+  simulation.run(10_000);
+  expect(copies).toBeLessThan(2 * SIZE * SIZE); // Gossip alone sends 12 to each.
+});
+
+test.for([false, true])(
+  'the writes of a member that crashes in a burst survive (zones: %s)',
+  (zones) => {
+    const { names, simulation, sizes, write } = cluster({ zones });
+    for (let round = 0; round < 10; round++) {
+      for (const node of names.slice(1, 11)) write(node, `${node}-${round}`);
+      if (round === 5) write('n0', 'last');
+      simulation.run(200);
+      if (round === 5) simulation.apply({ type: 'crash', node: 'n0' });
+    }
+    simulation.run(zones ? 15_000 : 2000);
+    expect([...sizes()]).toEqual([102]);
+  },
+);
