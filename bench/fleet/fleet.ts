@@ -151,6 +151,7 @@ const ROWS: readonly Row[] = [
   ...changeRows('partition', 'until all list only their side'),
   ...changeRows('merge', 'until all list each other'),
   ...changeRows('tag change', 'until all have every new tag'),
+  ...changeRows('offers', 'until all know every offer'),
 ];
 
 function changeRows(phase: PhaseName, goal: string, isPredicted = true): Row[] {

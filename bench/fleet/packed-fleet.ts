@@ -34,7 +34,11 @@ export class PackedFleet extends ProcessFleet {
   }
 
   changeTags(): void {
-    for (const { child } of this.#peers) child.stdin.write('\n');
+    for (const { child } of this.#peers) child.stdin.write('tags\n');
+  }
+
+  offerServices(): void {
+    for (const { child } of this.#peers) child.stdin.write('offers\n');
   }
 
   #startProcess(index: number): AppProcess {

@@ -15,6 +15,8 @@ export interface Fleet {
   heal(): Promise<void>;
   /** Gives every member version 1 of its tag. Missing if members have no tags. */
   changeTags?(): void;
+  /** Makes every member offer a service, which counts as version 2. Only real members do that. */
+  offerServices?(): void;
   /** Missing if members share their processes. */
   readonly agents?: Agents;
 }
@@ -42,6 +44,7 @@ export type PhaseName =
   | 'start'
   | 'idle'
   | 'tag change'
+  | 'offers'
   | 'event'
   | 'crash'
   | 'freeze'
@@ -128,10 +131,14 @@ export async function runPhases(
   const halves = [0, 1].map((side) => running.filter((member) => sideOf(member) === side));
   record('partition', await change(halves, () => fleet.partition()));
   record('merge', await change([running], () => fleet.heal()));
-  // It comes last, because suspicions and deaths repeat a member's tags for a while after a change.
+  // It comes late, because suspicions and deaths repeat a member's tags for a while after a change.
   if (fleet.changeTags !== undefined) {
     tagVersion = 1;
     record('tag change', await change([running], () => fleet.changeTags!()));
+  }
+  if (fleet.offerServices !== undefined) {
+    tagVersion = 2;
+    record('offers', await change([running], () => fleet.offerServices!()));
   }
   return phases;
 }

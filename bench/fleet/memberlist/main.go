@@ -28,9 +28,9 @@ var (
 		Secret                []byte
 		StartEveryMs, BatchMs time.Duration
 	}
-	isRetagged atomic.Bool
-	mutex      sync.Mutex // Guards changes, and each member's failed.
-	changes    [][4]any
+	version atomic.Int32
+	mutex   sync.Mutex // Guards changes, and each member's failed.
+	changes [][4]any
 )
 
 type member struct {
@@ -51,7 +51,7 @@ func main() {
 		time.Sleep(options.StartEveryMs * time.Millisecond)
 	}
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
-		isRetagged.Store(true)
+		version.Add(1)
 		for _, m := range options.Members {
 			go m.list.UpdateNode(0) // It blocks until the broadcast is over.
 		}
@@ -98,10 +98,11 @@ func (m *member) pickFailed(alive int) []string {
 }
 
 func (m *member) NodeMeta(int) []byte {
-	if isRetagged.Load() {
-		return []byte(m.Tags[1])
+	if v := version.Load(); v < 2 {
+		return []byte(m.Tags[v])
 	}
-	return []byte(m.Tags[0])
+	// An offer is part of the metadata, which is always sent whole.
+	return []byte("2" + m.Tags[1][1:] + " search:8080")
 }
 
 func (m *member) NotifyJoin(node *memberlist.Node)   { m.report(node, true) }
