@@ -120,3 +120,22 @@ test('in a small cluster, an event does not overtake a loop of awaited writes', 
   // The first round opens the channels.
   expect(found.slice(4)).toEqual([18, 18, 18, 18]);
 });
+
+test.for(['stays', 'crashes'])(
+  'all members get the end of a loop whose writer %s',
+  async (fate) => {
+    const { nodes, world } = await worldCluster(['a', 'b', 'c', 'd']);
+    const values = () => [nodes.b, nodes.c, nodes.d].map(({ map }) => map.get('last'));
+    world.latency({ type: 'constant', ms: 0.05 });
+    await world.until(nodes.a.map.set('opens the channels', 1));
+    await world.run(1000);
+    const loop = async () => {
+      for (let i = 0; i < 205; i++) await nodes.a.map.set('last', i);
+      if (fate === 'crashes') world.crash('a');
+      return values();
+    };
+    expect((await world.until(loop())).filter((value) => value === 204)).toHaveLength(1);
+    await world.run(fate === 'crashes' ? 1000 : 3);
+    expect(values()).toEqual([204, 204, 204]);
+  },
+);

@@ -21,7 +21,7 @@ import {
 import type { Member } from '../../../membership/contract/events.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
-import { Turn } from '../../channel/turn.ts';
+import { BURST_MS, Turn } from '../../channel/turn.ts';
 import { RELAY_MS } from '../../channel/way.ts';
 import type { Entry } from '../entries/entry.ts';
 import { entryWithAge, type EntryRow } from '../table/entry-table.ts';
@@ -33,6 +33,7 @@ import { wholeOf } from '../entries/content.ts';
 import type { MailMessage, ParcelItem, StateParcel } from '../wire/mail-messages.ts';
 import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
 import type { OutboxItem, Request } from './outbox.ts';
+import { LOOP_WRITES_MIN, WriteLoop } from './write-loop.ts';
 import { DETECTION_MS, RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
 
 /** `new`: the channel is expected to open. `none`: gossip is needed, until that happens. */
@@ -86,6 +87,8 @@ export class EntryMail {
   #flushedMs = -Infinity;
   readonly #turnEnd = new Alarm(Timer.MailTurn);
   readonly #turn = new Turn(this.#turnEnd);
+  readonly #loop = new WriteLoop();
+  readonly #rest = new Alarm(Timer.MailRest);
   readonly #checks = new Alarm(Timer.MailCheck);
 
   constructor(
@@ -154,9 +157,7 @@ export class EntryMail {
       this.#checkChannel(env, receiver);
       if (this.#trust === 'open' || receiver.trust === 'none') this.#trust = receiver.trust;
     }
-    this.#outboxes.forEach((outbox, index) => {
-      if (outbox.size > 0 || outbox.lostEnd > 0) this.#sendPages(env, index, outbox);
-    });
+    this.#sendPages(env, [...this.#receivers.values()]);
     this.removeExpired(env);
   }
 
@@ -180,11 +181,13 @@ export class EntryMail {
   handleTimer(env: StateEnv, timer: number): void {
     if (timer === Timer.MailTurn && this.#extendTurn(env)) return;
     if (timer === Timer.MailTurn) this.#turn.end(env.now, CONFIRMATION_MS);
+    else if (timer === Timer.MailRest) this.#rest.handleTimer(env.now);
     else if (this.#checks.handleTimer(env.now))
       for (const receiver of this.#receivers.values()) receiver.checksLeft--;
-    if (timer === Timer.MailCheck || this.#unsentBytes > 0 || this.#hasMembersChanged) {
-      this.flush(env);
-    }
+    if (timer === Timer.MailCheck || this.#hasMembersChanged) this.flush(env);
+    else if (this.#unsentBytes === 0) return;
+    else if (timer === Timer.MailTurn) this.#flushUrgent(env);
+    else this.flush(env);
   }
 
   handleChannelChange(env: StateEnv, peer: Peer): void {
@@ -256,7 +259,19 @@ export class EntryMail {
     const bytes = mailBytesOf(row);
     this.#outboxOf(row).add(row, request);
     this.#unsentBytes += bytes;
-    if (this.#turn.add(env) || this.#unsentBytes + bytes > PAGE_BYTES_MAX) this.flush(env);
+    const isFirst = this.#turn.add(env);
+    this.#loop.add(env.now, request?.peers);
+    if (this.#unsentBytes + bytes > PAGE_BYTES_MAX) this.flush(env);
+    else if (isFirst) this.#flushUrgent(env);
+  }
+
+  /** In a loop of awaited writes, only the member that confirms them gets each one at once. */
+  #flushUrgent(env: StateEnv): void {
+    const { confirmer } = this.#loop;
+    const receiver = confirmer === undefined ? undefined : this.#receivers.get(confirmer);
+    if (receiver === undefined || this.#hasMembersChanged) return this.flush(env);
+    this.#sendPages(env, [receiver]);
+    this.#rest.set(env, BURST_MS);
   }
 
   /** A loop of writes yields every few milliseconds. Its turns count as one, to fill pages. */
@@ -311,9 +326,15 @@ export class EntryMail {
     }
   }
 
-  #sendPages(env: StateEnv, index: number, outbox: Outbox): void {
-    const pages = new Map<number, Page>();
-    for (const { peer, isNear, positions } of this.#receivers.values()) {
+  #sendPages(env: StateEnv, receivers: readonly Receiver[]): void {
+    this.#outboxes.forEach((outbox, index) => {
+      if (outbox.size > 0 || outbox.lostEnd > 0) this.#sendPagesOf(env, index, receivers);
+    });
+  }
+
+  #sendPagesOf(env: StateEnv, index: number, receivers: readonly Receiver[]): void {
+    const [outbox, pages] = [this.#outboxes[index]!, new Map<number, Page>()];
+    for (const { peer, isNear, positions } of receivers) {
       if (!isNear) continue;
       while (positions[index]! < outbox.end && this.#channels.statusOf(peer).hasRoom) {
         const position = positions[index]!;
@@ -402,8 +423,6 @@ function pageAt(outbox: Outbox, position: number): Page {
 export const MAIL_MEMBERS_MAX = 32;
 /** Time for which a slow or new member still gets a write by mail, and not by a sync. */
 const KEEP_MS = 10_000;
-/** Fewer writes in a turn are probably not a loop that has yielded. */
-const LOOP_WRITES_MIN = 8;
 /** Longest time for which a loop of writes keeps a page open. */
 const EXTENDED_MS_MAX = 20;
 /** A burst goes on once its writes are confirmed, which usually takes less than this. */

@@ -42,6 +42,8 @@ export const Timer = {
   MailCheck: 29,
   /** Goes on with fetching the writes of a lock's earlier holders. */
   CatchUp: 130,
+  /** Mails the writes of a loop to the members that needn't confirm them. */
+  MailRest: 131,
 } as const;
 
 /**
