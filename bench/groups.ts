@@ -34,6 +34,7 @@ import { starvation } from './membership/starvation.ts';
 import { queries } from './queries/queries.ts';
 import { released } from './released/released.ts';
 import { agents } from './services/agents.ts';
+import { offers } from './services/offers.ts';
 import { haproxy, nginx } from './services/proxies.ts';
 import { speed } from './sim/speed.ts';
 import { stateHealing } from './state/state.ts';
@@ -72,6 +73,7 @@ export const PUBLISHED: Groups = {
   bursts,
   joins,
   growth,
+  offers,
   agents,
   queries,
 };

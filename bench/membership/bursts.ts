@@ -17,6 +17,7 @@ const CASES: readonly Case[] = [
   { nodes: 1000, change: 'restart', text: 'a one-minute rolling restart ends' },
   { nodes: 1000, change: 'start', text: 'all start through one seed' },
   { nodes: 1000, change: 'outage', text: 'a third lose power' },
+  { nodes: 2000, change: 'merge', share: 0.005, text: 'ten return from a partition' },
   { nodes: 3000, change: 'start', text: 'all start through one seed' },
   { nodes: 10_000, change: 'tags', share: 0.1, text: 'a tenth change a tag' },
 ];

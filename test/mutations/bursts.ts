@@ -20,15 +20,8 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
     id: 'burst-ends-early',
     what: 'a burst gets a single round of push-pull',
     file: 'membership/dissemination/push-pull-scheduler.ts',
-    text: 'if (step > BACKOFF_ROUNDS) return undefined;',
-    instead: 'if (this.#plan!.rounds >= 1) return undefined;',
-  },
-  {
-    id: 'burst-watchers-not-told',
-    what: 'watchers judge a member by an outdated entry',
-    file: 'membership/dispatch.ts',
-    text: 'parts.watchedMembers.informWatchers(env);',
-    instead: '{}',
+    text: 'const pauseMs = this.#pauseMs(plan, env.now);',
+    instead: "const pauseMs = plan.cause === 'burst' ? undefined : this.#pauseMs(plan, env.now);",
   },
   {
     id: 'merge-ignores-real-deaths',

@@ -14,7 +14,28 @@ const VERDICT_TESTS = 'broadcasts/short-verdicts.test.ts';
 const BURST_TESTS = 'dissemination/bursts.test.ts';
 const CROWD_TESTS = 'joining/crowd.test.ts';
 
+const MINORITY_TESTS = 'mass-failure/minority.test.ts';
+const RETURNS = 'only a returning minority refutes, and the dead stay dead';
+
 export const CROWD_BUGS: readonly Complaint[] = [
+  ...bugsIn('dispatch.ts', BURST_TESTS, [
+    'burst-watchers-not-told',
+    'parts.watchedMembers.informWatchers(env);',
+    '{}',
+    'watchers hear of a change before any other member does',
+  ]),
+  ...bugsIn(
+    'mass-failure/last-survivor.ts',
+    MINORITY_TESTS,
+    ['minority-unchecked', 'lost.length < deathsMin', 'true', RETURNS],
+    ['minority-not-woken', 'this.#wakeGroup(env, from);', '', RETURNS],
+    [
+      'real-loss-checked-in-full',
+      'roster.live < (check.liveMin ?? 0)',
+      'false',
+      'after a real loss of most members, one that has slept through it learns of all deaths',
+    ],
+  ),
   ...bugsIn(
     'broadcasts/short-verdicts.ts',
     VERDICT_TESTS,

@@ -20,17 +20,19 @@ function outnumbered(seed: number, lose: (others: string[], group: string[]) => 
   return { accused, counts, group, returned, simulation };
 }
 
-test.for([1, 2, 3])('only a returning minority refutes, and the dead stay dead (%i)', (seed) => {
-  const { accused, counts, group, returned, simulation } = outnumbered(seed, (_, small) => [
-    { type: 'partition', groups: [small] },
-    { type: 'power-off', node: 'n99' },
-  ]);
-  expect(counts()).toEqual([GROUP, SIZE - GROUP - 1]);
-  simulation.apply({ type: 'heal' });
-  simulation.run(3000);
-  expect(counts()).toEqual([SIZE - 1]);
-  simulation.run(15_000);
-  expect([[...accused].sort(), returned.has('n99')]).toEqual([group, false]);
+test('only a returning minority refutes, and the dead stay dead', () => {
+  for (const seed of [1, 2, 3]) {
+    const { accused, counts, group, returned, simulation } = outnumbered(seed, (_, small) => [
+      { type: 'partition', groups: [small] },
+      { type: 'power-off', node: 'n99' },
+    ]);
+    expect(counts()).toEqual([GROUP, SIZE - GROUP - 1]);
+    simulation.apply({ type: 'heal' });
+    simulation.run(1000);
+    expect(counts()).toEqual([SIZE - 1]);
+    simulation.run(15_000);
+    expect([[...accused].sort(), returned.has('n99')]).toEqual([group, false]);
+  }
 });
 
 test('after a real loss of most members, one that has slept through it learns of all deaths', () => {

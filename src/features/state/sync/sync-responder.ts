@@ -20,7 +20,7 @@ import { entryWithAge, ROW_BYTES, type EntryRow } from '../table/entry-table.ts'
 
 export class SyncResponder {
   readonly sessions = new Map<Peer, ResponderSession>();
-  readonly #replyLimit = new RateLimit(REPLIES_PER_SECOND_MAX * FULL_COST);
+  readonly #replyLimit = new RateLimit(REPLIES_MAX * FULL_COST, REPLY_WINDOW_MS);
   readonly #view: FeatureView;
   readonly #replica: StateReplica;
   readonly #preparation: SymbolPreparation<unknown>;
@@ -168,7 +168,9 @@ const SESSIONS_MIN = 16;
 /** As many as a seed admits at a time. */
 export const RESPONDER_SESSIONS_MAX = 1024;
 /** Usually a node gets one request in each sync interval, but more after a partition. */
-const REPLIES_PER_SECOND_MAX = 32;
+const REPLIES_MAX = 64;
+/** Long enough to admit a thousand new members that have waited for this node's own first sync. */
+const REPLY_WINDOW_MS = 2000;
 /** One unit of cost for this many bytes of encoded entries, up to `FULL_COST` at 1 MiB. */
 const COST_BYTES = 8192;
 const FULL_COST = 128;

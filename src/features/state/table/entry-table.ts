@@ -226,6 +226,7 @@ export class EntryTable {
   }
 
   *deletedBefore(timeMs: number): Generator<EntryRow> {
+    if (this.#tombstoneBytes === 0) return;
     for (const { tombstones } of [this.map, ...this.#stateByOwner.values()]) {
       yield* tombstones.rows.filter(({ writtenMs }) => writtenMs < timeMs);
     }
