@@ -75,6 +75,13 @@ export class Sender {
     return delivery;
   }
 
+  /** See `Channels.queue`. */
+  queue(env: ChannelEnv, remote: Remote, message: CarriedMessage): void {
+    const bytes = this.#node.batchCodec.carriedBytes(message);
+    if (isLarge(bytes)) this.enqueue(env, remote, message);
+    else remote.channel.enqueue(message, bytes, env.now, deadlineOf(message, env.now));
+  }
+
   /** Queues the waiting messages, as far as the channel takes them. */
   release(env: ChannelEnv, remote: Remote): void {
     const { channel, waiting } = remote;

@@ -139,3 +139,17 @@ test.for(['stays', 'crashes'])(
     expect(values()).toEqual([204, 204, 204]);
   },
 );
+
+test('a message does not overtake the writes of a loop', async () => {
+  const { nodes, settle, world } = await worldCluster(['a', 'b', 'c', 'd']);
+  const others = [nodes.b, nodes.c, nodes.d];
+  for (const node of others) node.receive('read', () => node.map.get('last'));
+  world.latency({ type: 'constant', ms: 0.05 });
+  await settle(nodes.a.map.set('opens the channels', 1));
+  await world.run(1000);
+  const loop = async () => {
+    for (let i = 0; i < 25; i++) await nodes.a.map.set('last', i);
+    return Promise.all(others.map(({ name }) => nodes.a.send(name, 'read', null)));
+  };
+  expect(await world.until(loop())).toEqual([24, 24, 24]);
+});

@@ -145,8 +145,13 @@ export class EntryMail {
     }
   }
 
-  /** Sends all writes for which the channels have room. */
-  flush(env: StateEnv): void {
+  /**
+   * Sends all writes for which the channels have room.
+   *
+   * @param urgent the only member that needs them at once. The others get them before any later
+   *   message, and within `BURST_MS`.
+   */
+  flush(env: StateEnv, urgent?: Peer): void {
     if (!this.#hasWrites) return;
     this.#unsentBytes = 0;
     this.#flushedMs = env.now;
@@ -157,7 +162,10 @@ export class EntryMail {
       this.#checkChannel(env, receiver);
       if (this.#trust === 'open' || receiver.trust === 'none') this.#trust = receiver.trust;
     }
-    this.#sendPages(env, [...this.#receivers.values()]);
+    this.#outboxes.forEach((outbox, index) => {
+      if (outbox.size > 0 || outbox.lostEnd > 0) this.#sendPages(env, index, urgent);
+    });
+    if (urgent !== undefined) this.#rest.set(env, BURST_MS);
     this.removeExpired(env);
   }
 
@@ -179,15 +187,13 @@ export class EntryMail {
   }
 
   handleTimer(env: StateEnv, timer: number): void {
+    if (timer === Timer.MailRest) return this.#sendRest(env);
     if (timer === Timer.MailTurn && this.#extendTurn(env)) return;
     if (timer === Timer.MailTurn) this.#turn.end(env.now, CONFIRMATION_MS);
-    else if (timer === Timer.MailRest) this.#rest.handleTimer(env.now);
     else if (this.#checks.handleTimer(env.now))
       for (const receiver of this.#receivers.values()) receiver.checksLeft--;
     if (timer === Timer.MailCheck || this.#hasMembersChanged) this.flush(env);
-    else if (this.#unsentBytes === 0) return;
-    else if (timer === Timer.MailTurn) this.#flushUrgent(env);
-    else this.flush(env);
+    else if (this.#unsentBytes > 0) this.flush(env, this.#loop.confirmer);
   }
 
   handleChannelChange(env: StateEnv, peer: Peer): void {
@@ -214,6 +220,7 @@ export class EntryMail {
   /** A leave waits for the mail in channels, but not for that in the outboxes. */
   handleLeave(env: StateEnv): void {
     this.flush(env);
+    this.#sendRest(env);
     if ([...this.#receivers.values()].some((one) => this.#isBehind(one))) this.#requestGossip(env);
   }
 
@@ -262,16 +269,12 @@ export class EntryMail {
     const isFirst = this.#turn.add(env);
     this.#loop.add(env.now, request?.peers);
     if (this.#unsentBytes + bytes > PAGE_BYTES_MAX) this.flush(env);
-    else if (isFirst) this.#flushUrgent(env);
+    else if (isFirst) this.flush(env, this.#loop.confirmer);
   }
 
-  /** In a loop of awaited writes, only the member that confirms them gets each one at once. */
-  #flushUrgent(env: StateEnv): void {
-    const { confirmer } = this.#loop;
-    const receiver = confirmer === undefined ? undefined : this.#receivers.get(confirmer);
-    if (receiver === undefined || this.#hasMembersChanged) return this.flush(env);
-    this.#sendPages(env, [receiver]);
-    this.#rest.set(env, BURST_MS);
+  #sendRest(env: StateEnv): void {
+    this.#rest.handleTimer(env.now);
+    for (const peer of this.#receivers.keys()) this.#channels.flush(env, peer);
   }
 
   /** A loop of writes yields every few milliseconds. Its turns count as one, to fill pages. */
@@ -326,15 +329,9 @@ export class EntryMail {
     }
   }
 
-  #sendPages(env: StateEnv, receivers: readonly Receiver[]): void {
-    this.#outboxes.forEach((outbox, index) => {
-      if (outbox.size > 0 || outbox.lostEnd > 0) this.#sendPagesOf(env, index, receivers);
-    });
-  }
-
-  #sendPagesOf(env: StateEnv, index: number, receivers: readonly Receiver[]): void {
+  #sendPages(env: StateEnv, index: number, urgent: Peer | undefined): void {
     const [outbox, pages] = [this.#outboxes[index]!, new Map<number, Page>()];
-    for (const { peer, isNear, positions } of receivers) {
+    for (const { peer, isNear, positions } of this.#receivers.values()) {
       if (!isNear) continue;
       while (positions[index]! < outbox.end && this.#channels.statusOf(peer).hasRoom) {
         const position = positions[index]!;
@@ -346,7 +343,9 @@ export class EntryMail {
         const mail = parcels.get(variant);
         positions[index] = end;
         if (mail?.isForAll === true) this.#sentForAllMs = env.now;
-        if (mail !== undefined) this.#channels.send(env, peer, mail);
+        if (mail === undefined) continue;
+        if (peer === (urgent ?? peer)) this.#channels.send(env, peer, mail);
+        else this.#channels.queue(env, peer, mail);
       }
     }
   }
