@@ -17,6 +17,7 @@ import { Timer } from '../contract/timers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import type { PingSender } from '../swim/ping-sender.ts';
 import type { BaseMessage } from '../wire/messages.ts';
+import { PARTITION_MIN } from './merge.ts';
 
 /** The pings to the members that are presumed dead. */
 interface Check {
@@ -39,7 +40,7 @@ export class LastSurvivor {
   #silentMs = 0;
   #hasGivenUp = false;
   #check: Check | undefined;
-  /** End of the last check. It has settled all earlier deaths. */
+  /** End of the last check. */
   #checkedMs = -Infinity;
 
   constructor(view: MembershipView, pingSender: PingSender) {
@@ -100,11 +101,17 @@ export class LastSurvivor {
 
   #checkIfOutnumbered(env: MembershipEnv, from: Peer): void {
     const { broadcasts, config, roster, suspicions, tombstones } = this.#view;
-    const deathsMin = Math.max(DEATHS_MIN, OUTNUMBERED * (roster.live - suspicions.size));
-    if (tombstones.size < deathsMin || !config.doubt) return;
+    if (tombstones.size < PARTITION_MIN || !config.doubt) return;
     const sender = roster.slotOfPeer(from);
-    const lostMs = tombstones.get(sender) ?? -Infinity;
-    if (roster.status(sender) !== 'dead' || lostMs <= this.#checkedMs) return;
+    const sinceMs = env.now - this.#checkedMs;
+    if (roster.status(sender) !== 'dead' || sinceMs < config.probeTimeoutMs) return;
+    // The group may have been cut off again during that check, which has left some deaths over.
+    const deathsMin =
+      sinceMs < this.#maxMs
+        ? PARTITION_MIN
+        : Math.max(DEATHS_MIN, OUTNUMBERED * (roster.live - suspicions.size));
+    const lostMs = tombstones.get(sender);
+    if (tombstones.size < deathsMin || lostMs === undefined) return;
     const isOfOutage = (slot: number): boolean =>
       roster.status(slot) === 'dead' && Math.abs(tombstones.get(slot)! - lostMs) <= 2 * this.#maxMs;
     const lost = [...tombstones.keys()].filter(isOfOutage);

@@ -44,3 +44,17 @@ test('after a real loss of most members, one that has slept through it learns of
   simulation.run(2500);
   expect([counts(), [...returned]]).toEqual([[GROUP], ['n0']]);
 });
+
+test('a minority that is cut off again during its return checks the rest later', () => {
+  const { counts, group, simulation } = outnumbered(1, (_, small) => [
+    { type: 'partition', groups: [small] },
+  ]);
+  simulation.apply({ type: 'heal' });
+  const hasReturned = () => group.some((name) => simulation.host(name).protocol.live > GROUP);
+  while (!hasReturned()) simulation.run(0.1);
+  simulation.apply({ type: 'partition', groups: [group] });
+  simulation.run(3000);
+  simulation.apply({ type: 'heal' });
+  simulation.run(3000);
+  expect(counts()).toEqual([SIZE]);
+});
