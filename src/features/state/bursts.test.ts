@@ -45,3 +45,23 @@ test.for([false, true])(
     expect([...sizes()]).toEqual([102]);
   },
 );
+
+test('members that keep rewriting large values go back to gossip, which has a limit', () => {
+  const { names, simulation } = cluster();
+  let syncs = 0;
+  const rewrite = (rounds: number): void => {
+    for (let round = 0; round < rounds; round++) {
+      const value = { kind: 'bytes', bytes: new Uint8Array(400).fill(round) } as const;
+      for (const node of names)
+        simulation.host(node).call(({ data }, env) => data.set(env, 'k', value));
+      simulation.run(500);
+    }
+  };
+  rewrite(6);
+  simulation.observeMessages({
+    handleSend: ({ type }: StateMessage) => void (syncs += Number(type === 'data-compare')),
+    handleReceipt() {},
+  });
+  rewrite(4);
+  expect(syncs / SIZE).toBeLessThan(4); // A burst would take 10.
+});

@@ -28,6 +28,8 @@ export class EntryBroadcast {
   readonly #fairShare = new FairShare([1, 1]);
   readonly #round = new Alarm(Timer.StateGossip);
   #nextRoundMs = 0;
+  /** Time at which a leaky bucket of the rewritten bytes will be empty. */
+  #volumeEndMs = -Infinity;
 
   constructor(view: FeatureView, completeness: MapCompleteness) {
     this.#view = view;
@@ -48,10 +50,21 @@ export class EntryBroadcast {
 
   /** Counts a new entry towards a burst. */
   noteNews(now: number, tableSize: number): void {
-    const { progress, zones } = this.#view;
+    const { config, progress, zones } = this.#view;
     // A first sync brings no news. Few syncs cross zones, so their relays have to forward.
     if (progress.isSyncing || zones !== undefined) return;
-    this.burst.add(now, 1 / (BURST_ENTRIES + tableSize / ROWS_PER_BURST_ENTRY));
+    const entries = config.gossipIntervalMs * BURST_ENTRIES_PER_MS;
+    if (this.#volumeEndMs <= now + VOLUME_MS)
+      this.burst.add(now, 1 / (entries + tableSize / ROWS_PER_BURST_ENTRY));
+  }
+
+  /**
+   * Counts an entry that replaces another, or finds no room. Syncs may bring those without end, and
+   * only gossip has a limit, so a large volume of them prevents a burst.
+   */
+  noteVolume(now: number, bytes: number): void {
+    const endMs = Math.max(now, this.#volumeEndMs) + bytes / VOLUME_BYTES_PER_MS;
+    this.#volumeEndMs = Math.min(endMs, now + 2 * VOLUME_MS);
   }
 
   /** The message that starts a burst is still forwarded, because it may be the only one. */
@@ -129,8 +142,12 @@ export class EntryBroadcast {
   }
 }
 
-/** For more entries at once, syncs cost less than gossip. */
-const BURST_ENTRIES = 8;
+/** For more entries at once, syncs cost less than gossip: 8 with the default gossip interval. */
+const BURST_ENTRIES_PER_MS = 0.04;
+/** Syncs send old and new versions, and symbols. At 20 kB/s, that reaches the limit of gossip. */
+const VOLUME_BYTES_PER_MS = 20;
+/** The bucket holds 40 kB, which even a slow link can send several times over. */
+const VOLUME_MS = 2000;
 /** A sync reads the whole table, so a large one takes more entries. */
 const ROWS_PER_BURST_ENTRY = 128;
 /** Content of a few seconds of gossip. Anti-entropy costs less for more than that. */
