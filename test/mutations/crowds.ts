@@ -33,7 +33,7 @@ export const CROWD_BUGS: readonly Complaint[] = [
       'real-loss-checked-in-full',
       'roster.live < (check.liveMin ?? 0)',
       'false',
-      'after a real loss of most members, one that has slept through it learns of all deaths',
+      'after a real loss of most members, one that slept through it learns of all deaths',
     ],
   ),
   ...bugsIn(

@@ -35,7 +35,7 @@ test('only a returning minority refutes, and the dead stay dead', () => {
   }
 });
 
-test('after a real loss of most members, one that has slept through it learns of all deaths', () => {
+test('after a real loss of most members, one that slept through it learns of all deaths', () => {
   const { counts, returned, simulation } = outnumbered(1, (others) => [
     { type: 'pause', node: 'n0' },
     ...others.map((node) => ({ type: 'power-off', node })),

@@ -14,7 +14,8 @@ test('burst scenarios survive being saved, and contain every kind of change', ()
     for (const one of scenario.faults) kinds.add(one.type === 'command' ? one.command : one.type);
   }
   expect([...kinds].sort().join(' ')).toBe(
-    'crash delete evict heal leave map-delete map-set partition pause power-off restart resume set update',
+    'crash delete evict heal leave map-delete map-set partition pause power-off ' +
+      'restart resume set update',
   );
 });
 
