@@ -236,7 +236,7 @@ test('the size of the map leaves out deleted keys, and values that are on their 
   for (const key of ['kept', 'replaced', 'deleted', 'returned'])
     await world.until(a.map.set(key, 1));
   for (const key of ['deleted', 'returned']) await world.until(a.map.delete(key));
-  const sizes = new Set();
+  const sizes = new Set<string>();
   b.on('map-changed', () => sizes.add(`${b.map.size} of ${[...b.map.keys()].length}`));
   for (const key of ['new', 'returned', 'replaced']) void a.map.set(key, key.repeat(500_000));
   await world.run(5000);
