@@ -22,6 +22,7 @@ export const BENCH_TABLES = {
     columnTable('simulated', linesOf('lost-machines', /^(?!.*always survived)/)),
   'false-failures': falseFailures,
   bursts: () => columnTable('change', linesOf('bursts')),
+  offers: () => columnTable('case', linesOf('offers')),
   joins: () => columnTable('case', linesOf('joins')),
   growth: () => columnTable('members', linesOf('growth')),
   agents,
