@@ -14,7 +14,7 @@ let programs: Map<string, string[]>;
 
 beforeAll(() => {
   project.install(...OLDEST_TYPESCRIPT);
-  project.linkPeers();
+  project.linkPeers('socket.io'); // The NestJS adapter inherits types from it.
   programs = exportingPrograms(project, PATHS);
 }, BUILD_MS_MAX);
 

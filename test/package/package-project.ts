@@ -56,8 +56,8 @@ export class PackageProject {
   }
 
   /** Adds the optional peers that the checkout has, and their types. */
-  linkPeers(): void {
-    for (const name of PEERS.flatMap((peer) => [peer, `@types/${peer}`])) {
+  linkPeers(...others: string[]): void {
+    for (const name of [...PEERS, ...others].flatMap((peer) => [peer, `@types/${peer}`])) {
       const target = join(root, 'node_modules', name);
       const link = join(this.folder, 'node_modules', name);
       if (!existsSync(target)) continue;
