@@ -6,6 +6,7 @@
  * fills a leaky bucket, and while that overflows, a node syncs instead of forwarding. The first
  * syncs come four times as fast, because most bursts are over within a second.
  */
+import { LeakyBucket } from '../../core/limits/leaky-bucket.ts';
 import { maySlowDown, type Pace } from './pace.ts';
 import type { SharedConfig } from './process-shared-data.ts';
 
@@ -19,8 +20,7 @@ export class Burst {
   readonly #node: BurstingNode;
   /** Time between two syncs under a steady load. */
   readonly periodMs: number;
-  /** Time at which the bucket will be empty. */
-  #emptyMs = -Infinity;
+  readonly #bucket: LeakyBucket;
   #startMs = -Infinity;
   #endMs = -Infinity;
 
@@ -28,13 +28,13 @@ export class Burst {
   constructor(node: BurstingNode, intervals: number) {
     this.#node = node;
     this.periodMs = intervals * node.config.gossipIntervalMs;
+    this.#bucket = new LeakyBucket(BUCKET_PERIODS * this.periodMs);
   }
 
   /** @param share of the bucket that this news fills */
   add(now: number, share: number): void {
     if (!maySlowDown(this.#node.config, this.#node.roster.live)) return;
-    const bucketMs = BUCKET_PERIODS * this.periodMs;
-    this.#emptyMs = Math.min(Math.max(now, this.#emptyMs) + share * bucketMs, now + 2 * bucketMs);
+    this.#bucket.add(now, share * this.#bucket.sizeMs);
     if (this.holdsGossip(now)) this.extend(now);
   }
 
@@ -45,7 +45,7 @@ export class Burst {
   }
 
   holdsGossip(now: number): boolean {
-    return this.#emptyMs > now + BUCKET_PERIODS * this.periodMs;
+    return this.#bucket.overflows(now);
   }
 
   /** True while this node handles the message that has started the burst. */

@@ -9,6 +9,7 @@
 import { FairShare } from './fair-share.ts';
 import { TransmitQueue } from '../../../membership/broadcasts/transmit-queue.ts';
 import { Alarm, coverageMark, type ResourceUsage } from '../../../core/index.ts';
+import { LeakyBucket } from '../../../core/limits/leaky-bucket.ts';
 import { STATE_MESSAGE_BYTES } from '../wire/codec.ts';
 import { transmitLimit } from '../../../membership/broadcasts/broadcast-queue.ts';
 import { type StateEnv, Timer } from '../wire/env.ts';
@@ -28,8 +29,7 @@ export class EntryBroadcast {
   readonly #fairShare = new FairShare([1, 1]);
   readonly #round = new Alarm(Timer.StateGossip);
   #nextRoundMs = 0;
-  /** Time at which a leaky bucket of the rewritten bytes will be empty. */
-  #volumeEndMs = -Infinity;
+  readonly #volume = new LeakyBucket(VOLUME_MS);
 
   constructor(view: FeatureView, completeness: MapCompleteness) {
     this.#view = view;
@@ -54,7 +54,7 @@ export class EntryBroadcast {
     // A first sync brings no news. Few syncs cross zones, so their relays have to forward.
     if (progress.isSyncing || zones !== undefined) return;
     const entries = config.gossipIntervalMs * BURST_ENTRIES_PER_MS;
-    if (this.#volumeEndMs <= now + VOLUME_MS)
+    if (!this.#volume.overflows(now))
       this.burst.add(now, 1 / (entries + tableSize / ROWS_PER_BURST_ENTRY));
   }
 
@@ -63,8 +63,7 @@ export class EntryBroadcast {
    * only gossip has a limit, so a large volume of them prevents a burst.
    */
   noteVolume(now: number, bytes: number): void {
-    const endMs = Math.max(now, this.#volumeEndMs) + bytes / VOLUME_BYTES_PER_MS;
-    this.#volumeEndMs = Math.min(endMs, now + 2 * VOLUME_MS);
+    this.#volume.add(now, bytes / VOLUME_BYTES_PER_MS);
   }
 
   /** The message that starts a burst is still forwarded, because it may be the only one. */
