@@ -98,7 +98,7 @@ export class Readings {
       case 'record':
         return (protocol as RumorProtocol).record!;
       case 'repair':
-        return { keys: [...hearsay.data.mapEntries()].length };
+        return { keys: hearsay.data.mapSize };
       case 'partition': {
         const held = hearsay.data.mapGet(SCENE_KEY);
         const letter = held && String.fromCodePoint((fromHeld(held) as Uint8Array).at(-1)!);

@@ -58,9 +58,8 @@ export class AvailableValues {
     keySpace: KeySpace<E> | undefined,
     prefix: string,
   ): Generator<VisibleEntry<E>> {
-    if (keySpace === undefined) return;
-    for (const key of keySpace.rows.keys()) {
-      const visible = key.startsWith(prefix) ? this.entryOf(keySpace.rows.get(key)) : undefined;
+    for (const row of keySpace?.rows.values() ?? []) {
+      const visible = row.entry.key.startsWith(prefix) ? this.entryOf(row) : undefined;
       if (visible !== undefined) yield visible;
     }
   }
