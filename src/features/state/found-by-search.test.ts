@@ -171,3 +171,13 @@ test('a repeated sync does not discard the symbols that are being prepared', () 
   world.run(5);
   expect(world.sentOf('data-ask')).toHaveLength(1);
 });
+
+test('a member without entries asks for them after it has refuted its death', () => {
+  const world = new IsolatedNode().startAmong(...Array.from({ length: 40 }, (_, i) => `m${i}`));
+  expect(world.node.data.mapSize).toBe(0);
+  world.run(10_000);
+  world.clearEffects();
+  world.gossip('m0', world.updateAboutSelf('dead'));
+  world.run(500);
+  expect(world.sentOf('data-compare')).toHaveLength(1);
+});
