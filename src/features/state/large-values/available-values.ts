@@ -16,7 +16,7 @@ import { decodeTags, isReserved, TAGS_KEY } from '../../../membership/wire/tags.
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import type { OwnerNames } from '../entries/owner-names.ts';
-import type { EntryRow, KeySpace } from '../table/entry-table.ts';
+import { rowsWith, type EntryRow, type KeySpace } from '../table/entry-table.ts';
 import { LargeValues } from './large-values.ts';
 import { PendingRows } from './pending-rows.ts';
 
@@ -58,8 +58,9 @@ export class AvailableValues {
     keySpace: KeySpace<E> | undefined,
     prefix: string,
   ): Generator<VisibleEntry<E>> {
-    for (const row of keySpace?.rows.values() ?? []) {
-      const visible = row.entry.key.startsWith(prefix) ? this.entryOf(row) : undefined;
+    for (const row of keySpace ? rowsWith(keySpace, prefix) : []) {
+      // The reader may remove rows between two steps.
+      const visible = row.change > 0 ? this.entryOf(row) : undefined;
       if (visible !== undefined) yield visible;
     }
   }

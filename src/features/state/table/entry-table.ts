@@ -7,6 +7,7 @@ import { Fifo } from '../../../core/limits/fifo.ts';
 import type { SharedConfig } from '../../../membership/contract/process-shared-data.ts';
 import { TombstoneList } from '../entries/tombstone-list.ts';
 import { entryBytes, writeEntry } from '../wire/codec.ts';
+import { PrefixIndex } from './prefix-index.ts';
 
 /** One key. It stays the same object as long as the key has a value or a tombstone. */
 export interface EntryRow<E extends Entry = Entry> {
@@ -35,6 +36,8 @@ export interface KeySpace<E extends Entry = Entry> {
   largeBytes: number;
   /** Memory of the deleted keys. */
   tombstoneBytes: number;
+  /** Created by the first read of a prefix. */
+  index: PrefixIndex<EntryRow<E>> | undefined;
 }
 
 export class EntryTable {
@@ -177,6 +180,7 @@ export class EntryTable {
     this.#hashRows(UNHASHED_MAX);
     if (known === undefined) {
       keySpace.rows.set(entry.key, row);
+      keySpace.index?.add(row);
       this.#size++;
     }
     if (entry.value === undefined) {
@@ -217,6 +221,9 @@ export class EntryTable {
     const keySpace = this.#keySpaceFor(entry);
     if (keySpace.rows.get(entry.key) !== row) return;
     keySpace.rows.delete(entry.key);
+    // The index would otherwise keep removed rows in memory for as long as nobody reads it.
+    if ((keySpace.index?.size ?? 0) > INDEX_ROWS_FACTOR * keySpace.rows.size)
+      keySpace.index = undefined;
     this.#size--;
     row.change = 0;
     this.#found = undefined;
@@ -285,7 +292,23 @@ export class EntryTable {
 
 function newKeySpace<E extends Entry>(tombstonesMax: number): KeySpace<E> {
   const tombstones = new TombstoneList<EntryRow>(tombstonesMax);
-  return { rows: new Map(), tombstones, bytes: 0, largeBytes: 0, tombstoneBytes: 0 };
+  return {
+    rows: new Map(),
+    tombstones,
+    bytes: 0,
+    largeBytes: 0,
+    tombstoneBytes: 0,
+    index: undefined,
+  };
+}
+
+/** The rows whose keys start with `prefix`, including deleted keys. */
+export function rowsWith<E extends Entry>(
+  keySpace: KeySpace<E>,
+  prefix: string,
+): Iterable<EntryRow<E>> {
+  if (prefix === '') return keySpace.rows.values();
+  return (keySpace.index ??= new PrefixIndex(keySpace.rows.values())).rowsWith(prefix);
 }
 
 function liveKeys(keySpace: KeySpace | undefined): number {
@@ -296,6 +319,9 @@ function liveKeys(keySpace: KeySpace | undefined): number {
 export function memoryOf(keySpace: KeySpace | undefined): number {
   return (keySpace?.bytes ?? 0) + liveKeys(keySpace) * ROW_BYTES;
 }
+
+/** Limits the removed rows in a prefix index to a quarter of the others. */
+const INDEX_ROWS_FACTOR = 1.25;
 
 /** A sync hashes them in one handler, in some 40 ms. */
 const UNHASHED_MAX = 16_384;
