@@ -3,7 +3,7 @@
  * size, so an overflow outlasts its cause by that time at most.
  */
 export class LeakyBucket {
-  readonly sizeMs: number;
+  sizeMs: number;
   #emptyMs = -Infinity;
 
   constructor(sizeMs: number) {

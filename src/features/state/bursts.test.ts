@@ -65,3 +65,20 @@ test('members that keep rewriting large values go back to gossip, which has a li
   rewrite(4);
   expect(syncs / SIZE).toBeLessThan(4); // A burst would take 10.
 });
+
+test('members whose full maps differ stay with gossip, because no sync can make them agree', () => {
+  const { names, simulation, write } = cluster({ mapEntriesMax: SIZE / 2 });
+  for (const node of names) write(node, node);
+  simulation.run(10_000);
+  let syncs = 0;
+  simulation.observeMessages({
+    handleSend: ({ type }: StateMessage) => void (syncs += Number(type === 'data-compare')),
+    handleReceipt() {},
+  });
+  for (let second = 0; second < 10; second++) {
+    for (const node of names)
+      simulation.host(node).call(({ data }, env) => data.set(env, 'k', VALUE));
+    simulation.run(1000);
+  }
+  expect(syncs / SIZE).toBeLessThan(10);
+});

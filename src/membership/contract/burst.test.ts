@@ -26,6 +26,7 @@ test.for([
   { share: 0.5, pauseMs: 200 },
   { share: 0.5, pauseMs: undefined, live: 32 },
   { share: 0.5, pauseMs: 800, lagFactor: 10 },
+  { share: 0.1, pauseMs: 800, lagFactor: 10 },
 ])('steady news of $share buckets in 100 ms gives pauses of $pauseMs ms', (row) => {
   const burst = burstOf(row);
   for (let ms = 0; ms <= 5000; ms += 100) burst.add(ms, row.share);

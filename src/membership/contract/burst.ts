@@ -34,6 +34,8 @@ export class Burst {
   /** @param share of the bucket that this news fills */
   add(now: number, share: number): void {
     if (!maySlowDown(this.#node.config, this.#node.roster.live)) return;
+    // Short of CPU, news comes in slower and gossip costs more, so the bucket drains slower too.
+    this.#bucket.sizeMs = BUCKET_PERIODS * this.steadyPauseMs;
     this.#bucket.add(now, share * this.#bucket.sizeMs);
     if (this.holdsGossip(now)) this.extend(now);
   }

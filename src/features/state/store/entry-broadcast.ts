@@ -30,6 +30,7 @@ export class EntryBroadcast {
   readonly #round = new Alarm(Timer.StateGossip);
   #nextRoundMs = 0;
   readonly #volume = new LeakyBucket(VOLUME_MS);
+  #fullUntilMs = -Infinity;
 
   constructor(view: FeatureView, completeness: MapCompleteness) {
     this.#view = view;
@@ -54,16 +55,21 @@ export class EntryBroadcast {
     // A first sync brings no news. Few syncs cross zones, so their relays have to forward.
     if (progress.isSyncing || zones !== undefined) return;
     const entries = config.gossipIntervalMs * BURST_ENTRIES_PER_MS;
-    if (!this.#volume.overflows(now))
+    if (now >= this.#fullUntilMs && !this.#volume.overflows(now))
       this.burst.add(now, 1 / (entries + tableSize / ROWS_PER_BURST_ENTRY));
   }
 
   /**
-   * Counts an entry that replaces another, or finds no room. Syncs may bring those without end, and
-   * only gossip has a limit, so a large volume of them prevents a burst.
+   * Counts an entry that replaces another. Syncs may bring those without end, and only gossip has a
+   * limit, so a large volume of them prevents a burst.
    */
-  noteVolume(now: number, bytes: number): void {
+  noteRewrite(now: number, bytes: number): void {
     this.#volume.add(now, bytes / VOLUME_BYTES_PER_MS);
+  }
+
+  /** Prevents a burst, because each sync would bring the same rejected entries again. */
+  noteNoRoom(now: number): void {
+    this.#fullUntilMs = now + FULL_INTERVALS * this.#view.config.compareIntervalMs;
   }
 
   /** The message that starts a burst is still forwarded, because it may be the only one. */
@@ -147,6 +153,8 @@ const BURST_ENTRIES_PER_MS = 0.04;
 const VOLUME_BYTES_PER_MS = 20;
 /** The bucket holds 40 kB, which even a slow link can send several times over. */
 const VOLUME_MS = 2000;
+/** Sync intervals for which a node counts as full. While others write, a sync confirms it sooner. */
+const FULL_INTERVALS = 2;
 /** A sync reads the whole table, so a large one takes more entries. */
 const ROWS_PER_BURST_ENTRY = 128;
 /** Content of a few seconds of gossip. Anti-entropy costs less for more than that. */

@@ -20,7 +20,6 @@ import { AvailableValues, referenceOf } from '../large-values/available-values.t
 import { OwnerNames } from '../entries/owner-names.ts';
 import { MapClock } from '../map/map-clock.ts';
 import { MapCompleteness } from '../map/map-completeness.ts';
-import { entryBytes } from '../wire/codec.ts';
 import { encodeDropped } from '../wire/saved-entries.ts';
 import { DeletionMarks } from '../table/deletion-marks.ts';
 import { DepartedState } from './departed-state.ts';
@@ -218,7 +217,7 @@ export class StateReplica {
     }
     if (rejection === 'no-room') this.#reportNoRoom(env, entry);
     if (isForLackOfRoom(rejection)) {
-      this.broadcast.noteVolume(env.now, entryBytes(entry));
+      this.broadcast.noteNoRoom(env.now);
       this.#hooks.handleNoRoom(entry);
     }
     if (rejection === 'stamp-ahead') {
@@ -358,7 +357,7 @@ export class StateReplica {
     if (entry.value === undefined)
       this.completeness.updateStatus(env.now, this.#view.config.tombstoneMs);
     const isMailed = from === env.self && this.#hooks.mail(env, row);
-    if (before !== undefined) this.broadcast.noteVolume(env.now, row.bytes);
+    if (before !== undefined) this.broadcast.noteRewrite(env.now, row.bytes);
     this.broadcast.noteNews(env.now, this.table.size);
     const isLeftToSyncs = from !== env.self && !this.broadcast.mayForward(env.now);
     if (shouldBroadcast && !isMailed && !isLeftToSyncs) this.broadcast.enqueue(env, row);
