@@ -9,6 +9,7 @@ import { requireRelease } from './required-release.ts';
 const NAMES = Array.from({ length: 201 }, (_, i) => `n${i}`);
 const NETWORK = { latency: { type: 'uniform', minMs: 0.2, maxMs: 2 }, loss: 0.01 } as const;
 const [FIRST_TAGS, SECOND_TAGS] = [{ meta: 'a'.repeat(200) }, { meta: 'b'.repeat(200) }];
+const VALUE = { kind: 'bytes', bytes: new Uint8Array(60) };
 /** Several times what a burst needs, in simulated time. */
 const LIMIT_MS = 120_000;
 const STEP_MS = 100;
@@ -37,13 +38,18 @@ function openCluster(design: typeof hearsay, seeds: readonly string[]) {
   return { sim, hosts, converge, troubles };
 }
 
-function changeTags(design: typeof hearsay) {
+function runningCluster(design: typeof hearsay) {
   const cluster = openCluster(design, []);
   const { sim, hosts } = cluster;
   const infos = hosts.map((host) => host.call((node) => node.info));
   for (const host of hosts) host.call((node, env) => node.loadMembers(env, infos));
   sim.run(3000);
-  for (const host of hosts) host.call((node, env) => node.setTags(env, SECOND_TAGS));
+  return cluster;
+}
+
+function changeTags(design: typeof hearsay) {
+  const cluster = runningCluster(design);
+  for (const host of cluster.hosts) host.call((node, env) => node.setTags(env, SECOND_TAGS));
   return cluster;
 }
 
@@ -53,6 +59,25 @@ test('when all change a tag, a single old member keeps up', () => {
   const { converge, troubles } = changeTags(mixedDesign((name) => name === 'n100'));
   converge(SECOND_TAGS);
   expect(troubles).toEqual([]);
+});
+
+test.for([
+  { what: 'change a tag', act: (node, env) => node.setTags(env, SECOND_TAGS) },
+  { what: 'write', act: ({ data }, env) => data.set(env, 'skill', VALUE) },
+])('when all $what, half of the members on the last release are no slower than all', ({ act }) => {
+  const simulatedMs = (isOld: (name: string) => boolean): number => {
+    const { sim, hosts } = runningCluster(mixedDesign(isOld));
+    const fromMs = sim.elapsedMs;
+    let changes = 0;
+    sim.on(({ name }, event) => {
+      if (event.type === 'member-updated') changes++;
+      if (event.type === 'state-changed' && event.name !== name) changes++;
+    });
+    for (const host of hosts) host.call(act);
+    expect(sim.runUntil(() => changes === hosts.length * (hosts.length - 1), LIMIT_MS)).toBe(true);
+    return sim.elapsedMs - fromMs;
+  };
+  expect(simulatedMs(isOdd)).toBeLessThanOrEqual(simulatedMs(() => true));
 });
 
 test.for([
