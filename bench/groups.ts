@@ -21,6 +21,7 @@ import { brokers } from './load/brokers.ts';
 import { soak } from './load/soak.ts';
 import { aged } from './membership/aged.ts';
 import { bursts } from './membership/bursts.ts';
+import { busy } from './membership/busy.ts';
 import { closedPorts } from './membership/closed-ports.ts';
 import { detection } from './membership/detect.ts';
 import { falseAlarms } from './membership/false-alarms.ts';
@@ -81,6 +82,7 @@ export const PUBLISHED: Groups = {
 /** These check a guarantee or look for a regression. Their results are only printed. */
 export const CHECKS: Groups = {
   scale,
+  busy,
   'join-costs': joinCosts,
   aged,
   ports: closedPorts,

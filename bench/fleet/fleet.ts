@@ -80,7 +80,7 @@ async function* compare(options: BenchOptions, group: Group): AsyncIterable<Meas
   }
   const members = hasAgents
     ? `${size} agents`
-    : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes`;
+    : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes and the seed's own`;
   const on = `${members}, ${rounds} round${rounds === 1 ? '' : 's'}`;
   for (const row of ROWS) {
     const cells = columns.map((column) => [column.title, cellOf(row, column, schedule)]);
@@ -127,6 +127,16 @@ interface Row {
 const ROWS: readonly Row[] = [
   // Starting a process takes longer than joining, and the simulator knows nothing of it.
   ...changeRows('start', 'until all list each other', false),
+  {
+    phase: 'start',
+    title: 'traffic of the seed, kB',
+    figureOf: (p) => (p.seed?.bytes ?? NaN) / 1000,
+  },
+  {
+    phase: 'start',
+    title: 'peak memory of the seed, MB',
+    figureOf: (p) => (p.seed?.peakBytes ?? NaN) / 1e6,
+  },
   { phase: 'idle', title: 'CPU time per second, ms', figureOf: (p) => (1000 * p.cpuMs) / p.ms },
   { phase: 'idle', title: 'memory (RSS) per member, MB', figureOf: (p) => p.rssBytes / 1e6 },
   { phase: 'idle', title: 'private memory per member, MB', figureOf: (p) => p.privateBytes / 1e6 },
@@ -176,6 +186,7 @@ function cellOf(row: Row, { runs, isSimulated }: Column, { limitMs }: Schedule):
   const phases = runs.flatMap((phases) => phases[row.phase] ?? []);
   const middle = phases.toSorted((a, b) => row.figureOf(a) - row.figureOf(b))[phases.length >> 1];
   if (middle === undefined || (isSimulated && row.isPredicted !== true)) return '–';
+  if (Number.isNaN(row.figureOf(middle))) return '–';
   const figure = rounded(row.figureOf(middle));
   if (middle.unfinished === 0 || row.isFinal?.(middle) === true) return figure;
   if (row.isDuration !== true) return `over ${figure}`;

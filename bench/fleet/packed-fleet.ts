@@ -3,12 +3,16 @@ import { join, resolve } from 'node:path';
 import type { AppProcess } from '../../test/support/app-process.ts';
 import type { SystemName } from '../load/systems/client.ts';
 import { packageFolderOf } from '../load/systems/systems.ts';
+import { rssBytesOf } from '../support/process-costs.ts';
+import type { SeedCosts } from './phases.ts';
 import type { Change, PackedPeerOptions } from './packed-peer.ts';
-import { addressOf, ProcessFleet, SECRET } from './process-fleet.ts';
+import { addressOf, counterOf, ProcessFleet, SECRET } from './process-fleet.ts';
 import { nameOf, sideOf, tagOf } from './views.ts';
 
 /** Two on each side of the partition. */
 export const PACKED_PROCESSES = 4;
+/** Member 0 has this host and a process to itself, so that its costs can be measured. */
+const SEED_HOST = 2;
 /** Changes are printed in batches, because 500 members make 250,000 of them. */
 const BATCH_MS = 20;
 /** Time between two starts. They overlap, because a join can wait a second or more for its sync. */
@@ -21,16 +25,23 @@ export class PackedFleet extends ProcessFleet {
 
   constructor(size: number, system: SystemName) {
     const command = commandOf(system); // First, so that a failed build leaves no namespaces.
-    super(size);
+    super(size, SEED_HOST + 1);
     this.#command = command;
   }
 
   async start(): Promise<void> {
-    for (let index = 0; index < PACKED_PROCESSES; index++) {
-      const peer = this.#startProcess(index);
-      this.#peers.push(peer);
-      if (index === 0) await peer.line(/^\[/);
-    }
+    await this.#startProcess(SEED_HOST, [0]).line(/^\[/);
+    const others = Array.from({ length: this.size - 1 }, (_, i) => i + 1);
+    for (const [index, members] of Map.groupBy(others, (member) => member % PACKED_PROCESSES))
+      this.#startProcess(sideOf(index), members);
+  }
+
+  seedCosts(): SeedCosts {
+    const [seed] = this.#peers;
+    return {
+      bytes: counterOf(this.hosts[SEED_HOST]!, 'IpExt', 'OutOctets'),
+      peakBytes: seed === undefined ? 0 : rssBytesOf(seed.child, 'VmHWM'),
+    };
   }
 
   changeTags(): void {
@@ -41,25 +52,27 @@ export class PackedFleet extends ProcessFleet {
     for (const { child } of this.#peers) child.stdin.write('offers\n');
   }
 
-  #startProcess(index: number): AppProcess {
-    const members = Array.from({ length: this.size }, (_, member) => ({
+  #startProcess(host: number, numbers: readonly number[]): AppProcess {
+    const members = numbers.map((member) => ({
       member,
       name: nameOf(member),
-      bind: addressOf(member),
+      bind: addressOf(member, host),
       tags: [tagOf(member, 0), tagOf(member, 1)] as const,
     }));
     const options: PackedPeerOptions = {
-      members: members.filter(({ member }) => member % PACKED_PROCESSES === index),
-      seed: addressOf(0),
+      members,
+      seed: addressOf(0, SEED_HOST),
       secret: SECRET,
       startEveryMs: START_EVERY_MS,
       batchMs: BATCH_MS,
     };
     const command = [...this.#command, JSON.stringify(options)];
-    return this.spawn(sideOf(index), command, (line) => {
+    const peer = this.spawn(host, command, (line) => {
       if (!line.startsWith('[')) return;
       for (const change of JSON.parse(line) as Change[]) this.views.setListed(...change);
     });
+    this.#peers.push(peer);
+    return peer;
   }
 }
 

@@ -19,6 +19,15 @@ export interface Fleet {
   offerServices?(): void;
   /** Missing if members share their processes. */
   readonly agents?: Agents;
+  /** Missing unless member 0 has a host to itself. */
+  seedCosts?(): SeedCosts;
+}
+
+export interface SeedCosts {
+  /** Sent, including all headers. */
+  readonly bytes: number;
+  /** Peak RSS since the start. */
+  readonly peakBytes: number;
 }
 
 export interface Agents {
@@ -66,6 +75,7 @@ export interface Phase {
   readonly bytes: number;
   readonly rssBytes: number;
   readonly privateBytes: number;
+  readonly seed?: SeedCosts | undefined;
 }
 
 export type Phases = Partial<Record<PhaseName, Phase>>;
@@ -184,8 +194,10 @@ async function measure(
   run: () => Promise<Outcome>,
 ): Promise<Phase> {
   const before = { ...fleet.costs(), falseFailures: fleet.views.falseFailures };
+  const seedBytes = fleet.seedCosts?.().bytes ?? 0;
   const outcome = await run();
   await rest();
+  const seed = fleet.seedCosts?.();
   const { cpuMs, bytes, rssBytes, privateBytes } = fleet.costs();
   return {
     ...outcome,
@@ -194,5 +206,6 @@ async function measure(
     bytes: (bytes - before.bytes) / fleet.size,
     rssBytes: rssBytes / fleet.size,
     privateBytes: privateBytes / fleet.size,
+    seed: seed && { ...seed, bytes: seed.bytes - seedBytes },
   };
 }

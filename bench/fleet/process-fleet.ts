@@ -21,7 +21,7 @@ export function addressOf(member: number, host = sideOf(member)): string {
 export abstract class ProcessFleet implements Fleet {
   readonly size: number;
   readonly views: Views;
-  /** The first two are the sides of a partition. The switch port of host 1 is `to1`. */
+  /** A partition separates the even hosts from the odd ones. The switch port of host 1 is `to1`. */
   protected readonly hosts: readonly [Namespace, ...Namespace[]];
   readonly #processes: AppProcess[] = [];
   /** Running processes. */
@@ -85,7 +85,11 @@ export abstract class ProcessFleet implements Fleet {
 
   /** Drops packets on arrival, so that the sender gets no error. */
   async partition(): Promise<void> {
-    await Promise.all(this.hosts.map((host) => host.filter(['iif wire drop'], 'input priority 0')));
+    const cut = (host: Namespace, index: number): Promise<void> => {
+      const others = [...this.hosts.keys()].filter((other) => sideOf(other) !== sideOf(index));
+      return host.filter([`ip saddr { ${others.map(ipOf).join(', ')} } drop`], 'input priority 0');
+    };
+    await Promise.all(this.hosts.map(cut));
   }
 
   async heal(): Promise<void> {
@@ -113,7 +117,7 @@ function ipOf(host: number): string {
 }
 
 /** A network counter of the kernel for this namespace. It includes loopback. */
-function counterOf({ pid }: Namespace, table: string, name: string): number {
+export function counterOf({ pid }: Namespace, table: string, name: string): number {
   const texts = ['netstat', 'snmp'].map((file) => readFileSync(`/proc/${pid}/net/${file}`, 'utf8'));
   const rows = texts.join('').match(new RegExp(`^${table}:.*`, 'gm'))!;
   const [names, values] = rows.map((row) => row.split(' '));

@@ -2,6 +2,7 @@
 import { World, type Cluster } from '../../src/entries/testing.ts';
 import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { count, seconds, type BenchOptions, type Measurement } from '../support/measurement.ts';
+import { NETWORKS, type Network } from '../support/networks.ts';
 
 interface Spread {
   readonly ms: number;
@@ -9,14 +10,6 @@ interface Spread {
   readonly bytes: number;
 }
 
-type Network = NonNullable<NonNullable<ConstructorParameters<typeof World>[0]>['network']>;
-
-const NETWORKS: Readonly<Record<string, Network>> = {
-  'no loss': {},
-  '1 % loss': { loss: 0.01 },
-  '5 % loss': { loss: 0.05 },
-  '1 to 20 ms of latency': { latency: { type: 'uniform', minMs: 1, maxMs: 20 } },
-};
 /** The largest size takes minutes for each seed, so it only starts, and only without loss. */
 const LARGE = 1000;
 const STEP_MS = 25;

@@ -9,8 +9,11 @@ export function cpuMsOf({ pid }: ChildProcess): number {
   return times.reduce((sum, text) => sum + Number(text.split(' ')[0]), 0) / 1e6;
 }
 
-/** @param field `RssAnon` leaves out files that processes share, such as the program itself */
-export function rssBytesOf({ pid }: ChildProcess, field: 'VmRSS' | 'RssAnon' = 'VmRSS'): number {
+/** @param field `RssAnon` leaves out shared files, such as the program, and `VmHWM` is the peak */
+export function rssBytesOf(
+  { pid }: ChildProcess,
+  field: 'VmRSS' | 'RssAnon' | 'VmHWM' = 'VmRSS',
+): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return 1024 * Number(new RegExp(String.raw`${field}:\s*(\d+)`).exec(status)![1]);
 }

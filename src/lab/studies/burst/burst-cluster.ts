@@ -49,7 +49,7 @@ export class DesignCluster<C, M, E extends DesignEvent, S, P extends MemberProto
     const trial = new ProtocolTrial(design.adapter, {
       ...options,
       nodes: size,
-      latency: LATENCY,
+      latency: options.latency ?? LATENCY,
       start: 'seeded',
       seedNodes: 0,
       startsAtMs: (node) => (node < running ? random.float() * withinMs : Infinity),

@@ -1,4 +1,5 @@
 /** The settings of a burst, with their defaults and the rules between them. */
+import type { LatencyModel } from '../../../core/network/latency.ts';
 import { refuse } from '../../basics/parameter.ts';
 import type { Tuning } from '../../designs/adapter.ts';
 
@@ -30,6 +31,7 @@ export interface BurstOptions extends Partial<BurstSetting> {
   readonly change: ChangeName;
   readonly seed: number;
   readonly tuning?: Tuning;
+  readonly latency?: LatencyModel;
 }
 
 export const BURST_DEFAULTS = {
