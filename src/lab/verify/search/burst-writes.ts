@@ -10,11 +10,14 @@ export function burstWrites(
 ): ScenarioFault[] {
   const withinMs = choices.pick([1, 100, 1000, 4000]);
   const writers = choices.pickSome(names, choices.pick([1, 5, names.length]));
-  return Array.from({ length: choices.between(20, 200) }, (_, i): ScenarioFault => {
+  const writes = Array.from({ length: choices.between(20, 200) }, (_, i): ScenarioFault => {
     const command = choices.pick(['set', 'set', 'map-set', 'map-set', 'delete', 'map-delete']);
     const key = `k${choices.below(30)}`;
     const argument = command.endsWith('delete') ? key : `${key}=${i}`;
     const atMs = fromMs + choices.below(withinMs);
     return { atMs, type: 'command', node: choices.pick(writers), command, argument };
   });
+  // Real members exchange state from their start, even without entries.
+  const syncs = names.map((node) => ({ atMs: 0, type: 'command', node, command: 'sync' }) as const);
+  return [...syncs, ...writes];
 }
