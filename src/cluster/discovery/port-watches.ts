@@ -137,7 +137,9 @@ export function missingText(processes: readonly (MissingProcess | ShownProcess)[
     ? ['process', 'is', 'does', 'it']
     : ['processes', 'are', 'do', 'them'];
   const start = `the ${noun} ${listedNames(names)} ${is} running, but`;
-  const pids = processes.flatMap((one) => ('pid' in one && one.pid ? `${one.pid}` : []));
+  const pids = [
+    ...new Set(processes.flatMap((one) => ('pid' in one && one.pid ? `${one.pid}` : []))),
+  ];
   const stop = pids.length > 0 ? `stop ${it} (pid ${listedNames(pids)})` : `stop ${it}`;
   return sign === 'accepts'
     ? `${start} ${does} not answer: look for a blocked event loop or a debugger, or ${stop}`
