@@ -30,14 +30,13 @@ export class AgentNetwork {
     for (let i = 0; i < size; i++) this.world.start(`a${i}`, (io) => this.#runAgent(io, i));
   }
 
-  /** Runs until every agent lists every instance. Returns the time since the start. */
-  async discover(): Promise<number> {
+  /** Runs until every agent lists every instance. */
+  async discover(): Promise<void> {
     for (let i = 0; i < this.#size; i++) {
       const isComplete = (): boolean =>
         this.clusters.get(`a${i}`)?.services.list(SKILL).length === this.#size;
       while (!isComplete()) await this.world.run(50);
     }
-    return this.world.elapsedMs;
   }
 
   /** From now on, calls arrive at a rate that keeps the agents busy for this share of the time. */
@@ -97,8 +96,6 @@ export class AgentNetwork {
 }
 
 export interface SteadyFigures {
-  /** Time until every agent knows every offer. */
-  readonly knownMs: number;
   /** Bytes that an agent sends per second, with membership. */
   readonly bytesPerSecond: number;
   readonly waitMs: number;
@@ -115,7 +112,7 @@ export async function measureSteady(
 ): Promise<SteadyFigures> {
   const network = new AgentNetwork(size, seed);
   const { calls, world } = network;
-  const knownMs = await network.discover();
+  await network.discover();
   network.load(utilization);
   await world.run(WARM_UP_MS);
   const [first, bytesBefore] = [calls.length, world.counts.counters.bytes];
@@ -130,7 +127,6 @@ export async function measureSteady(
     return waits.slice(first, end).sort()[Math.floor(0.99 * (end - first))]!;
   };
   return {
-    knownMs,
     bytesPerSecond: (1000 * bytes) / size / spanMs,
     waitMs: p99(calls.map(({ startMs }) => startMs)),
     centralWaitMs: p99(network.centralStarts()),
