@@ -105,11 +105,12 @@ export class LastSurvivor {
     const sender = roster.slotOfPeer(from);
     const sinceMs = env.now - this.#checkedMs;
     if (roster.status(sender) !== 'dead' || sinceMs < config.probeTimeoutMs) return;
+    // Suspects count too, because the rest of the group may have found them dead already.
     // The group may have been cut off again during that check, which has left some deaths over.
     const deathsMin =
       sinceMs < this.#maxMs
         ? PARTITION_MIN
-        : Math.max(DEATHS_MIN, OUTNUMBERED * (roster.live - suspicions.size));
+        : Math.max(DEATHS_MIN, OUTNUMBERED * (roster.live - suspicions.size)) - suspicions.size;
     const lostMs = tombstones.get(sender);
     if (tombstones.size < deathsMin || lostMs === undefined) return;
     const isOfOutage = (slot: number): boolean =>
