@@ -82,3 +82,24 @@ test('members whose full maps differ stay with gossip, because no sync can make 
   }
   expect(syncs / SIZE).toBeLessThan(10);
 });
+
+test('a member behind a slow link takes part in few syncs, and catches up', () => {
+  const { names, simulation, sizes } = cluster();
+  const value = { kind: 'bytes', bytes: new Uint8Array(200) } as const;
+  simulation.apply({ type: 'bandwidth', node: 'n0', bitsPerSecond: 512_000 });
+  let syncs = 0;
+  simulation.observeMessages({
+    handleSend(message: StateMessage, _bytes, node) {
+      const isFirstReply = message.type === 'data-symbols' && message.symbols.from === 0;
+      if (node === 0 && (isFirstReply || message.type === 'data-compare')) syncs++;
+    },
+    handleReceipt() {},
+  });
+  for (let i = 0; i < 1000; i++) {
+    simulation.host(names[i % SIZE]!).call(({ data }, env) => data.mapSet(env, `k${i}`, value));
+    simulation.run(10);
+  }
+  expect(syncs).toBeLessThan(80); // The burst's pace would give about 130.
+  simulation.run(20_000);
+  expect([...sizes()]).toEqual([1001]);
+});

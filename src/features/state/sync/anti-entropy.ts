@@ -21,6 +21,7 @@ import { SyncInitiator, INITIATOR_SESSIONS_MAX, type SyncOutcome } from './sync-
 import type { ApplyResult, StateReplica } from '../store/state-replica.ts';
 import type { EntryRow } from '../table/entry-table.ts';
 import { isEmptySet } from '../reconcile/reconciliation-set.ts';
+import { Congestion } from './congestion.ts';
 import { SymbolPreparation } from './symbol-preparation.ts';
 
 type StateSyncMessage = StateChecksum | StateEqual | StateSymbols | StateRequest | StateEntries;
@@ -32,6 +33,7 @@ export class AntiEntropy {
   readonly #initiator: SyncInitiator;
   readonly #responder: SyncResponder;
   readonly #syncInterval: SyncInterval;
+  readonly #congestion: Congestion;
   /** Entries received from members that are sending all their entries. */
   readonly #receivedRows = new Map<Peer, Set<EntryRow>>();
   /** Number of the current timer; earlier ones are ignored. 0: none. */
@@ -58,6 +60,7 @@ export class AntiEntropy {
     this.#responder = new SyncResponder(view, replica, this.#preparation);
     this.#initiator = new SyncInitiator(view, replica, this.#responder, this.#preparation);
     const { adaptivePace, compareIntervalMs } = view.config;
+    this.#congestion = new Congestion(view);
     this.#syncInterval = new SyncInterval(compareIntervalMs, adaptivePace);
   }
 
@@ -110,7 +113,7 @@ export class AntiEntropy {
       this.#postponableUntilMs = Math.min(this.#postponableUntilMs, env.now + POSTPONED_MS_MAX);
     } else {
       this.#postponableUntilMs = Infinity;
-      this.syncWithRandomMember(env);
+      if (this.#congestion.admit(env.now, 'own')) this.syncWithRandomMember(env);
     }
     this.#setTimer(env);
   }
@@ -148,8 +151,10 @@ export class AntiEntropy {
         this.#handleChecksum(env, from, message);
         return undefined;
       case 'data-agree':
+        this.#congestion.noteAgreement();
         return this.#finishSync(env, this.#initiator.handleEqual(from, message));
       case 'data-symbols':
+        this.#congestion.noteRoundTrip(this.#initiator.waitedMs(env.now, from));
         return this.#finishSync(env, this.#initiator.handleSymbols(env, from, message));
       case 'data-ask':
         this.#responder.handleRequest(env, from, message);
@@ -199,6 +204,9 @@ export class AntiEntropy {
   #handleChecksum(env: StateEnv, from: Peer, message: StateChecksum): void {
     this.#expectsEntries ||= !isEmptySet(message.checksum);
     if (this.#isBusyWith(env, from)) return;
+    // A member that joins or leaves can't wait.
+    const { phase = 'ready' } = this.#view.phases.of(from) ?? {};
+    if (phase === 'ready' && !this.#congestion.admit(env.now, 'other')) return;
     this.#replica.expireTombstones(env);
     // The node with a stale map must be the initiator, because only the initiator drops entries.
     const isStale = this.#replica.mapStatus === 'doubtful';

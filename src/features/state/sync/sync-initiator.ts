@@ -73,6 +73,12 @@ export class SyncInitiator {
     else env.send(to, message);
   }
 
+  /** Time since the checksum was sent to this member; undefined once it has replied. */
+  waitedMs(now: number, peer: Peer): number | undefined {
+    const session = this.sessions.get(peer);
+    return session === undefined || session.decoder ? undefined : now - session.activeMs;
+  }
+
   handleEqual(from: Peer, { checksum, mapStatus }: StateEqual): SyncOutcome | undefined {
     const { table } = this.#replica;
     const isSame = isSameChecksum(checksum, table.digests.checksum);
