@@ -53,6 +53,10 @@ export interface Membership {
   members(): Iterable<MemberView>;
   /** Changes whenever `members()` does. Without it, checkers read the whole list. */
   readonly membersVersion?: number;
+  /** Status of an instance in `members()`, if listed. Without it, callers search the list. */
+  statusOfPeer?(peer: Peer): Status | undefined;
+  /** Number of members with the status `alive`. Without it, callers count them. */
+  readonly aliveCount?: number;
   /** 32-bit checksum of the live members. Nodes with the same view have the same one. */
   checksum(): number;
   /** Usage and limit of every resource that other nodes can make this node consume. */
