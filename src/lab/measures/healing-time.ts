@@ -9,11 +9,16 @@ import { happenedFaults } from './lasting-faults.ts';
 /** Precision of the measured times. */
 const CHECK_MS = 10;
 
-/** Measures the time from the end of each cut until all live nodes list each other as alive. */
+/**
+ * Measures the time from the end of each cut until all live nodes list each other as alive. If the
+ * cluster splits again before they do, the clock stops, and continues after the next heal.
+ */
 export class HealingTime {
   readonly #run: ObservedRun;
   readonly #agree: (nodes: readonly number[]) => boolean;
   #healedAtMs: number | undefined;
+  /** Time that the current merge had taken before it was interrupted. */
+  #unfinishedMs: number | undefined;
   /** Longest time, if any partition has healed. */
   #longestMs: number | undefined;
 
@@ -27,15 +32,21 @@ export class HealingTime {
     const nodes = nodesOf(scenario).length;
     const splits = cuts.filter(({ start, toMs }) => toMs < Infinity && splitsCluster(start, nodes));
     for (const { fromMs, start, toMs } of cuts) {
-      if (splitsCluster(start, nodes)) run.at(fromMs, () => (this.#healedAtMs = undefined));
+      if (splitsCluster(start, nodes)) run.at(fromMs, () => this.#interrupt());
       // The merge can't begin before the last split heals.
       if (toMs < Infinity && inForce(splits, toMs).length === 0) run.at(toMs, () => this.#start());
     }
   }
 
-  /** Null: not within the run. Undefined: no partition ended, or the next came too early. */
+  /** Null: not within the run. Undefined: no partition ended. */
   get longestMs(): number | null | undefined {
-    return this.#healedAtMs === undefined ? this.#longestMs : null;
+    return (this.#healedAtMs ?? this.#unfinishedMs) === undefined ? this.#longestMs : null;
+  }
+
+  #interrupt(): void {
+    if (this.#healedAtMs === undefined) return;
+    this.#unfinishedMs = (this.#unfinishedMs ?? 0) + this.#run.elapsedMs - this.#healedAtMs;
+    this.#healedAtMs = undefined;
   }
 
   #start(): void {
@@ -50,8 +61,10 @@ export class HealingTime {
     const { elapsedMs } = this.#run;
     const running = this.#run.hosts.filter(({ isUp }) => isUp).map(({ index }) => index);
     if (this.#agree(running)) {
-      this.#longestMs = Math.max(this.#longestMs ?? 0, milliseconds(elapsedMs - healedAtMs));
+      const tookMs = (this.#unfinishedMs ?? 0) + elapsedMs - healedAtMs;
+      this.#longestMs = Math.max(this.#longestMs ?? 0, milliseconds(tookMs));
       this.#healedAtMs = undefined;
+      this.#unfinishedMs = undefined;
     } else {
       this.#run.at(elapsedMs + CHECK_MS, () => this.#check(healedAtMs));
     }
