@@ -1,5 +1,6 @@
 import { isLive, type Peer, type Status } from '../../core/index.ts';
 import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { StatusChange } from '../designs/status-change.ts';
 import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
@@ -34,6 +35,9 @@ interface MemberSpread {
   readonly atMs: number;
 }
 
+/** Following a change takes time and memory for each node, and churn can make thousands. */
+export const REPLACEMENTS_FOLLOWED_MAX = 50;
+
 /** Follows every start, end and event of a scenario until all live nodes know of it. */
 export class SpreadTracker {
   readonly #run: ObservedRun;
@@ -44,6 +48,7 @@ export class SpreadTracker {
   readonly #avoidsSuspects: boolean;
   /** Nodes that run and do not leave, with the times at which they started. */
   readonly #live = new Map<number, number>();
+  readonly #skipped: ReadonlySet<string>;
 
   constructor(
     run: ObservedRun,
@@ -55,6 +60,7 @@ export class SpreadTracker {
     this.#run = run;
     this.#hasMembers = hasMembers;
     this.#avoidsSuspects = avoidsSuspects;
+    this.#skipped = skippedReplacements(scenario);
     const startsMs = typeof nodes === 'number' ? [] : nodes.map(({ atMs = 0 }) => atMs);
     const initial = run.hosts.filter(({ index }) => (startsMs[index] ?? 0) === 0);
     for (const { index } of initial) this.#live.set(index, 0);
@@ -185,6 +191,10 @@ export class SpreadTracker {
     const before = this.#members.get(host.index);
     if (before !== undefined) before.spread.isOver = true;
     if (before?.unreachable) before.unreachable.isOver = true;
+    if (this.#skipped.has(changeKey(host.name, this.#run.elapsedMs))) {
+      this.#members.delete(host.index);
+      return;
+    }
     const isEnd = kind === 'crash' || kind === 'leave';
     // Nobody can learn of the end of a node that nobody lists.
     if (isEnd && !this.#isKnown(host)) return;
@@ -227,6 +237,24 @@ export class SpreadTracker {
     spreads.push(spread);
     return spread;
   }
+}
+
+/** Returns the starts and ends of all replacements except an evenly spaced sample. */
+function skippedReplacements(scenario: Scenario): Set<string> {
+  const newcomers = nodesOf(scenario).filter(({ replaces }) => replaces !== undefined);
+  const step = Math.ceil(newcomers.length / REPLACEMENTS_FOLLOWED_MAX);
+  return new Set(
+    newcomers
+      .filter((_, i) => i % step > 0)
+      .flatMap(({ atMs = 0, name, replaces }) => [
+        changeKey(name, atMs),
+        changeKey(replaces!, atMs),
+      ]),
+  );
+}
+
+function changeKey(node: string, atMs: number): string {
+  return `${node} ${Math.round(atMs)}`;
 }
 
 /** False for the `rumor` design, which only spreads a single update. */

@@ -2,8 +2,8 @@ import type { Peer } from '../../core/index.ts';
 import type { HearsayMessage } from '../../cluster/protocol/features.ts';
 import type { MessageObserver } from '../../sim/engine/world.ts';
 import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
+import { clusterSize } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
-import { mean } from '../basics/statistics.ts';
 import { copyMeasures, EventRecorder } from './event-receipts.ts';
 
 /** Messages of one type that all nodes sent. */
@@ -17,6 +17,8 @@ export interface MessageTotal {
 export class TrafficMeasures implements MessageObserver {
   readonly events: EventRecorder;
   readonly #run: ObservedRun;
+  /** A node and those that replace it count as one. */
+  readonly #size: number;
   /** Zone of each node; undefined if there are no zones. */
   readonly #zones: readonly (string | undefined)[] | undefined;
   /** Sent bytes with envelopes, without TCP handshakes. */
@@ -28,6 +30,7 @@ export class TrafficMeasures implements MessageObserver {
 
   constructor(run: ObservedRun, scenario: Scenario) {
     this.#run = run;
+    this.#size = clusterSize(scenario);
     const zones = typeof scenario.nodes === 'number' ? [] : scenario.nodes.map(({ zone }) => zone);
     this.#zones = new Set(zones).size > 1 ? zones : undefined;
     this.#traffic = run.measureTraffic();
@@ -70,12 +73,13 @@ export class TrafficMeasures implements MessageObserver {
     const messages = hosts.map(({ index }) => this.#traffic.messagesOf(index) / seconds);
     const bytes = hosts.map(({ index }) => this.#traffic.bytesOf(index) / seconds);
     const probes = (this.#totals.get('ping')?.count ?? 0) + (this.#totals.get('ack')?.count ?? 0);
+    const perNode = (all: readonly number[]): number => all.reduce((a, b) => a + b, 0) / this.#size;
     return {
       ...copyMeasures(this.events.events),
-      ...(probes > 0 && { probesPerNodePerSecond: probes / hosts.length / seconds }),
-      messagesPerNodePerSecond: mean(messages),
+      ...(probes > 0 && { probesPerNodePerSecond: probes / this.#size / seconds }),
+      messagesPerNodePerSecond: perNode(messages),
       messagesPerSecondMax: messages.reduce((a, b) => Math.max(a, b), 0),
-      bytesPerNodePerSecond: mean(bytes),
+      bytesPerNodePerSecond: perNode(bytes),
       bytesPerSecondMax: bytes.reduce((a, b) => Math.max(a, b), 0),
       ...(this.#zones &&
         this.#totals.size > 0 && {

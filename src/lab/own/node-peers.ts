@@ -11,6 +11,8 @@ export class NodePeers {
   readonly #config: OwnConfig;
   readonly #count: number;
   #list: string[] | undefined;
+  /** Number of the roster's replacements that the list has. */
+  #replaced = 0;
 
   constructor(config: OwnConfig) {
     this.#config = config;
@@ -26,6 +28,25 @@ export class NodePeers {
       throw new Error(`node.peers copies ${this.#count} names for every node: ${remedy}`);
     }
     return (this.#list = peers?.map((i) => roster.names[i]!) ?? roster.names.toSpliced(index, 1));
+  }
+
+  /** Puts a newcomer into the place of the node that it replaces. */
+  takePlace(): void {
+    const { index, name, replaces, roster } = this.#config;
+    if (roster.names[index] !== replaces) return;
+    roster.names[index] = name;
+    roster.replaced.push([replaces!, name]);
+  }
+
+  /** Puts newcomers into the list. It changes in place, because programs keep it. */
+  update(): void {
+    const { replaced } = this.#config.roster;
+    while (this.#list !== undefined && this.#replaced < replaced.length) {
+      const [before, after] = replaced[this.#replaced++]!;
+      const at = this.#list.indexOf(before);
+      if (at >= 0 && !this.#list.includes(after)) this.#list[at] = after;
+    }
+    this.#replaced = replaced.length;
   }
 
   pickPeers(count: number, random: Random): string[] {

@@ -9,13 +9,13 @@ export class NodeTable {
   /** Statuses, or values as JSON. */
   readonly rows = new Map<string, string>();
   readonly #type: Table;
-  readonly #roster: Roster;
+  readonly #roster: Pick<Roster, 'indexes'>;
   readonly #report: (change: RowChange) => void;
   /** The previous result. Most rows keep their position and value, which spares a lookup. */
   readonly #keys: string[] = [];
   readonly #values: unknown[] = [];
 
-  constructor(type: Table, roster: Roster, report: (change: RowChange) => void) {
+  constructor(type: Table, roster: Pick<Roster, 'indexes'>, report: (change: RowChange) => void) {
     this.#type = type;
     this.#roster = roster;
     this.#report = report;

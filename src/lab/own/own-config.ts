@@ -9,16 +9,23 @@ export type OwnOptions = Readonly<Record<string, unknown>>;
 
 /** The nodes of a run. They all share one roster. */
 export interface Roster {
-  readonly names: readonly string[];
+  /** The node that holds each place now. A newcomer of churn takes the place of another. */
+  readonly names: string[];
+  /** Position of each node in the scenario, including all newcomers. */
   readonly indexes: ReadonlyMap<string, number>;
+  /** The changes of `names` so far. */
+  readonly replaced: (readonly [before: string, after: string])[];
   /** Total length of the `node.peers` arrays built so far. */
   copiedNames: number;
 }
 
 export interface OwnConfig {
   readonly name: string;
+  /** The place of the node. */
   readonly index: number;
-  /** By index. Undefined stands for all other nodes. */
+  /** For a newcomer: the node that held the place before. */
+  readonly replaces: string | undefined;
+  /** By place. Undefined stands for all other nodes. */
   readonly peers: readonly number[] | undefined;
   readonly roster: Roster;
   readonly options: OwnOptions;
@@ -33,11 +40,15 @@ export function configsOf(
   scenario: Pick<Scenario, 'nodes' | 'seed' | 'topology'>,
   complete: (options: OwnOptions) => OwnOptions,
 ): (given: GivenConfig) => OwnConfig {
-  const names = nodesOf(scenario).map(({ member, name }) =>
-    member === undefined ? name : refuse('member: nodes of a custom protocol cannot share a name'),
-  );
-  const indexes = new Map(names.map((name, index) => [name, index]));
-  const roster = { names, indexes, copiedNames: 0 };
+  const nodes = nodesOf(scenario);
+  const names: string[] = [];
+  const places = new Map<string, number>();
+  for (const { member, name, replaces } of nodes) {
+    if (member !== undefined) refuse('member: nodes of a custom protocol cannot share a name');
+    places.set(name, places.get(replaces ?? name) ?? names.push(name) - 1);
+  }
+  const indexes = new Map(nodes.map(({ name }, index) => [name, index]));
+  const roster = { names, indexes, replaced: [], copiedNames: 0 };
   const neighbours = neighboursOf(scenario.topology, names.length);
   const apart = separatedPair(neighbours, names.length)?.map((node) => names[node]);
   if (apart) refuse(`topology: the graph is disconnected: no path from ${apart.join(' to ')}`);
@@ -49,11 +60,12 @@ export function configsOf(
       return (drawn[peers] ??= drawPeers(names.length, peers, scenario.seed))[index];
     if (!Array.isArray(peers) || !peers.every((peer: string) => indexes.has(peer)))
       refuse('peers: expected a number, or a list of names such as [n0]');
-    const listed = Array.from(new Set<string>(peers), (peer) => indexes.get(peer)!);
+    const listed = Array.from(new Set<string>(peers), (peer) => places.get(peer)!);
     return listed.filter((other) => other !== index);
   };
   return ({ name, seeds: _seeds, ...given }) => {
-    const [index, options] = [indexes.get(name)!, complete(given)];
-    return { name, index, roster, options, peers: peersOf(index, options['peers']) };
+    const [index, options] = [places.get(name)!, complete(given)];
+    const { replaces } = nodes[indexes.get(name)!]!;
+    return { name, index, replaces, roster, options, peers: peersOf(index, options['peers']) };
   };
 }

@@ -1,5 +1,6 @@
 import { definedOnly } from '../../core/defined-only.ts';
 import { RunError } from '../../sim/run-error.ts';
+import { drawScenario } from '../../sim/scenario/draw-scenario.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Outcome, RunObserver } from '../../sim/scenario/scenario-design.ts';
 import type { ScenarioDesign } from '../../sim/scenario/scenario-design.ts';
@@ -200,14 +201,15 @@ export class OwnDesign implements ScenarioDesign {
       : undefined;
 
   /** Skips the tasks for which the file has no function. */
-  open(scenario: Scenario, observe?: RunObserver, tasks: RoundTasks = {}): OwnRun {
+  open(given: Scenario, observe?: RunObserver, tasks: RoundTasks = {}): OwnRun {
+    const scenario = drawScenario(given);
     const [checks, { topology }] = [this.#checksOf(scenario), this];
     return new OwnRun(
       this.#file,
       { ...scenario, checks, ...(topology && { topology }) },
       {
         observe,
-        complete: (given) => this.#complete(given),
+        complete: (options) => this.#complete(options),
         roundMs: this.roundMsIn(scenario),
         measure: tasks.measure === true && this.hasMeasure,
         check: tasks.check === true && this.hasCheck,

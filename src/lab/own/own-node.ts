@@ -95,6 +95,7 @@ export class OwnNode {
 
   start(): void {
     const [{ options, roster }, around] = [this.#config, this.#around];
+    this.#peers.takePlace();
     this.run(() => {
       this.#agent = checkedAgent(this.#file.program(this.#interface(), options));
       const tables = (['members', 'values'] as const).filter((table) => this.has(table));
@@ -122,6 +123,7 @@ export class OwnNode {
   /** Runs a handler, and reports what it has changed in the tables. */
   run(handler: () => void, from?: string): void {
     const now = (this.#nowMs = this.#around.now());
+    this.#peers.update();
     this.#file.guard({ name: this.#config.name, now }, () => {
       this.#phase = 'handling';
       handler();

@@ -114,3 +114,19 @@ test.for([
   const message = expect.stringContaining(text);
   await expect(worldsOf(options)).rejects.toMatchObject({ code: 'BAD_OPTION', message });
 });
+
+test('a newcomer of churn takes the place of its predecessor in the topology', async () => {
+  const design: LabProgram = ({ count, index, peers }) => ({
+    receive() {},
+    state: () => ({ count, index, peers }),
+  });
+  const timeline = [{ atMs: 0, type: 'churn', rate: '2/s', forMs: '10s' }];
+  const { states } = await simulate({ design, nodes: 6, topology: 'ring', timeline });
+  const all = Object.entries(states as Record<string, { index: number; peers: string[] }>);
+  const ring = all.toSorted(([, a], [, b]) => a.index - b.index).map(([name]) => name);
+  expect(ring).toContain('n25');
+  for (const [i, name] of ring.entries()) {
+    const peers = expect.arrayContaining([ring[(i + 1) % 6], ring[(i + 5) % 6]]);
+    expect(states[name]).toEqual({ count: 6, index: i, peers });
+  }
+});

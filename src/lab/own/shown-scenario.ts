@@ -1,4 +1,5 @@
 import { UsageError } from '../../core/index.ts';
+import { drawScenario } from '../../sim/scenario/draw-scenario.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
@@ -28,13 +29,11 @@ export function shownScenario(design: OwnDesign, choice: PageChoice, given?: obj
   ];
   // Packets that take 100 ms can be followed.
   const usual = { nodes, timeline, network: { latency: 100 } };
-  const base = parseScenario({ ...(given ?? usual), design: design.name }, designs);
+  const parsed = parseScenario({ ...(given ?? usual), design: design.name }, designs);
+  const base = drawScenario({ ...parsed, seed: choice.seed ?? parsed.seed });
   if (nodesOf(base).length > SHOWN_NODES_MAX)
     throw new UsageError('BAD_OPTION', `nodes: the playground can show at most ${SHOWN_NODES_MAX}`);
-  const { faults = base.faults, loss = base.network.loss ?? 0, seed = base.seed } = choice;
+  const { faults = base.faults, loss = base.network.loss ?? 0 } = choice;
   const untilMs = Math.max(0, ...faults.map(({ atMs }) => atMs - lastFaultMs(base))) + base.untilMs;
-  return parseScenario(
-    { ...base, faults, seed, untilMs, network: { ...base.network, loss } },
-    designs,
-  );
+  return parseScenario({ ...base, faults, untilMs, network: { ...base.network, loss } }, designs);
 }

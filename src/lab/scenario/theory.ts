@@ -7,6 +7,7 @@ import { hearsayConfig } from '../../membership/contract/config.ts';
 import { STREAM_AFTER } from '../../membership/swim/ping-request-handler.ts';
 import { heartbeatConfig, type HeartbeatConfig } from '../../systems/heartbeat/config.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
+import { drawScenario } from '../../sim/scenario/draw-scenario.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { deviation, mean } from '../basics/statistics.ts';
 
@@ -46,7 +47,8 @@ export type Expectations = Readonly<Record<string, Expectation>>;
 
 type Crash = Extract<ScenarioFault, { readonly type: 'crash' | 'power-off' }>;
 
-export function expectedMeasures(scenario: Scenario): Expectations {
+export function expectedMeasures(given: Scenario): Expectations {
+  const scenario = drawScenario(given);
   const { design, faults, network, nodes, untilMs } = scenario;
   if (typeof nodes !== 'number' || nodes < NODES_MIN || !isCalm(network)) return {};
   const disturbances = faults.filter(

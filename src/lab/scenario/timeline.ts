@@ -1,6 +1,7 @@
 /** Opinions of all nodes about one member over time. They show why a member flapped. */
 import { UsageError } from '../../core/index.ts';
 import type { ProbePath } from '../../membership/contract/events.ts';
+import { drawScenario } from '../../sim/scenario/draw-scenario.ts';
 import { runScenario } from '../../sim/scenario/run-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { statusChangeOf, type DesignEvent, type Verdict } from '../designs/status-change.ts';
@@ -51,10 +52,11 @@ interface Change {
 
 /** @param member default: the member that was suspected or listed as dead the longest */
 export function recordTimeline(
-  scenario: Scenario,
+  given: Scenario,
   member?: string,
   designs: ScenarioDesigns = SCENARIO_DESIGNS,
 ): Timeline {
+  const scenario = drawScenario(given);
   if (!hasMemberLists(scenario)) {
     throw new UsageError('BAD_OPTION', `design: ${scenario.design} has no member lists`);
   }

@@ -3,7 +3,7 @@ import { UsageError } from '../../core/index.ts';
 import { nearestName } from '../../core/setting-text.ts';
 import { fail, FieldError } from './field-error.ts';
 import type { ScenarioDesign, ScenarioDesigns } from './scenario-design.ts';
-import { givenConfig, nodesOf } from './scenario-nodes.ts';
+import { clusterSize, givenConfig, nodesOf } from './scenario-nodes.ts';
 import type { Scenario } from './scenario.ts';
 import type { TimelineEntry } from './timeline.ts';
 
@@ -29,7 +29,7 @@ export function checkScenario(
   if ((scenario.topology ?? 'full') !== 'full' && !design.hasTopology)
     throw new FieldError(['topology'], `${scenario.design} always uses a full mesh`);
   checkEntries(entries, design, key);
-  checkTimes(entries, scenario, key);
+  if (scenario.untilMs > UNTIL_MS_MAX) fail(['untilMs'], 'at most 30d', scenario.untilMs);
   checkConfig(scenario, design);
 }
 
@@ -38,9 +38,11 @@ function checkEntries(
   { argumentAdvice, commands = [], faultAdvice }: ScenarioDesign,
   key: string,
 ): void {
-  for (const [i, { type, command, argument }] of entries.entries()) {
+  for (const [i, { type, command, argument, exit }] of entries.entries()) {
     const useless = faultAdvice?.(String(type));
     if (useless !== undefined) throw new FieldError([key, i, 'type'], useless);
+    if (exit === 'leave' && !commands.includes(exit))
+      throw new FieldError([key, i, 'exit'], 'this protocol cannot leave: use crash or power-off');
     if (type !== 'command') continue;
     const name = String(command);
     if (!commands.includes(name)) {
@@ -54,23 +56,13 @@ function checkEntries(
   }
 }
 
-/** Refuses a run that would never end, and faults that would never happen. */
-function checkTimes(entries: readonly TimelineEntry[], { untilMs }: Scenario, key: string): void {
-  if (untilMs > UNTIL_MS_MAX) fail(['untilMs'], 'at most 30d', untilMs);
-  const late = entries.findIndex(({ atMs }) => atMs > untilMs);
-  if (late < 0) return;
-  throw new FieldError(
-    [key, late, 'atMs'],
-    `this is after the run ends at ${untilMs} ms: raise \`untilMs\``,
-  );
-}
-
 /** Checks the configuration of the first node, and of each node with options of its own. */
 function checkConfig(scenario: Scenario, design: ScenarioDesign): void {
   const nodes = nodesOf(scenario);
   const { nodesMax = MEMBERS_MAX } = design;
   if (nodes.length === 0) fail(['nodes'], 'at least one node', []);
-  if (nodes.length > nodesMax) fail(['nodes'], `at most ${nodesMax} nodes`, nodes.length);
+  const count = clusterSize(scenario);
+  if (count > nodesMax) fail(['nodes'], `at most ${nodesMax} nodes`, count);
   for (const [i, node] of nodes.entries()) {
     // With zones, each node has tags of its own.
     if (i > 0 && node.config === undefined && scenario.config?.['zones'] !== true) continue;

@@ -140,6 +140,16 @@ test.each<[string, object, RegExp]>([
     /^timeline\[0\]\.atMs: .*5000 ms/,
   ],
   [
+    'nodes that start after the end',
+    { untilMs: '5s', nodes: [{ name: 'a' }, { name: 'b1..b9', atMs: '6s' }] },
+    /^nodes\[1\]\.atMs: .*5000 ms/,
+  ],
+  [
+    'a range whose last nodes start after the end',
+    { untilMs: '5s', nodes: [{ name: 'a1..a9', stepMs: '1s' }] },
+    /^nodes\[0\]\.stepMs: .*5000 ms/,
+  ],
+  [
     'too many pairs',
     { nodes: 2_000, timeline: [{ atMs: 0, type: 'pair-cut', pairs: [['all', 'all']] }] },
     /^timeline\[0\]\.pairs\[0\]: .*1000000/,
@@ -155,6 +165,12 @@ test.each<[string, object, RegExp]>([
 ])('refuses before the run: %s', (_, change, message) => {
   const scenario = { design: 'pinger', nodes: 5, ...change };
   expect(() => parseScenario(scenario, designs)).toThrow(withCode('BAD_OPTION', message));
+});
+
+test('a recording that was cut short still opens', () => {
+  const nodes = [{ name: 'a' }, { name: 'b', atMs: '6s' }];
+  const recorded = { ...parseScenario({ design: 'pinger', nodes }), untilMs: 5000 };
+  expect(parseScenario(recorded, designs)).toEqual(recorded);
 });
 
 test('a field of the network at the top names its place', () => {

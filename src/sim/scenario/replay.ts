@@ -1,4 +1,5 @@
 import { definedOnly } from '../../core/defined-only.ts';
+import { drawScenario } from './draw-scenario.ts';
 import { FieldError } from './field-error.ts';
 import { fields, oneOf, parseField, record, text } from './field-schemas.ts';
 import { parseScenario } from './parse-scenario.ts';
@@ -22,14 +23,14 @@ export interface ReplayResult {
 }
 
 export function recordReplay(scenario: Scenario, outcome: Outcome): Replay {
-  return { version: 1, scenario, traceHash: outcome.traceHash };
+  return { version: 1, scenario: drawScenario(scenario), traceHash: outcome.traceHash };
 }
 
 /** Validates JSON data. Throws a UsageError that names the invalid field. */
 export function parseReplay(value: unknown): Replay {
   const replay = parseField(replayFormat, value) as Replay;
   try {
-    return { ...replay, scenario: migrated(parseScenario(replay.scenario)) };
+    return { ...replay, scenario: migrated(drawScenario(parseScenario(replay.scenario))) };
   } catch (error) {
     throw error instanceof FieldError ? error.within('scenario') : error;
   }

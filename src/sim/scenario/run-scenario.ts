@@ -12,6 +12,7 @@ import type { GivenConfig } from './scenario-nodes.ts';
 import { ScenarioRun } from './scenario-run.ts';
 import type { Scenario, ScenarioFault } from './scenario.ts';
 import type { Simulation } from '../simulation.ts';
+import { drawScenario } from './draw-scenario.ts';
 import { designKey } from './find-design.ts';
 
 /**
@@ -33,7 +34,11 @@ export function scenarioDesign<C, M, E, S, P extends Protocol<M, E> & Membership
   converged?: ConvergedStart<C, M, E, P>,
 ): SteerableDesign {
   const open: SteerableDesign['open'] = (scenario, observe) =>
-    new ScenarioRun({ design, config, commands, audit, converged }, scenario, observe);
+    new ScenarioRun(
+      { design, config, commands, audit, converged },
+      drawScenario(scenario),
+      observe,
+    );
   return {
     commands: Object.keys(commands),
     checkConfig: (given) => void config(given),

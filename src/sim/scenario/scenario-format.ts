@@ -1,6 +1,8 @@
 /** Format of scenario files. Checks them, and is the source of their JSON schema. */
 import { z } from 'zod';
 import { parseAddress } from '../../core/bytes/address.ts';
+import { EXITS, parseRate } from './churn.ts';
+import { isLasting } from './fault-ends.ts';
 import {
   duration,
   expected,
@@ -63,10 +65,22 @@ const address = z
   .string(expected('an address such as 10.0.0.4:7946'))
   .refine((value) => parseAddress(value) === value);
 
+/** Like other shares, one of the nodes can be a fraction. */
+const name = z.preprocess(
+  (it) => (typeof it === 'number' && it % 1 !== 0 ? `${Number((100 * it).toPrecision(12))}%` : it),
+  text,
+);
+
 const names = defined(
   'names',
-  described('Node names: n3, n0..n9, all, or a list of them.', z.union([text, list(text)])),
+  described('Nodes: n3, n0..n9, all, 10%, or a list of them.', z.union([name, list(name)])),
 );
+
+const rate = z
+  .string(expected('a rate above 0, such as 1%/s or 30/min'))
+  .refine((value) => parseRate(value, 1) !== undefined);
+
+const forMs = defined('forMs', described('How long it lasts.', duration(1)));
 
 const cut = { 'mode?': defined('mode', oneOf('drop', 'reject')), 'name?': text };
 
@@ -100,7 +114,12 @@ const fault = variant(
     move: { node: names, address },
     latency: { latency },
     command: { node: names, command: text, 'argument?': text },
-  } satisfies Record<ScenarioFault['type'], Fields>),
+    churn: {
+      rate: described('Share or number of nodes to replace, such as 1%/s or 30/min.', rate),
+      'exit?': described('How a replaced node ends. Default: crash.', oneOf(...EXITS)),
+      'forMs?': forMs,
+    },
+  } satisfies Record<ScenarioFault['type'] | 'churn', Fields>),
   'command',
 );
 
@@ -145,6 +164,7 @@ const nodeList = list(
     ),
     'atMs?': described('When the node starts. Default: 0.', time),
     'stepMs?': described('Delay between consecutive node starts. Default: 0.', time),
+    'replaces?': described('In a recorded run: the node whose place this newcomer took.', text),
     'address?': described('Default: 10.0.0.1:7946 and so on.', address),
     'cluster?': described('Name of the cluster, if there are several.', text),
     'zone?': described('Latency zone. With the `zones` option, also sets the `zone` tag.', text),
@@ -202,12 +222,16 @@ export const scenarioFormat = fields({
   'wire?': described('Runs every message through its codec. Does not affect the results.', flag),
   'security?': described('Adds the replay protection used with encryption.', flag),
   'snapshotEveryMs?': described('Mean time between snapshots of each log.', duration(1)),
+  'churnPeriods?': described(
+    'In a recorded run: when churn replaced nodes.',
+    list(fields({ fromMs: time, toMs: time })),
+  ),
   'faults?': described('Former name of `timeline`.', timeline),
   'version?': described('Version of this format.', oneOf(1)),
   'build?': described('Program that wrote the file.', text),
 });
 
-/** Adds the time of an entry, and how it is repeated. */
+/** Adds the time of an entry, how it is repeated, and the length of a lasting fault. */
 function timed(types: Readonly<Record<string, Fields>>): Record<string, Fields> {
   const when = {
     atMs: defined('atMs', described('Time since the start of the run.', duration())),
@@ -216,6 +240,9 @@ function timed(types: Readonly<Record<string, Fields>>): Record<string, Fields> 
     'times?': defined('times', described('Number of repetitions.', integer(1))),
   };
   return Object.fromEntries(
-    Object.entries(types).map(([type, known]) => [type, { ...when, ...known }]),
+    Object.entries(types).map(([type, known]) => [
+      type,
+      { ...when, ...known, ...(isLasting(type) && { 'forMs?': forMs }) },
+    ]),
   );
 }

@@ -14,6 +14,21 @@ export function nodesOf({ nodes }: Pick<Scenario, 'nodes'>): readonly ScenarioNo
   return Array.from({ length: nodes }, (_, i) => ({ name: `n${i}` }));
 }
 
+/** The size of the cluster, which the newcomers of churn don't change. */
+export function clusterSize({ nodes }: Pick<Scenario, 'nodes'>): number {
+  if (typeof nodes === 'number') return nodes;
+  return nodes.filter(({ replaces }) => replaces === undefined).length;
+}
+
+/** Returns the nodes that others join through. */
+export function seedNames(scenario: Pick<Scenario, 'config' | 'nodes'>): Set<string> {
+  const nodes = nodesOf(scenario);
+  const seeds = new Set(nodes.flatMap((node) => givenConfig(scenario, nodes[0]!, node).seeds));
+  return new Set(
+    nodes.flatMap(({ address, name }, i) => (seeds.has(address ?? addressOf(i)) ? name : [])),
+  );
+}
+
 /** Returns the configuration of a node. The first node is the seed of all. */
 export function givenConfig(
   { config }: Pick<Scenario, 'config'>,

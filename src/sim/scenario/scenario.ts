@@ -28,6 +28,13 @@ export interface Scenario {
   readonly topology?: Topology;
   readonly network: NetworkModel;
   readonly faults: readonly ScenarioFault[];
+  /**
+   * A timeline with shares of the nodes or churn, as written. Each run draws its faults and
+   * newcomers from its own seed, and lists them in `run.scenario`.
+   */
+  readonly timeline?: readonly object[];
+  /** When churn replaces nodes. Errors in member lists are measured in each second half. */
+  readonly churnPeriods?: readonly { readonly fromMs: number; readonly toMs: number }[];
   readonly untilMs: number;
   readonly checks: readonly ScenarioCheck[];
   /** Encodes every message. The trace hash stays the same. */
@@ -44,6 +51,8 @@ export interface ScenarioNode {
   readonly member?: string;
   /** Milliseconds after the start; default 0. */
   readonly atMs?: number;
+  /** For a newcomer of churn: the node whose place it takes. */
+  readonly replaces?: string;
   readonly address?: Address;
   readonly cluster?: string;
   /** Zone for per-zone latencies. Default: none. */

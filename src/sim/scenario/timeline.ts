@@ -1,7 +1,11 @@
 /** Expands the timeline of a scenario file: one fault for each node and each repetition. */
+import { Xoshiro128 } from '../../core/index.ts';
+import { endOf, isCut, isLasting } from './fault-ends.ts';
 import { FieldError, type FieldPath } from './field-error.ts';
-import type { NodeNames } from './node-names.ts';
-import type { ScenarioFault } from './scenario.ts';
+import { isShare, NodeNames, sharePicker, type PickShare } from './node-names.ts';
+import { RunningNodes } from './running-nodes.ts';
+import { nodesOf, seedNames } from './scenario-nodes.ts';
+import type { Scenario, ScenarioFault } from './scenario.ts';
 
 /** An entry as written. Its other fields are those of the fault. */
 export type TimelineEntry = Readonly<Record<string, unknown>> & {
@@ -11,62 +15,136 @@ export type TimelineEntry = Readonly<Record<string, unknown>> & {
   /** Time between two repetitions. */
   readonly everyMs?: number;
   readonly times?: number;
+  readonly forMs?: number;
 };
 
 /** More would take minutes and gigabytes. */
 const FAULTS_MAX = 1_000_000;
 const PAIRS_MAX = 1_000_000;
 
-/** @throws FieldError if a node is unknown, or the repetitions are too many */
-export function expandTimeline(
-  entries: readonly TimelineEntry[],
-  names: NodeNames,
-  path: FieldPath,
-): ScenarioFault[] {
-  const faults: ScenarioFault[] = [];
-  for (const [i, entry] of entries.entries()) {
-    for (const fault of expandEntry(entry, names, [...path, i], FAULTS_MAX - faults.length)) {
-      faults.push(fault);
-    }
-  }
-  return faults;
+export function isChurn({ type }: TimelineEntry): boolean {
+  return type === 'churn';
 }
 
-function expandEntry(
-  { atMs, stepMs = 0, everyMs, times, node, ...rest }: TimelineEntry,
-  names: NodeNames,
+export function hasShare({ from, groups, node, pairs, to }: TimelineEntry): boolean {
+  return [from, groups, node, pairs, to].flat(3).some((given) => isShare(given));
+}
+
+/**
+ * Returns the faults of all entries except churn. The seed decides which nodes a share stands for.
+ *
+ * @throws FieldError if a node is unknown, or the repetitions are too many
+ */
+export function expandTimeline(
+  entries: readonly TimelineEntry[],
+  scenario: Pick<Scenario, 'config' | 'network' | 'nodes' | 'seed'>,
   path: FieldPath,
-  countMax: number,
 ): ScenarioFault[] {
+  const nodes = nodesOf(scenario);
+  const running = new RunningNodes(nodes);
+  const names = new NodeNames(nodes.map(({ name }) => name));
+  // Without a seed, the newcomers of a churn couldn't join.
+  const spared = entries.some((entry) => isChurn(entry)) ? seedNames(scenario) : new Set<string>();
+  let count = 0;
+  const repetitions = entries.flatMap((entry, i) => {
+    checkRepetitions(entry, [...path, i]);
+    checkCount((count += entry.times ?? 1), [...path, i]);
+    if (isChurn(entry)) return [];
+    const select = selectorOf(entry, [...path, i], { names, running, spared, seed: scenario.seed });
+    return startsOf(entry).map((atMs) => ({ atMs, i, select, faults: [] as ScenarioFault[] }));
+  });
+  count = 0;
+  // In order of time, because a share is drawn from the nodes that earlier faults leave running.
+  for (const repetition of repetitions.toSorted((a, b) => a.atMs - b.atMs)) {
+    const { atMs, i, select } = repetition;
+    repetition.faults = faultsOf({ ...entries[i]!, ...select(atMs), atMs }, i, scenario);
+    checkCount((count += repetition.faults.length), [...path, i]);
+    for (const fault of repetition.faults) running.add(fault);
+  }
+  return repetitions.flatMap(({ faults }) => faults);
+}
+
+/** The time of each repetition of an entry. */
+export function startsOf({ atMs, everyMs = 0, times = 1 }: TimelineEntry): number[] {
+  return Array.from({ length: times }, (_, repetition) => atMs + repetition * everyMs);
+}
+
+function checkRepetitions(entry: TimelineEntry, path: FieldPath): void {
+  const { everyMs, forMs = 0, node, times, type } = entry;
   if ((everyMs === undefined) !== (times === undefined)) {
     throw new FieldError(path, 'set both `everyMs` and `times`, or neither of them');
   }
-  const fault = { ...rest, ...selectedNodes(rest, names, path) };
-  const targets =
-    node === undefined
-      ? [{}]
-      : names.select(node, [...path, 'node']).map((name) => ({ node: name }));
-  if (targets.length * (times ?? 1) > countMax) {
-    throw new FieldError([...path, 'times'], `use at most ${FAULTS_MAX} faults in total`);
+  // A share hits other nodes each time.
+  if ((isLasting(type) || isChurn(entry)) && forMs > (everyMs ?? Infinity) && !isShare(node)) {
+    throw new FieldError([...path, 'forMs'], 'the repetitions would overlap: raise `everyMs`');
   }
-  return Array.from({ length: times ?? 1 }, (_, repetition) =>
-    targets.map((target, step) => ({
-      atMs: atMs + repetition * (everyMs ?? 0) + step * stepMs,
-      ...fault,
-      ...target,
-    })),
-  ).flat() as object[] as ScenarioFault[];
+  if ((type === 'resume' || type === 'feed') && hasShare(entry)) {
+    const text = 'a share only picks running nodes: set `forMs` on the fault that this should end';
+    throw new FieldError([...path, 'node'], text);
+  }
 }
 
-/** Fields that name several nodes, with each name. */
+function checkCount(count: number, path: FieldPath): void {
+  if (count > FAULTS_MAX)
+    throw new FieldError([...path, 'times'], `use at most ${FAULTS_MAX} faults in total`);
+}
+
+/** The faults of one repetition, whose nodes are selected. */
+function faultsOf(
+  { atMs, stepMs = 0, everyMs: _every, times: _times, node, ...rest }: TimelineEntry,
+  index: number,
+  { network }: Pick<Scenario, 'network'>,
+): ScenarioFault[] {
+  const targets = (node as string[] | undefined)?.map((name) => ({ node: name })) ?? [{}];
+  const timed = (fault: object): ScenarioFault[] =>
+    targets.map(
+      (target, step) => ({ atMs: atMs + step * stepMs, ...fault, ...target }) as ScenarioFault,
+    );
+  const { forMs, ...fault } = rest;
+  if (forMs === undefined || !isLasting(rest['type'])) return timed(rest);
+  // A heal without a name would end the other cuts too.
+  const starts = timed(isCut(rest['type']) ? { name: `#${index + 1}`, ...fault } : fault);
+  return [...starts, ...starts.map((start) => endOf(start, forMs, network))];
+}
+
+interface Candidates {
+  readonly names: NodeNames;
+  readonly running: RunningNodes;
+  /** A share includes these nodes only if it needs them. */
+  readonly spared: ReadonlySet<string>;
+  readonly seed: number;
+}
+
+/** Returns a function that selects the nodes of an entry at a time. */
+function selectorOf(
+  entry: TimelineEntry,
+  path: FieldPath,
+  { names, running, seed, spared }: Candidates,
+): (atMs: number) => object {
+  const fixed = selectedNodes(entry, names, path, () => []);
+  if (!hasShare(entry)) return () => fixed;
+  const named = new Set(Object.values(fixed).flat(2));
+  const random = new Xoshiro128(seed, `nodes of entry ${path.at(-1)}`);
+  const rankOf = (name: string): number =>
+    2 * Number(named.has(name)) + Number(spared.has(name)) + random.float();
+  return (atMs) => {
+    const ranked = running.at(atMs).map((name) => ({ name, rank: rankOf(name) }));
+    const order = ranked.toSorted((a, b) => a.rank - b.rank).map(({ name }) => name);
+    return selectedNodes(entry, names, path, sharePicker(order));
+  };
+}
+
+/** Fields that name nodes, with each name. */
 function selectedNodes(
-  { groups, from, to, pairs }: Readonly<Record<string, unknown>>,
+  { node, groups, from, to, pairs }: TimelineEntry,
   names: NodeNames,
   path: FieldPath,
+  pick: PickShare,
 ): object {
   const select = (given: unknown, ...field: (string | number)[]): readonly string[] =>
-    names.select(given, [...path, ...field]);
+    names.select(given, [...path, ...field], pick);
   return {
+    ...(node !== undefined && { node: select(node, 'node') }),
     ...(Array.isArray(groups) && { groups: groups.map((group, i) => select(group, 'groups', i)) }),
     ...(from !== undefined && { from: select(from, 'from') }),
     ...(to !== undefined && { to: select(to, 'to') }),
@@ -79,7 +157,7 @@ function selectedNodes(
 }
 
 /** Returns each name of one list with each of the other. */
-function allPairs(
+export function allPairs(
   names: readonly string[],
   others: readonly string[],
   path: FieldPath,

@@ -1,5 +1,6 @@
 import { Option, type Command } from 'commander';
 import { PROGRAM_SEARCHES } from '../../verify/application/program-searches.ts';
+import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
 import { FieldError } from '../../../sim/scenario/field-error.ts';
 import {
   compareReplay,
@@ -79,7 +80,7 @@ function replayIn(data: object): Replay {
   if (!('nodes' in data)) {
     const replay = parseReplay(data);
     if (!ownDesign()) return replay;
-    return { ...replay, scenario: scenarioIn(data) };
+    return { ...replay, scenario: drawScenario(scenarioIn(data)) };
   }
   const advice = 'this file is a scenario, not a recorded run: use `hearsay sim run`';
   throw new FieldError(['nodes'], advice, true);

@@ -69,6 +69,22 @@ test('run ends with exit code 1 if a check is violated', async () => {
   expect(process.exitCode).toBe(1);
 });
 
+test('churn is answered with the errors of the lists, and a warning if it is short', async () => {
+  const text = (forMs: string) => `design: heartbeat
+nodes: 10
+start: converged
+timeline: [{ atMs: 0, type: churn, rate: 5%/s, forMs: ${forMs} }]`;
+  const outOf = async (forMs: string): Promise<string> => {
+    const file = scratch()('churn.yaml', text(forMs));
+    const { out } = await hearsay('sim', 'run', file, '--runs', '1', '--workers', '1');
+    return out.replaceAll(/\s+/g, ' ');
+  };
+  const short = await outOf('10s');
+  expect(short).toMatch(/10 nodes, 5 faults.*lacked \d\.\d+ live .* \d\.\d+ dead ones/);
+  expect(short).toContain('let the churn run longer');
+  expect(await outOf('120s')).not.toContain('let the churn run longer');
+});
+
 test('a missing example names the one in the installed package', async () => {
   const folder = process.cwd();
   onTestFinished(() => process.chdir(folder));

@@ -8,6 +8,7 @@ import {
   type MeasuredRun,
   type Measures,
 } from '../../scenario/measure-scenario.ts';
+import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import type { Chart } from '../charts/chart.ts';
 import { addOutputFlags, checkOutputFlags, printText } from '../runner/result-files.ts';
@@ -42,7 +43,7 @@ import { seedsOf } from '../../runner/plan.ts';
 import { settingsApplier, workloadOptions } from '../own/own-settings.ts';
 import { checkMeasureNames, meansOf, roundCharts, roundSamples } from '../reports/round-report.ts';
 import { addScenarioFlags, scenarioLists, warnIfIgnored } from '../scenario/scenario-flags.ts';
-import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
+import { clusterSize } from '../../../sim/scenario/scenario-nodes.ts';
 import { settingsText } from '../text/settings-table.ts';
 
 interface RunFlags extends OutputFlags {
@@ -107,20 +108,23 @@ export function registerRun(sim: Command): void {
 
 /** Prints the prediction itself, because real agents take minutes after it. */
 async function answer(
-  scenario: Scenario,
+  given: Scenario,
   flags: RunFlags,
   varied: readonly string[],
 ): Promise<Answer> {
-  const { seed: first = scenario.seed } = flags;
-  const measured = flags.live === undefined ? scenario : withAgentConditions(scenario);
-  const plan = seedsOf(first, flags.runs).map((seed) => ({ ...measured, seed }));
+  const { seed: first = given.seed } = flags;
+  const drawn = (seed: number): Scenario => drawScenario({ ...given, seed });
+  const scenario = drawn(first);
+  const plan = seedsOf(first, flags.runs).map((seed) =>
+    flags.live === undefined ? { ...given, seed } : withAgentConditions(drawn(seed)),
+  );
   const remedy = plan.length > 1 ? 'fewer' : 'shorter';
   const runs = await measureRuns(isolatedWork(plan), { ...flags, remedy });
   const texts = SIM_TEXTS[flags.lang];
   const print = (text: string): void => printText(flags, text);
   const own = ownMeasureNames(runs[0]!);
   checkMeasureNames(own, varied, flags.measure);
-  const size = varied.includes('nodes') ? {} : { [texts.columns.nodes]: nodesOf(scenario).length };
+  const size = varied.includes('nodes') ? {} : { [texts.columns.nodes]: clusterSize(scenario) };
   const fixed = settingsText({ ...size, [texts.columns.runs]: runs.length });
   const footnote = `${scenario.design}, ${fixed}`;
   const curves = roundSamples(runs, texts);
@@ -129,7 +133,7 @@ async function answer(
     .slice(0, WRITE_MEASURES.length);
   let text = scenarioRunText(scenario, runs, texts) + unmeasuredText(runs[0]!, flags.lang);
   print(text);
-  const live = await measureLive(scenario, flags.live ?? 0, flags.lang);
+  const live = await measureLive(seedsOf(first, flags.live ?? 0).map(drawn), flags.lang);
   if (live.measures.length > 0) {
     const comparison = comparisonText(runs, live, texts);
     print(comparison);
@@ -161,7 +165,7 @@ async function answer(
           ? []
           : [{ ...spreadChart(runs, texts), subtitle: runSummary(runs, texts) }]),
         ...(runs.some(({ spread }) => spread.crash) ? [detectionChart(runs, texts)] : []),
-        ...(flags.report === undefined ? [] : timelinesOf({ ...scenario, seed: first }, texts)),
+        ...(flags.report === undefined ? [] : timelinesOf(scenario, texts)),
       ].map((chart, i) => (i === 0 ? { ...chart, footnote } : chart)),
       table: text,
     }),
@@ -214,12 +218,12 @@ function timelinesOf(scenario: Scenario, texts: SimTexts): Chart[] {
   ];
 }
 
-/** Runs the scenario with real agents, one run after the other. */
-async function measureLive(scenario: Scenario, runs: number, lang: Language): Promise<LiveRuns> {
-  const seconds = Math.floor(scenario.untilMs / 1000);
-  const progress = new Progress(lang, runs * seconds, 'live');
+/** Runs the scenarios with real agents, one after the other. */
+async function measureLive(scenarios: readonly Scenario[], lang: Language): Promise<LiveRuns> {
+  const seconds = scenarios.reduce((sum, { untilMs }) => sum + Math.floor(untilMs / 1000), 0);
+  const progress = new Progress(lang, seconds, 'live');
   const all: Measures[] = [];
-  while (all.length < runs) {
+  for (const scenario of scenarios) {
     progress.show(progress.texts.starting);
     const { measures } = await runLive(
       scenario,

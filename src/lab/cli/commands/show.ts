@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander';
 import { recordEventRoute, type EventRoute } from '../../scenario/event-route.ts';
 import { recordTimeline, type Opinion } from '../../scenario/timeline.ts';
 import type { Row } from '../../../core/table.ts';
+import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { eventRouteChart } from '../charts/event-route-chart.ts';
 import type { ResultReport } from '../reports/html-report.ts';
@@ -60,7 +61,7 @@ export function registerShow(sim: Command): void {
       checkOutputFlags(command, flags);
       ownDesign()?.requireMembers();
       const scenario = readScenarioFile(command, file, (data) =>
-        scenarioIn(data, flags.seed === undefined ? {} : { seed: flags.seed }),
+        drawScenario(scenarioIn(data, flags.seed === undefined ? {} : { seed: flags.seed })),
       );
       checkCost(command, scenarioCost(scenario));
       const texts = SIM_TEXTS[flags.lang];

@@ -1,7 +1,9 @@
 import { NOT_TUNABLE } from '../../../cluster/options/join-cluster-options.ts';
+import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
 import { FieldError, type FieldPath } from '../../../sim/scenario/field-error.ts';
 import type { Scenario, ScenarioFault } from '../../../sim/scenario/scenario.ts';
 import { nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
+import { isChurn } from '../../../sim/scenario/timeline.ts';
 import { CALL_COMMANDS } from '../../designs/hearsay/audits/call-commands.ts';
 import { isPossible } from './live-faults.ts';
 
@@ -18,9 +20,13 @@ export function checkLive(scenario: Scenario, data: object): void {
   };
   if (design !== 'hearsay') refuse(['design'], 'real agents only run hearsay');
   if (scenario.start === 'converged') refuse(['start'], 'real agents cannot start out converged');
-  const nodes = nodesOf(scenario);
+  const nodes = nodesOf(drawScenario(scenario));
   if (nodes.length > NODES_MAX) {
-    refuse(['nodes'], `each agent is a 70 MB process, so use at most ${NODES_MAX} nodes`);
+    const newcomers = nodes.at(-1)!.replaces === undefined ? '' : ', including those of churn';
+    refuse(
+      ['nodes'],
+      `each agent is a 70 MB process, so use at most ${NODES_MAX} nodes${newcomers}`,
+    );
   }
   const renamed = nodes.findIndex(({ member }) => member !== undefined);
   if (renamed >= 0) refuse(['nodes', renamed, 'member'], 'real agents need unique names');
@@ -31,7 +37,7 @@ export function checkLive(scenario: Scenario, data: object): void {
   if (fixed !== undefined) refuse(['config', fixed], 'real agents set this option themselves');
   if ('identities' in config) refuse(['config', 'identities'], 'real agents need key files');
   const [key, entries] = timelineOf(data);
-  const impossible = entries.findIndex((entry) => !isPossible(entry));
+  const impossible = entries.findIndex((entry) => !isChurn({ ...entry }) && !isPossible(entry));
   if (impossible >= 0) refuse([key, impossible, 'type'], IN_SIMULATOR);
   const call = entries.findIndex((entry) => 'command' in entry && entry.command in CALL_COMMANDS);
   if (call >= 0) refuse([key, call, 'command'], 'this command only exists in the simulator');

@@ -1,4 +1,5 @@
 import type { Replay, ReplayResult } from '../../../sim/scenario/replay.ts';
+import { clusterSize } from '../../../sim/scenario/scenario-nodes.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { PROGRAM_SEARCHES } from '../../verify/application/program-searches.ts';
 import { english, type SimTexts } from '../text/english.ts';
@@ -13,9 +14,10 @@ export function scenarioText(
   { nodes, faults, untilMs }: Pick<Scenario, 'nodes' | 'faults' | 'untilMs'>,
   texts: SimTexts,
 ): string {
-  const size = typeof nodes === 'number' ? nodes : nodes.length;
-  const commands = faults.filter(({ type }) => type === 'command').length;
-  return texts.scenario(size, faults.length - commands, commands, Math.round(untilMs / 1000));
+  const size = clusterSize({ nodes });
+  const happened = faults.filter(({ atMs }) => atMs <= untilMs);
+  const commands = happened.filter(({ type }) => type === 'command').length;
+  return texts.scenario(size, happened.length - commands, commands, Math.round(untilMs / 1000));
 }
 
 /** The scenario with its faults, then the result of the replay. */

@@ -8,6 +8,7 @@ import {
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { messageName } from '../../../cluster/counter-names.ts';
+import { churnExplanation, unsteadyChurnText } from '../text/churn-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { measureTable, type MeasuredValues } from '../text/measure-table.ts';
 import { needsRow, shownMeasure, shownMeasures } from '../text/measures.ts';
@@ -54,8 +55,10 @@ export function scenarioRunText(
     measures.some(({ key }) => key.includes('Known')) ? wrapped(texts.run.explanation) : '',
     measures.some(({ key }) => key === 'resurrections') ? wrapped(texts.run.resurrection) : '',
     scenario.faults.some(({ type }) => type === 'power-off') ? wrapped(texts.run.powerOff) : '',
+    wrapped(churnExplanation(scenario, runs, texts)),
     runs.length > 1 ? wrapped(texts.statistics) : '',
     summary && `\n${wrapped(summary)}`,
+    wrapped(unsteadyChurnText(scenario, runs, texts)),
     ...scenarioReasons(scenario, runs, texts).map(wrapped),
     wrapped(earlyFaultText(scenario, runs, texts)),
   ].join('');

@@ -99,6 +99,12 @@ test.each([
   'timeline: [{ atMs: 1, type: crsh, node: n1 }]',
   'timeline: [{ atMs: 1, type: crash, node: n9 }]',
   'timeline: [{ atMs: 1, type: crash, node: n1, times: 2 }]',
+  'timeline: [{ atMs: 1, type: crash, node: 150% }]',
+  'timeline: [{ atMs: 1, type: partition, groups: [60%, 60%] }]',
+  'timeline: [{ atMs: 1, type: resume, node: 10% }]',
+  'timeline: [{ atMs: 1, type: churn, rate: 1% }]',
+  'timeline: [{ atMs: 1, type: churn, rate: 100%/s }]',
+  'timeline: [{ atMs: 1, type: churn, rate: 2/s, forMs: 9d }]',
   'timeline: [{ atMs: 1, command: dance, node: n1 }]',
 ])('a scenario with %j fails in Chinese', async (line) => {
   expect(await errorOf('run FILE', `nodes: 3\n${line}\n`)).toMatch(CHINESE);

@@ -214,6 +214,19 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} exceeds the cluster size of {1} nodes': '{0} 超过了节点数 {1}',
   'this is after the run ends at {0} ms: raise {1}': '运行在此之前（{0} 毫秒）就已结束：请增大 {1}',
   'set both {0} and {1}, or neither of them': '{0} 和 {1} 须同时给出，或都不给出',
+  'the repetitions would overlap: raise {0}': '各次重复会相互重叠：请增大 {0}',
+  'the shares of this entry add up to more than 100%': '此项中各比例之和超过了 100%',
+  'a share only picks running nodes: set {0} on the fault that this should end':
+    '比例只会选中正在运行的节点：请在要结束的故障上设置 {0}',
+  'churn never replaces a seed: add other nodes': '节点更替不会替换种子节点：请添加其他节点',
+  'this replaces all {0} nodes within a second: use a lower rate, such as {1}':
+    '这会在一秒内替换全部 {0} 个节点：请降低速率，例如 {1}',
+  'this replaces more than {0} nodes: lower the rate or {1}':
+    '这会替换超过 {0} 个节点：请降低速率或缩短 {1}',
+  'this protocol cannot leave: use {0} or {1}': '此协议不支持主动离开：请用 {0} 或 {1}',
+  'a share above 0% and up to 100%': '大于 0% 且不超过 100% 的比例',
+  'a rate above 0, such as {0} or {1}': '大于 0 的速率（例如 {0} 或 {1}）',
+  'the name of an earlier node': '前面某个节点的名称',
   'expected <0>, not nothing': '缺少此项，应为<0>',
   'expected <0>, not {1}': '应为<0>，而不是 {1}',
   'expected {0} to {1}, not {2}': '应在 {0} 到 {1} 之间，而不是 {2}',

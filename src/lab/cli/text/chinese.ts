@@ -87,6 +87,11 @@ export const chinese: SimTexts = {
     lockGrantedMs: '获得锁 (ms)',
     jobDecidedMs: '任务决出执行者 (ms)',
     refusedCalls: '被拒绝的调用',
+    missingMembers: '每个列表缺少的成员数',
+    staleMembers: '每个列表残留的成员数',
+    missingMembersPercent: '缺少的成员，%',
+    staleMembersPercent: '残留的成员，%',
+    oldestStaleMs: '成员残留最长时间 (ms)',
     stoppedNodes: '停止的节点数',
     separatedMs: '另一侧全部判为离线 (ms)',
     healedMs: '分区恢复用时 (ms)',
@@ -231,6 +236,18 @@ export const chinese: SimTexts = {
       '“90% 节点得知”是指从变化发生到 90% 的在线节点得知它所用的时间；' +
       '每次运行取最慢的一次变化。',
     resurrection: '“失效成员重现”是指已经结束的进程又被某个节点记为在线。',
+    churn: {
+      answer: (missing, stale) =>
+        `节点持续更替时，每个成员列表平均缺少 ${missing} 个在线成员，残留 ${stale} 个失效成员。`,
+      replaced: (count) => `第一次运行中更替了 ${count} 个节点。`,
+      errors:
+        '“缺少”指在线成员在列表中既不是在线也不是被怀疑；“残留”指失效成员仍被记为在线或被怀疑。' +
+        '两者都是更替过程后半段的平均值。',
+      sampled: (count) => `“加入”“崩溃”“离开”各行最多抽样 ${count} 次更替。`,
+      unsteady: (age, warmUp) =>
+        `有失效成员在 ${age}后仍在列表中，而开始测量时更替只进行了 ${warmUp}。` +
+        '列表可能还会变得更差：请延长更替的时间。',
+    },
     powerOff: '“崩溃”各行也包括断电。',
     bytes: (shares) => `各类消息所占字节 (%)：${shares.join('，')}`,
     otherMessages: '其他',

@@ -80,6 +80,11 @@ export const english = {
     lockGrantedMs: 'lock granted, ms',
     jobDecidedMs: 'job assigned, ms',
     refusedCalls: 'refused calls',
+    missingMembers: 'missing members per list',
+    staleMembers: 'stale members per list',
+    missingMembersPercent: 'missing members, %',
+    staleMembersPercent: 'stale members, %',
+    oldestStaleMs: 'oldest stale member, ms',
     stoppedNodes: 'stopped nodes',
     separatedMs: 'gave up on other side, ms',
     healedMs: 'partition healed, ms',
@@ -232,6 +237,20 @@ export const english = {
       '"known to 90 %" is the time until 90 % of the live nodes knew about a change, for the ' +
       'slowest such change in each run.',
     resurrection: 'A resurrection is a stopped process that a node lists as alive again.',
+    churn: {
+      answer: (missing: string, stale: string) =>
+        `Under churn, the average member list lacked ${missing} live members and still had ` +
+        `${stale} dead ones.`,
+      replaced: (count: number) => `Churn replaced ${counted(count, 'node')} in the first run.`,
+      errors:
+        'A list is missing a live member that it has as neither alive nor suspect, and a dead ' +
+        'member that it has as either is stale. Both are means over the second half of the churn.',
+      sampled: (count: number) =>
+        `The rows for joins, crashes and leaves cover a sample of up to ${count} replacements.`,
+      unsteady: (age: string, warmUp: string) =>
+        `A dead member was still listed after ${age}, but the churn had only run for ${warmUp} ` +
+        'when the measurement began. The lists may get worse: let the churn run longer.',
+    },
     powerOff: 'The rows for "crash" include power failures.',
     bytes: (shares: readonly string[]) => `Bytes by message type, in %: ${shares.join(', ')}`,
     otherMessages: 'others',

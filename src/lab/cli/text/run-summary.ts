@@ -5,6 +5,7 @@ import type { ChangeKind } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import { churnSummary } from './churn-text.ts';
 import { sparkline } from './sparkline.ts';
 import type { SimTexts } from './english.ts';
 import { alignedTable, sentences } from './results.ts';
@@ -36,11 +37,13 @@ export function curvesText(runs: readonly MeasuredRun[], texts: SimTexts): strin
   return rows.length === 0 ? '' : `\n${alignedTable(rows)}`;
 }
 
-/** Answers how long it took until all nodes knew, for the most important change of the scenario. */
+/** Answers how wrong the lists were under churn, or when all knew of the most important change. */
 export function runSummary(
   runs: readonly (Pick<MeasuredRun, 'measures'> & Partial<Pick<MeasuredRun, 'spread'>>)[],
   texts: SimTexts,
 ): string {
+  const churn = churnSummary(runs, texts);
+  if (churn !== '') return churn;
   const { answer, answers, inSome, ofSeveral, unanswered } = texts.run;
   const main = mainMeasure(runs);
   const kind = main.replace(/(Known100)?Ms$/, '');

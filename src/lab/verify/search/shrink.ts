@@ -9,6 +9,7 @@
  * deterministic.
  */
 import { UsageError, type Address } from '../../../core/index.ts';
+import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
 import { runScenario } from '../../../sim/scenario/run-scenario.ts';
 import type { Outcome } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario, ScenarioFault, ScenarioNode } from '../../../sim/scenario/scenario.ts';
@@ -52,7 +53,7 @@ export function* shrinkSteps(
   options: ShrinkOptions = {},
 ): Steps<Shrunk> {
   const shrinker = new Shrinker(checker, options);
-  yield* shrinker.start(scenario);
+  yield* shrinker.start(drawScenario(scenario));
   let before: Scenario;
   do {
     before = shrinker.best.scenario;

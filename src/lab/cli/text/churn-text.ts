@@ -1,0 +1,48 @@
+/** What `sim run` says about churn. */
+import { clusterSize, nodesOf } from '../../../sim/scenario/scenario-nodes.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import { mean } from '../../basics/statistics.ts';
+import { REPLACEMENTS_FOLLOWED_MAX } from '../../measures/spread-tracker.ts';
+import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
+import type { SimTexts } from './english.ts';
+import { sentences } from './results.ts';
+
+type Runs = readonly Pick<MeasuredRun, 'measures'>[];
+
+/** How wrong the member lists were. Empty if no run has measured that. */
+export function churnSummary(runs: Runs, { run }: SimTexts): string {
+  if (valuesOf(runs, 'staleMembers').length === 0) return '';
+  const text = (key: string): string => mean(valuesOf(runs, key)).toFixed(2);
+  return run.churn.answer(text('missingMembers'), text('staleMembers'));
+}
+
+/** Says how many nodes were replaced, and what the table shows of it. */
+export function churnExplanation(scenario: Scenario, runs: Runs, { run }: SimTexts): string {
+  if (scenario.churnPeriods === undefined) return '';
+  const count = nodesOf(scenario).length - clusterSize(scenario);
+  const hasLists = valuesOf(runs, 'staleMembers').length > 0;
+  const isSampled = hasLists && count > REPLACEMENTS_FOLLOWED_MAX;
+  return sentences([
+    run.churn.replaced(count),
+    hasLists ? run.churn.errors : '',
+    isSampled ? run.churn.sampled(REPLACEMENTS_FOLLOWED_MAX) : '',
+  ]);
+}
+
+/** Warns if errors outlast the first half of a churn, so that they still pile up in the second. */
+export function unsteadyChurnText(
+  { churnPeriods = [] }: Scenario,
+  runs: Runs,
+  { duration, run }: SimTexts,
+): string {
+  const warmUpMs = churnPeriods.reduce(
+    (least, { fromMs, toMs }) => Math.min(least, (toMs - fromMs) / 2),
+    Infinity,
+  );
+  const oldestMs = valuesOf(runs, 'oldestStaleMs').reduce((a, b) => Math.max(a, b), 0);
+  return oldestMs > warmUpMs ? run.churn.unsteady(duration(oldestMs), duration(warmUpMs)) : '';
+}
+
+function valuesOf(runs: Runs, key: string): number[] {
+  return runs.flatMap(({ measures }) => measures[key] ?? []);
+}
