@@ -1,5 +1,5 @@
-/** This build merges and resumes the `--out` files of the last release. */
-import { execFileSync } from 'node:child_process';
+/** This build merges the `--out` files of the last release, but adds no runs to them. */
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { hearsay, scratch } from '../support/sim-command.ts';
@@ -34,13 +34,14 @@ test.for([
   );
 
   const merge = ['merge', ...shards, '--json', '--csv'];
-  const { out } = await hearsay('sim', ...merge, path('new.csv'));
+  const { error, out } = await hearsay('sim', ...merge, path('new.csv'));
   expect(JSON.parse(out)).toMatchObject(JSON.parse(released(...merge, path('old.csv'))));
+  expect(error).toContain(LAST_RELEASE.version);
   const rows = linesOf(path('old.csv'));
   expect(linesOf(path('new.csv')).map((row, i) => row.slice(0, rows[i]?.length))).toEqual(rows);
 
   const resume = ['dist/cli/main.js', 'sim', ...words, '--out', shards[0]!, '--resume'];
-  execFileSync(process.execPath, resume, { stdio: 'pipe' });
-  expect(linesOf(shards[0]!).slice(1)).toEqual([first, ...others.map(() => expect.any(String))]);
-  expect(JSON.parse(linesOf(shards[0]!)[0]!).releases).toContain(LAST_RELEASE.version);
+  const { status, stderr } = spawnSync(process.execPath, resume, { encoding: 'utf8' });
+  expect([status, stderr]).toEqual([2, expect.stringContaining(LAST_RELEASE.version)]);
+  expect(linesOf(shards[0]!)).toEqual([head, first]);
 });

@@ -183,15 +183,13 @@ test.for(filesLike(/-1\.jsonl$/))('$release: $path merges with its pair', ({ rel
 });
 
 // The head of a file from 0.5 has no `releases`.
-test.for(filesLike(/detect-1\.jsonl$/))('$release: $path resumes', ({ release, path }) => {
-  const folder = unpack(release);
-  const [head, ...runs] = linesOf(folder, path);
-  const { experiment, releases = ['<=0.5'], runs: total } = JSON.parse(head!);
-  const flags = Object.entries(experiment.given).map(([name, list]) => `--${name}=${String(list)}`);
-  sim(folder, 'detect', ...flags, '--runs', '1', '--workers', '1', '--out', path, '--resume');
-  const [newHead, ...allRuns] = linesOf(folder, path);
-  expect([allRuns.length, allRuns.slice(0, runs.length)]).toEqual([total, runs]);
-  expect(JSON.parse(newHead!).releases).toEqual(expect.arrayContaining(releases));
+test.for(filesLike(/detect-1\.jsonl$/))('$release: $path names its release', ({ release, path }) => {
+  const cwd = unpack(release);
+  const saved = read(cwd, path);
+  const [name] = JSON.parse(linesOf(cwd, path)[0]!).releases ?? ['<=0.5'];
+  expect(program.run(['sim', 'merge', path], { cwd }).out).toContain(name);
+  expect(() => sim(cwd, 'detect', '--nodes', '4', '--out', path, '--resume')).toThrow(name);
+  expect(read(cwd, path)).toBe(saved);
 });
 
 const FLOOD = join(root, 'examples', 'gossip', 'flood.mjs');

@@ -14,7 +14,6 @@ import { TOPOLOGIES, type Topology } from '../../sim/scenario/topology.ts';
 import { milliseconds } from '../basics/statistics.ts';
 import { readFaults, type FaultName } from './fault-episodes.ts';
 import { readsWorld, type Goal } from './goal.ts';
-import type { GossipDone } from './gossip-program.ts';
 import { configsOf, type OwnOptions } from './own-config.ts';
 import { FileError, ResultError, type OwnFile } from './own-file.ts';
 import { KEEP_STATE_INSIDE, ROUND_MS_DEFAULT } from './own-node.ts';
@@ -46,8 +45,8 @@ export class OwnDesign implements ScenarioDesign {
   readonly nodesMax = NODES_MAX;
   /** From the command line. It replaces that of a scenario. */
   readonly topology: Topology | undefined;
-  /** Differs for programs that behave differently in a short run. */
-  fingerprint: string;
+  /** The trace hash of a short run with five nodes. */
+  readonly trialHash: string;
   /** Checks of scenarios that the lab could not make. */
   readonly skippedChecks = new Set<string>();
   readonly #file: OwnFile;
@@ -87,9 +86,7 @@ export class OwnDesign implements ScenarioDesign {
     // State that each run overwrites shows only against the very first one.
     this.checkRepeats(opening, first.outcome);
     this.topology = topology;
-    this.fingerprint = run.outcome.traceHash + JSON.stringify(options);
-    if (topology !== undefined) this.fingerprint += JSON.stringify(topology);
-    if (this.hasState) this.fingerprint += [file.measure, file.check].join('');
+    this.trialHash = run.outcome.traceHash;
   }
 
   get commands(): readonly string[] {
@@ -134,14 +131,17 @@ export class OwnDesign implements ScenarioDesign {
       );
     }
     if (!hasState) throw new FileError(name, 'done(world) needs an agent that returns state()');
-    this.fingerprint += String(this.#file.done as GossipDone);
     return goals;
   }
 
   /** Lets runs of `converge` refer to a list of edges by name. */
   addTopology(name: string, topology: Topology): void {
     this.#topologies.set(name, topology);
-    this.fingerprint += JSON.stringify(topology);
+  }
+
+  /** The topology of a run that names one, or none. */
+  topologyOf(name: string | undefined): Topology | undefined {
+    return name === undefined ? this.topology : this.#topologies.get(name);
   }
 
   /** Without `state()` they have nothing to read, and may be helpers with the same names. */
@@ -274,7 +274,7 @@ export class OwnDesign implements ScenarioDesign {
   /** @param given options of this run. Without a fanout among them, the result has null for it. */
   converge(options: OwnConvergeOptions, given: OwnOptions): ConvergeResult {
     const { design, mode, nodes } = options;
-    const topology = this.#topologyOf(options);
+    const topology = this.topologyOf(options.topology);
     const { fanout, intervalMs = this.roundMs } = given;
     const heartbeat = { gossipIntervalMs: Number(intervalMs) };
     const result = this.#measure(given, topology, (open) =>
@@ -296,7 +296,7 @@ export class OwnDesign implements ScenarioDesign {
     const { design, latency, loss, mode = null, nodes, peers, seed, untilMs } = options;
     const scenario: Scenario = {
       ...parseScenario({ nodes, seed, network: definedOnly({ latency, loss }) }),
-      topology: this.#topologyOf(options) ?? 'full',
+      topology: this.topologyOf(options.topology) ?? 'full',
       config: definedOnly({ peers, ...given }) as Scenario['config'],
       faults: options.faults,
       checks: [],
@@ -324,10 +324,6 @@ export class OwnDesign implements ScenarioDesign {
   detect(options: DetectOptions, given: OwnOptions): DetectResult {
     const design = this.name as DetectOptions['design'];
     return this.#measure(given, this.topology, (open) => detect({ ...options, design, open }));
-  }
-
-  #topologyOf({ topology }: OwnConvergeOptions): Topology | undefined {
-    return topology === undefined ? this.topology : this.#topologies.get(topology);
   }
 
   #measure<R>(

@@ -59,7 +59,7 @@ export function planComparison({
   const compared = withDesignKeys({ name: 'design', values: designs });
   const plans = SITUATIONS.flatMap((situation) =>
     (situation === 'join' ? sizes : [middleOf(sizes)]).map((nodes) => {
-      const { id, runs } = planSweep({
+      const { runs } = planSweep({
         data: scenarioOf(situation, nodes),
         parameters: [compared, ...parameters],
         own,
@@ -67,13 +67,10 @@ export function planComparison({
         seeds: nodes === middleOf(sizes) ? seeds : seeds.slice(0, 1),
       });
       const settings = { situation, nodes };
-      return {
-        id,
-        runs: runs.map((run) => ({
-          settings: { ...settings, ...run.settings },
-          scenario: withRandomPhase(run.scenario),
-        })),
-      };
+      return runs.map((run) => ({
+        settings: { ...settings, ...run.settings },
+        scenario: withRandomPhase(run.scenario),
+      }));
     }),
   );
   return {
@@ -83,8 +80,7 @@ export function planComparison({
       compared,
       ...parameters,
     ],
-    runs: plans.flatMap(({ runs }) => runs).map((run, index) => ({ ...run, index })),
-    id: plans.map(({ id }) => id).join('-'),
+    runs: plans.flat().map((run, index) => ({ ...run, index })),
     missingCommands: [],
   };
 }

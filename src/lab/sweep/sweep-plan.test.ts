@@ -33,13 +33,6 @@ test('joined parameters change together', () => {
   ]);
 });
 
-test('plans have an id by their content', () => {
-  const plan = (values: number[]): string =>
-    planSweep({ data, parameters: [{ name: 'nodes', values }], seeds: [1] }).id;
-  expect(plan([5, 6])).toBe(plan([5, 6]));
-  expect(plan([5, 6])).not.toBe(plan([5, 7]));
-});
-
 test.each([
   [{ name: 'nodes', values: [3] }, /^nodes=3: .*n3/],
   [{ name: 'probeIntervallMs', values: [3] }, /probeIntervalMs/],

@@ -1,5 +1,5 @@
 /** The runs of a sweep: a scenario with every combination of the varied parameters and seeds. */
-import { hashText, UsageError } from '../../core/index.ts';
+import { UsageError } from '../../core/index.ts';
 import { combinations } from '../basics/combinations.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
@@ -34,8 +34,6 @@ export interface SweepRun {
 export interface SweepPlan {
   readonly parameters: readonly SweepParameter[];
   readonly runs: readonly SweepRun[];
-  /** Identifies the plan, so that results from different plans aren't mixed. */
-  readonly id: string;
   /** Commands omitted because some of the compared protocols lack them. */
   readonly missingCommands: readonly string[];
 }
@@ -69,14 +67,9 @@ export function planSweep({
     const scenario = scenarioWith((row) => apply(data, row), settings, known);
     return seeds.map((seed) => ({ settings, scenario: { ...scenario, seed } }));
   });
-  // A parameter names only the file of a topology.
-  const edges = [...new Set(runs.map(({ scenario }) => scenario.topology))].join('');
-  const id =
-    hashText(JSON.stringify([data, parameters, seeds]) + (own?.fingerprint ?? '') + edges, 0) >>> 0;
   return {
     parameters,
     runs: runs.map((run, index) => ({ index, ...run })),
-    id: id.toString(16).padStart(8, '0'),
     missingCommands: missing,
   };
 }

@@ -7,10 +7,6 @@ import type { SweepParameter, SweepPlan, SweepRun, SweepValue } from './sweep-pl
 import { systemTitle } from '../designs/system-names.ts';
 
 export interface SweepHead {
-  readonly type: 'hearsay-sweep';
-  readonly version: 1;
-  /** Identifies the plan. */
-  readonly plan: string;
   /** Number of runs in the whole plan. */
   readonly runs: number;
   readonly parameters: readonly SweepParameter[];
@@ -21,8 +17,8 @@ export interface SweepResults {
   readonly rows: readonly SweepRow[];
 }
 
-export function headOf({ id, parameters, runs }: SweepPlan): SweepHead {
-  return { type: 'hearsay-sweep', version: 1, plan: id, runs: runs.length, parameters };
+export function headOf({ parameters, runs }: SweepPlan): SweepHead {
+  return { runs: runs.length, parameters };
 }
 
 /** The result of one run of a sweep. */

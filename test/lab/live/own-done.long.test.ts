@@ -38,12 +38,12 @@ test('a missing file falls back to the example with a notice, but a path does no
 });
 
 test('a changed done does not resume the old results', () => {
-  const line = 'converge --design limit.mjs --nodes 2 --runs 1 --out limit.jsonl';
+  const line = 'converge --design limit.mjs --nodes 2 --runs 1 --json --out limit.jsonl';
   save('limit.mjs', `${IDLE}export const done = ({ round }) => round > 2;`);
   run(line);
-  expect(run(`${line} --resume`).code).toBe(0);
+  expect(run(`${line} --resume`).out).toContain('"rounds": 3');
   save('limit.mjs', `${IDLE}export const done = ({ round }) => round > 3;`);
-  expect(run(`${line} --resume`).code).toBe(2);
+  expect(run(`${line} --resume`).out).toContain('"rounds": 4');
 });
 
 test('each run gets a fresh done', () => {

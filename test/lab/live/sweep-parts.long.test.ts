@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { BUILD_MS_MAX, root } from '../../support/ensure-built.ts';
+import { skipWithout } from '../../support/required-tool.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const folder = temporaryFolder();
@@ -69,6 +70,20 @@ test('two Slurm job arrays with some parts each compute the same as one process'
     return tasks.map((id) => succeeds(shell(script, { ...array, SLURM_ARRAY_TASK_ID: `${id}` })));
   });
   await Promise.all(parts);
+  await expectWhole();
+});
+
+test('GNU parallel computes the same as one process, in shards of equal cost', async (context) => {
+  skipWithout(context, 'parallel');
+  const script = readFileSync(join(root, 'examples', 'sweep', 'parallel.sh'), 'utf8');
+  await succeeds(shell(script, { PARALLEL_HOME: folder }));
+  const sizesOf = (part: number): number[] =>
+    readFileSync(join(folder, `part-${part}.jsonl`), 'utf8')
+      .match(/(?<="nodes":)\d+/g)!
+      .map(Number);
+  // Twelve runs in eight shards: none gets two of the largest.
+  const shards = Array.from({ length: PARTS }, (_, i) => sizesOf(i + 1));
+  expect(shards.filter((sizes) => sizes.includes(7))).toHaveLength(4);
   await expectWhole();
 });
 

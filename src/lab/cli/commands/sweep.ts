@@ -16,9 +16,10 @@ import { joinedReport } from '../scenario/answer-each.ts';
 import { settingCharts } from '../charts/setting-charts.ts';
 import { comparisonCharts, overviewChart } from '../charts/system-charts.ts';
 import type { ResultReport } from '../reports/html-report.ts';
-import { isolatedWork, ownDesign } from '../own/loaded-design.ts';
+import { isolatedWork, ownDesign, ownProgram } from '../own/loaded-design.ts';
 import { addOwnDesign } from '../own/own-flags.ts';
 import { checkOutputFlags, printText, writeResultFiles } from '../runner/result-files.ts';
+import { scenarioRunId } from '../runner/run-id.ts';
 import { addPlanFlags, runPlan, type PlanFlags } from '../runner/run-plan.ts';
 import { readScenarioFile, withOwnDesign } from '../scenario/scenario-file.ts';
 import { addScenarioFlags, scenarioLists, warnIfIgnored } from '../scenario/scenario-flags.ts';
@@ -27,7 +28,7 @@ import type { SimTexts } from '../text/english.ts';
 import { findingText } from '../text/finding.ts';
 import { shownMeasure, shownMeasures } from '../text/measures.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
-import { runLabel } from '../text/results.ts';
+import { runLabel, sentences, wrapped } from '../text/results.ts';
 import { settingsText } from '../text/settings-table.ts';
 import { sweepText } from '../text/sweep-text.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
@@ -55,8 +56,9 @@ Traffic covers the whole run, including cluster startup.
 Exits with code 1 if a check fails. Shards still exit with 0, and
 \`hearsay sim merge\` exits with 1 instead.
 
---out keeps the results of an interrupted sweep, and --resume continues it. To
-use several machines, run one shard on each and combine them with
+--out saves each run. With --resume, only the runs that the file lacks are
+computed, so you can continue a sweep, or add seeds and values to it. To use
+several machines, run one shard on each and combine them with
 \`hearsay sim merge\`. --shard auto/8 reads the index from a Kubernetes indexed
 job, and --shard auto from a complete Slurm job array. Use
 --shard "$SLURM_ARRAY_TASK_ID/8" if you resubmit only some shards.
@@ -94,20 +96,7 @@ export function addSweepFlags(
     .option('--vary <name=values>', 'a parameter and the values to try; repeatable', addParameter)
     .action(async (file: string | undefined, flags: PlanFlags & { vary?: SweepParameter[] }) => {
       checkOutputFlags(command, flags);
-      const plan = planOf(file, [...(flags.vary ?? []), ...scenarioLists(command)]);
-      const { missingCommands: missing, parameters, runs } = plan;
-      if (missing.length > 0) writeError(PROGRESS_TEXTS[flags.lang].leftOut(missing.join(', ')));
-      const scenarios = runs.map(({ scenario }) => scenario);
-      const names = parameters.map(({ name }) => name);
-      warnIfIgnored(names, scenarios);
-      if (!ownDesign()?.hasMeasure) checkMeasureNames([], names, flags.measure);
-      const [head, work] = [headOf(plan), isolatedWork(scenarios)];
-      const rows = await runPlan(command, head, work, (result, i) => {
-        const row = sweepRow(runs[i]!, result);
-        if (row.ownMeasures) checkMeasureNames(row.ownMeasures, names, flags.measure);
-        return row;
-      });
-      await printSweep(command, { head, rows });
+      await runSweep(command, planOf(file, [...(flags.vary ?? []), ...scenarioLists(command)]));
     });
   // A user's own measures are known only after the first run.
   const measure = measureOption(SWEEP_MEASURES).argParser(String);
@@ -115,6 +104,32 @@ export function addSweepFlags(
     addPlanFlags(command, measure, command.name() === 'compare' ? '3' : '5'),
     ...ownOptions,
   );
+}
+
+async function runSweep(command: Command, plan: SweepPlan): Promise<void> {
+  const { lang, measure } = command.opts<PlanFlags>();
+  const { missingCommands: missing, parameters, runs } = plan;
+  if (missing.length > 0) writeError(PROGRESS_TEXTS[lang].leftOut(missing.join(', ')));
+  const scenarios = runs.map(({ scenario }) => scenario);
+  const names = parameters.map(({ name }) => name);
+  warnIfIgnored(names, scenarios);
+  if (!ownDesign()?.hasMeasure) checkMeasureNames([], names, measure);
+  const head = headOf(plan);
+  const rows = await runPlan(command, {
+    head,
+    work: isolatedWork(scenarios),
+    runs: runs.map(({ scenario, settings }) => ({ seed: scenario.seed, settings })),
+    ids() {
+      const program = ownProgram();
+      return scenarios.map((scenario) => scenarioRunId(scenario, program));
+    },
+    rowOf(result, i) {
+      const row = sweepRow(runs[i]!, result);
+      if (row.ownMeasures) checkMeasureNames(row.ownMeasures, names, measure);
+      return row;
+    },
+  });
+  await printSweep(command, { head, rows });
 }
 
 /** Plans the runs of a scenario file. */
@@ -151,7 +166,8 @@ export function withOwnValue({ name, values }: SweepParameter): SweepParameter {
   return { name, values: own ? [own.name, ...values] : values };
 }
 
-export async function printSweep(command: Command, results: SweepResults): Promise<void> {
+/** @param remark says where the runs come from, if not from this release */
+export async function printSweep(command: Command, results: SweepResults, remark = ''): Promise<void> {
   const flags = command.opts<PlanFlags>();
   const { head, rows } = results;
   const texts = SIM_TEXTS[flags.lang];
@@ -165,11 +181,11 @@ export async function printSweep(command: Command, results: SweepResults): Promi
         );
   if (flags.json === true) writeJson(rows, 2);
   else
-    printText(flags, rows.length > 0 ? report().table : texts.sweep.missing(head.runs, head.runs));
+    printText(flags, rows.length > 0 ? report().table + wrapped(remark) : texts.sweep.missing(head.runs, head.runs));
   if (isFailed(results)) process.exitCode = ExitCode.Failed;
   const missing = head.runs - rows.length;
-  const noted = (): ResultReport =>
-    missing > 0 ? withNote(report(), texts.sweep.missing(missing, head.runs)) : report();
+  const note = sentences([remark, missing > 0 ? texts.sweep.missing(missing, head.runs) : '']);
+  const noted = (): ResultReport => (note ? withNote(report(), note) : report());
   if (rows.length > 0) await writeResultFiles(command, flags, csvRows(rows), noted);
 }
 

@@ -18,6 +18,7 @@ import { Activity } from './activity.ts';
 import { fileOf } from '../options/design-path.ts';
 import { freshUrls } from './fresh-modules.ts';
 import { watchPromises, watchRealWorld } from './real-world.ts';
+import { watchSources } from './source-hash.ts';
 
 const FILE_BYTES_MAX = 2 ** 20;
 /** A search calls the file millions of times. */
@@ -28,6 +29,8 @@ type Exports = Pick<OwnFile, 'check' | 'done' | 'faults' | 'measure' | 'program'
 export interface LoadedFile extends OwnFile {
   /** Evaluates the file again. Undefined unless its exports could see earlier runs. */
   readonly reload: (() => Promise<Exports>) | undefined;
+  /** Hashes the source of the file, and of what it has imported. */
+  readonly sourceHash: () => string;
 }
 
 /** @throws UsageError if the file cannot be read or is no program */
@@ -56,6 +59,7 @@ export async function loadFile(design: string, activity = new Activity()): Promi
   redirectConsole(activity);
 
   const source = sourceOf(path);
+  const sourceHash = watchSources(url);
   const freshUrl = freshUrls(url);
   const exported = await importFile(path, url, activity, errorOf);
   const reload = async (): Promise<Exports> => {
@@ -82,7 +86,7 @@ export async function loadFile(design: string, activity = new Activity()): Promi
       activity.leave();
     }
   };
-  const file = { name: basename(path), ...exported, guard, placeOf, format };
+  const file = { name: basename(path), ...exported, guard, placeOf, format, sourceHash };
   if (!mayRemember(source, exported)) return { ...file, reload: undefined };
   return { ...file, reload, onMemory: refuseMemory };
 }

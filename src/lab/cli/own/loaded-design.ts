@@ -4,6 +4,7 @@ import type { ScenarioDesigns } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { OwnDesign } from '../../own/own-design.ts';
 import type { OwnOptions } from '../../own/own-config.ts';
+import { FileError, type OwnFile } from '../../own/own-file.ts';
 import type { PoolWork } from '../../pool/run-all.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import { SCENARIO_DESIGNS } from '../../designs/scenario-designs.ts';
@@ -12,7 +13,14 @@ import { Activity } from './activity.ts';
 import { loadFile } from './load-file.ts';
 import type { Topology } from '../../../sim/scenario/topology.ts';
 
+/** A user's protocol, and what identifies its code. */
+export interface OwnProgram {
+  readonly design: OwnDesign;
+  readonly fingerprint: string;
+}
+
 let loaded: OwnDesign | undefined;
+let fingerprintOf: (() => string) | undefined;
 let reset: (() => Promise<unknown>) | undefined;
 /** The last call of `withFreshFile`. */
 let queue: Promise<unknown> = Promise.resolve();
@@ -33,11 +41,30 @@ export async function loadDesign({
 }: DesignRequest): Promise<OwnDesign> {
   const activity = new Activity((workerData as { activity?: SharedArrayBuffer } | null)?.activity);
   const ignored = check ? {} : { check: undefined };
-  const { reload, ...file } = { ...(await loadFile(path, activity)), ...ignored };
+  const { reload, sourceHash, ...file } = { ...(await loadFile(path, activity)), ...ignored };
   loaded = new OwnDesign(file, options, topology);
+  fingerprintOf = () => [trialHashOf(file, options), sourceHash(), check].join();
   reset = reload && (async () => Object.assign(file, await reload(), ignored));
   await reset?.(); // The constructor has made trial runs.
   return loaded;
+}
+
+/**
+ * Shows some changes outside the source, as in a data file or an environment variable. It leaves out
+ * the options that can be lists, so that adding a value keeps the runs of the others.
+ */
+function trialHashOf(file: OwnFile, options: OwnOptions): string {
+  const { fanout: _fanout, intervalMs: _ms, mode: _mode, peers: _peers, ...fixed } = options;
+  try {
+    return new OwnDesign(file, fixed).trialHash;
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    return loaded!.trialHash; // The program needs one of those options.
+  }
+}
+
+export function ownProgram(): OwnProgram | undefined {
+  return loaded && { design: loaded, fingerprint: fingerprintOf!() };
 }
 
 /** Calls `run` with the file's top-level variables at their initial values. */

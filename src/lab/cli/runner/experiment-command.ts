@@ -1,7 +1,6 @@
 /** Makes a command of an experiment. */
 import type { Command } from 'commander';
 import { writeJson } from '../../../cli/output.ts';
-import { hashText } from '../../../core/index.ts';
 import type { OwnDesign } from '../../own/own-design.ts';
 import { cpuMs } from '../../pool/cpu-time.ts';
 import type { PoolWork } from '../../pool/run-all.ts';
@@ -14,9 +13,11 @@ import { listOption, measureOption, warn } from '../options/flags.ts';
 import type { ResultReport } from '../reports/html-report.ts';
 import { addOwnDesign, ownPathOf, type OwnFlags } from '../own/own-flags.ts';
 import { checkOutputFlags, printText, writeResultFiles } from './result-files.ts';
+import { sentences } from '../text/results.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { experimentReport } from './experiment-report.ts';
-import type { SavedHead } from './results-file.ts';
+import type { PlanHead } from './results-file.ts';
+import { experimentRunId } from './run-id.ts';
 import { addPlanFlags, runPlan, type PlanFlags } from './run-plan.ts';
 import type { View } from './view.ts';
 
@@ -51,19 +52,17 @@ async function measure(command: Command, view: View): Promise<void> {
   const clash = columns.find((name) => (options[name] ?? name) in set);
   if (clash !== undefined) refuse(`set: use --${clash} here`);
   for (const warning of warnings) warn(warning);
-  const id = hashText(JSON.stringify([request, own?.fingerprint]), 0) >>> 0;
-  const head: SavedHead = {
-    type: 'hearsay-sweep',
-    version: 1,
-    plan: id.toString(16),
-    runs: runs.length,
-    experiment: { ...request, varied },
-  };
+  const head = { runs: runs.length, experiment: { ...request, varied } };
   const work: PoolWork<PlannedRun, Run> = {
     ...experimentWork(experiment, runs, { own, cpuMs }),
     ...(loaded && { isolate: loaded.withFreshFile }),
   };
-  await printExperiment(command, view, head, await runPlan(command, head, work, (run) => run));
+  const ids = (): string[] => {
+    const program = loaded?.ownProgram();
+    return runs.map((run) => experimentRunId(run, program));
+  };
+  const rows = await runPlan(command, { head, work, runs, ids, rowOf: (run) => run });
+  await printExperiment(command, view, head, rows);
 }
 
 /** Names the user's file as its results do, without the folder. */
@@ -76,17 +75,20 @@ function givenLists(command: Command, names: readonly string[], own?: OwnDesign)
   );
 }
 
+/** @param remark says where the runs come from, if not from this release */
 export async function printExperiment(
   command: Command,
   view: View,
-  head: SavedHead,
+  head: PlanHead,
   runs: readonly Run[],
+  remark = '',
 ): Promise<void> {
   const { experiment, unwrap } = view;
   const flags = command.opts<PlanFlags>();
   const results = { ...head.experiment!, runs };
   const missing = head.runs - runs.length;
-  const note = missing > 0 ? SIM_TEXTS[flags.lang].sweep.missing(missing, head.runs) : '';
+  const lack = missing > 0 ? SIM_TEXTS[flags.lang].sweep.missing(missing, head.runs) : '';
+  const note = sentences([remark, lack]);
   let made: ResultReport | undefined;
   const report = (): ResultReport => (made ??= experimentReport(view, results, flags, note));
   if (flags.json === true) {

@@ -1,84 +1,116 @@
-/** The file of `--out`: a line of JSON for the plan, then one for each finished run. */
-import { appendFileSync, existsSync, lstatSync, renameSync, writeFileSync } from 'node:fs';
+/**
+ * The file of `--out`: a line of JSON for the plan, then one for each finished run. Runs that the
+ * plan lacks stay in the file without a position. Each line ends with a checksum.
+ */
+import { appendFileSync, existsSync, realpathSync, renameSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { writeError } from '../../../cli/output.ts';
 import type { Language } from '../../../cli/text/language.ts';
-import { UsageError } from '../../../core/index.ts';
 import { loadBytes, textDecoder } from '../../../live/files/text-file.ts';
+import { refuse } from '../../basics/parameter.ts';
 import type { Request, Results, Run } from '../../runner/experiment.ts';
 import type { SweepHead, SweepRow } from '../../sweep/sweep-results.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
+import { hashOf } from './run-id.ts';
+import type { Shards } from './shard.ts';
 
-export interface SavedHead extends Omit<SweepHead, 'parameters'> {
+export interface PlanHead extends Omit<SweepHead, 'parameters'> {
   /** A sweep has its parameters instead. */
   readonly experiment?: Request & Pick<Results, 'varied'>;
 }
 
-export type SavedRow = SweepRow | Run;
-
-export interface Saved {
-  readonly head: SavedHead;
-  readonly rows: readonly SavedRow[];
-  /** The releases that measured the rows. Saved in the first line. */
+export interface SavedHead extends PlanHead {
+  readonly type: typeof FORMAT.type;
+  /** Version 1, up to release 0.8, has no ids and no checksums. */
+  readonly version: number;
+  /** Equal in all shards of a plan. */
+  readonly plan: string;
+  /** The release that measured the runs. Only version 1 can have several. */
   readonly releases: readonly string[];
+  readonly shards?: Shards | undefined;
 }
+
+export type ResultRow = SweepRow | Run;
+
+export interface SavedRun {
+  /** Identifies what produced the row. */
+  readonly id: string | undefined;
+  /** Its `run` is the position in the plan, if the plan has it. */
+  readonly row: Omit<ResultRow, 'run'> & { readonly run?: number | undefined };
+}
+
+/** A head and the runs below it. `place` is a file and a line. */
+export interface Section {
+  readonly head: SavedHead;
+  readonly place: string;
+  readonly runs: (SavedRun & { readonly place: string })[];
+}
+
+export interface SavedFile {
+  /** Several, if files were concatenated. */
+  readonly sections: readonly Section[];
+  /** The place of a last line that was not written completely. */
+  readonly cutOff?: string;
+}
+
+export const FORMAT = { type: 'hearsay-sweep', version: 2 } as const;
 
 /** Replaces an existing file atomically, so that a crash loses no results. */
-export function writeResults(path: string, { head, releases, rows }: Saved): void {
-  const target = existsSync(path) && lstatSync(path).isFile() ? `${path}.new` : path;
-  writeFileSync(target, lineOf({ ...head, releases }));
+export function writeResults(path: string, head: SavedHead, runs: readonly SavedRun[]): void {
+  const file = existsSync(path) && statSync(path).isFile() ? realpathSync(path) : undefined;
+  const target = file === undefined ? path : `${file}.new`;
+  writeFileSync(target, lineOf(head, head));
   // All lines together can be longer than the longest string.
-  for (let i = 0; i < rows.length; i += 1000)
-    appendFileSync(
-      target,
-      rows
-        .slice(i, i + 1000)
-        .map(lineOf)
-        .join(''),
-    );
-  if (target !== path) renameSync(target, path);
+  for (let i = 0; i < runs.length; i += 1000) appendRuns(target, head, runs.slice(i, i + 1000));
+  if (file !== undefined) renameSync(target, file);
 }
 
-export function appendRow(path: string, row: SavedRow): void {
-  appendFileSync(path, lineOf(row));
+export function appendRuns(path: string, head: SavedHead, runs: readonly SavedRun[]): void {
+  appendFileSync(path, runs.map(({ id, row }) => lineOf({ ...row, id }, head)).join(''));
 }
 
-/**
- * Joins the results of files, which may repeat each other. Ignores a last line that was not written
- * completely.
- *
- * @returns undefined if not even the first line is complete
- * @throws UsageError that names the wrong file and line
- */
-export async function readResults(paths: readonly string[]): Promise<Saved | undefined> {
-  let head: SavedHead | undefined;
-  const rows = new Map<number, SavedRow>();
-  const releases = new Set<string>();
-  let measuredBy: readonly string[] = [];
-  for (const path of paths) {
-    for (const [i, line] of completeLines(await loadLines(path)).entries()) {
-      if (line === '') continue;
-      const value = parsed(line);
-      const fail = (what: string): never => {
-        throw new UsageError('BAD_OPTION', `${path}:${i + 1}: ${what}`);
-      };
-      if (isHead(value)) {
-        head ??= value;
-        measuredBy = releasesIn(value);
-        if (value.plan !== head.plan) fail('this line belongs to another sweep');
-      } else if (head === undefined || !isRow(value, head)) {
-        fail('this line was not written by --out');
-      } else {
-        if (traceOf(rows.get(value.run) ?? value) !== traceOf(value)) {
-          fail(`run ${value.run} already has a different result: use the same hearsay version`);
-        }
-        rows.set(value.run, value);
-        for (const release of measuredBy) releases.add(release);
-      }
+/** @throws UsageError that names the line that `--out` didn't write that way */
+export async function readResults(path: string): Promise<SavedFile> {
+  const lines = await loadLines(path);
+  const sections: Section[] = [];
+  for (const [i, line] of lines.entries()) {
+    if (line === '') continue;
+    const place = `${path}:${i + 1}`;
+    const { sum, ...value } = parsed(line) ?? {};
+    const section = sections.at(-1);
+    const mayBeOurs = section || HEAD_START.startsWith(line.slice(0, HEAD_START.length));
+    if (mayBeOurs && i === lines.length - 1 && parsed(line) === undefined)
+      return { sections, cutOff: place };
+    if (isHead(value)) {
+      if (value.version > FORMAT.version)
+        refuse(`${place}: a newer release wrote this file: upgrade hearsay`);
+      if ((value.version !== 1 || sum !== undefined) && sum !== hashOf(value))
+        refuse(`${place}: this line was edited or damaged: restore it`);
+      // Files up to release 0.5 don't name theirs.
+      sections.push({ head: { ...value, releases: value.releases ?? ['<=0.5'] }, place, runs: [] });
+    } else if (section === undefined) {
+      refuse(`${place}: this line was not written by --out`);
+    } else if (section.head.version === 1 ? isRow(value, section.head) : sum === hashOf(value)) {
+      const { id, ...row } = value as SavedRun['row'] & Pick<SavedRun, 'id'>;
+      section.runs.push({ id, row, place });
+    } else {
+      refuse(`${place}: this line was edited or damaged: restore it, or delete it`);
     }
   }
-  const ordered = [...rows.values()].toSorted((a, b) => a.run - b.run);
-  return head && { head, rows: ordered, releases: [...releases] };
+  return { sections };
+}
+
+/** The runs with none of these ids, each once and without a position. */
+export function otherRuns(saved: readonly SavedRun[], ids: Iterable<unknown>): SavedRun[] {
+  const taken = new Set(ids);
+  const others = new Map(saved.filter(({ id }) => !taken.has(id)).map(({ id, row }) => [id, row]));
+  return Array.from(others, ([id, row]) => ({ id, row: { ...row, run: undefined } }));
+}
+
+/** Names the release of a file. */
+export function releaseOf({ releases }: Pick<SavedHead, 'releases'>): string {
+  return releases.join(' + ');
 }
 
 /** Warns about a name such as `results.csv`, which promises another format. */
@@ -87,24 +119,7 @@ export function warnIfMisnamed(path: string, lang: Language): void {
   if (flag !== undefined) writeError(PROGRESS_TEXTS[lang].misnamed(path, flag));
 }
 
-export function warnIfMixed(releases: readonly string[], lang: Language): void {
-  if (releases.length > 1) writeError(PROGRESS_TEXTS[lang].mixed(releases.join(', ')));
-}
-
-/** Files up to release 0.5 don't name theirs. */
-function releasesIn(head: object): string[] {
-  return 'releases' in head && Array.isArray(head.releases) ? head.releases.map(String) : ['<=0.5'];
-}
-
-function completeLines(lines: string[]): string[] {
-  while (lines.at(-1) === '') lines.pop();
-  const last = lines.at(-1) ?? '';
-  const isSweep = lines.length > 1 || HEAD_START.startsWith(last.slice(0, HEAD_START.length));
-  if (isSweep && parsed(last) === undefined) lines.pop();
-  return lines;
-}
-
-/** Lines without the spaces and byte-order marks that editors add. */
+/** Lines without the spaces, byte-order marks and empty last lines that editors add. */
 async function loadLines(path: string): Promise<string[]> {
   const bytes = await loadBytes(path, FILE_BYTES_MAX);
   const decode = textDecoder(bytes, path);
@@ -114,33 +129,30 @@ async function loadLines(path: string): Promise<string[]> {
     const text = decode(bytes.subarray(start, start + PART_BYTES), { stream: true });
     for (const line of (lines.pop()! + text).split('\n')) lines.push(line);
   }
-  return lines.map((line) => line.trim());
+  const trimmed = lines.map((line) => line.trim());
+  return trimmed.slice(0, trimmed.findLastIndex(Boolean) + 1);
 }
 
-function parsed(line: string): unknown {
+function parsed(line: string): { readonly sum?: unknown } | undefined {
   try {
-    return JSON.parse(line);
+    return Object(JSON.parse(line)) as object;
   } catch {
     return undefined;
   }
 }
 
-function isHead(value: unknown): value is SweepHead {
-  return (value as SweepHead | null | undefined)?.type === 'hearsay-sweep';
+function isHead(value: object): value is Omit<SavedHead, 'releases'> & Partial<SavedHead> {
+  return 'type' in value && value.type === FORMAT.type;
 }
 
-function isRow(value: unknown, { experiment, runs }: SavedHead): value is SavedRow {
-  const { measures, result, run = -1, settings } = (value ?? {}) as Partial<SweepRow & Run>;
+function isRow(value: object, { experiment, runs }: SavedHead): boolean {
+  const { measures, result, run = -1, settings } = value as Partial<SweepRow & Run>;
   const hasResult = !!(experiment ? result : measures);
   return Number.isInteger(run) && run >= 0 && run < runs && hasResult && !!settings;
 }
 
-function traceOf(row: SavedRow): string | undefined {
-  return (('result' in row ? row.result : row) as Partial<SweepRow>).traceHash;
-}
-
-function lineOf(value: object): string {
-  return `${JSON.stringify(value)}\n`;
+function lineOf(value: object, { version }: SavedHead): string {
+  return `${JSON.stringify(version === 1 ? value : { ...value, sum: hashOf(value) })}\n`;
 }
 
 const FLAG_BY_EXTENSION = new Map([
@@ -149,7 +161,7 @@ const FLAG_BY_EXTENSION = new Map([
   ['.png', '--chart'],
   ['.html', '--report'],
 ]);
-const HEAD_START = '{"type":"hearsay-sweep"';
+const HEAD_START = `{"type":"${FORMAT.type}"`;
 /** Fits in a string, which a whole file may not. */
 const PART_BYTES = 2 ** 24;
 /** More than a sweep can have. */

@@ -10,9 +10,11 @@ import { runsOption, seedOption, workersOption } from '../options/flags.ts';
 import { addOutputFlags, type OutputFlags } from './result-files.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 import { measureRuns } from './measure-runs.ts';
-import { appendRow, readResults, warnIfMisnamed, warnIfMixed } from './results-file.ts';
-import { writeResults, type Saved, type SavedHead, type SavedRow } from './results-file.ts';
-import { parseShard, type Shard } from './shard.ts';
+import { checkRelease } from './merge-results.ts';
+import { appendRuns, FORMAT, otherRuns, readResults, warnIfMisnamed } from './results-file.ts';
+import { writeResults, type PlanHead, type ResultRow, type SavedRun } from './results-file.ts';
+import { hashOf } from './run-id.ts';
+import { parseShard, splitByCost, type Shard } from './shard.ts';
 
 export interface PlanFlags extends OutputFlags {
   readonly runs?: number;
@@ -35,7 +37,7 @@ export function addPlanFlags(command: Command, measure: Option, runs: string): C
     .addOption(seedOption())
     .addOption(workersOption())
     .option('--out <file>', 'save each finished run as a line of JSON')
-    .option('--resume', 'resume from the --out file')
+    .option('--resume', 'reuse the runs in the --out file, and add the rest')
     .addOption(shard.argParser((text) => parseShard(text)))
     .optionsGroup('Output:')
     .addOption(measure)
@@ -43,62 +45,90 @@ export function addPlanFlags(command: Command, measure: Option, runs: string): C
   return addOutputFlags(command);
 }
 
+export interface RunnablePlan<I, R, T extends ResultRow> {
+  readonly head: PlanHead;
+  readonly work: PoolWork<I, R>;
+  /** The seed and the settings of each input. */
+  readonly runs: readonly Pick<T, 'seed' | 'settings'>[];
+  /** Identifies each input by what produces its result. Only called for `--out`. */
+  readonly ids: () => readonly string[];
+  readonly rowOf: (result: R, run: number) => T;
+}
+
 /** Computes the rows that are missing, and returns all finished rows in the order of the plan. */
-export async function runPlan<I, R, T extends SavedRow>(
+export async function runPlan<I, R, T extends ResultRow>(
   command: Command,
-  head: SavedHead,
-  all: PoolWork<I, R>,
-  rowOf: (result: R, run: number) => T,
+  plan: RunnablePlan<I, R, T>,
 ): Promise<T[]> {
-  const { lang, out, shard = { index: 0, count: 1 }, ...flags } = command.opts<PlanFlags>();
-  const earlier = await earlierResults(command, head);
-  const rows = [...(earlier?.rows ?? [])] as T[];
+  const { lang, out, shard, ...flags } = command.opts<PlanFlags>();
+  const { cost, inputs } = plan.work;
+  const saved = await savedRuns(command);
+  const ids = out === undefined ? [] : plan.ids();
+  const others = otherRuns(saved, ids);
+  const rows = reusedRows(plan.runs, ids, saved) as T[];
   const done = new Set(rows.map(({ run }) => run));
-  const missing = [...all.inputs.keys()].filter(
-    (run) => run % shard.count === shard.index && !done.has(run),
+  const sized = shard && plan.runs.map(({ seed }, run) => ({ seed, ms: cost(inputs[run]!).ms }));
+  const shards = sized && splitByCost(sized, shard.count);
+  const missing = [...inputs.keys()].filter(
+    (run) => shards?.ofRuns[run] === shard?.index && !done.has(run),
   );
-  const work = { ...all, inputs: missing.map((run) => all.inputs[run]!) };
+  const work = { ...plan.work, inputs: missing.map((run) => inputs[run]!) };
   const workers = usableWorkers(work, flags.workers); // Refuses before a file exists.
-  const releases = [...(earlier?.releases ?? [])];
-  if (missing.length > 0 && !releases.includes(version)) releases.push(version);
-  warnIfMixed(releases, lang);
+  const texts = PROGRESS_TEXTS[lang];
   if (out !== undefined) warnIfMisnamed(out, lang);
+  if (others.length > 0) writeError(texts.unused(others.length, done.size));
+  const head = { ...THIS_RELEASE, plan: hashOf([plan.head, ids]), ...plan.head, shards };
+  const withId = (row: T): SavedRun => ({ id: ids[row.run], row });
+  const save = (): void => {
+    if (out !== undefined) writeResults(out, head, [...others, ...rows.map(withId)]);
+  };
   const onResult = (result: R, index: number): void => {
-    rows.push(rowOf(result, missing[index]!));
-    if (out !== undefined) appendRow(out, rows.at(-1)!);
+    rows.push(plan.rowOf(result, missing[index]!));
+    if (out !== undefined) appendRuns(out, head, [withId(rows.at(-1)!)]);
   };
   const interruption = new AbortController();
   const { signal } = interruption;
   const interrupt = (): void => interruption.abort();
-  if (out !== undefined) writeResults(out, { head, releases, rows });
+  save();
   process.on('SIGINT', interrupt);
   const remedy = missing.length === 1 ? 'smaller' : out === undefined ? 'save' : 'resume';
   await measureRuns(work, { lang, workers, remedy, signal, onResult }).finally(() =>
     process.off('SIGINT', interrupt),
   );
   rows.sort((a, b) => a.run - b.run);
-  if (out !== undefined) writeResults(out, { head, releases, rows });
+  save();
   if (signal.aborted) {
-    const { interrupted } = PROGRESS_TEXTS[lang];
-    writeError(interrupted(rows.length - done.size, missing.length, out !== undefined));
+    writeError(texts.interrupted(rows.length - done.size, missing.length, out !== undefined));
     process.exitCode = ExitCode.Failed;
   }
   return rows;
 }
 
-async function earlierResults(command: Command, head: SavedHead): Promise<Saved | undefined> {
-  const { out, resume } = command.opts<PlanFlags>();
+const THIS_RELEASE = { ...FORMAT, releases: [version] };
+
+async function savedRuns(command: Command): Promise<SavedRun[]> {
+  const { lang, out, resume } = command.opts<PlanFlags>();
   if (out === undefined && resume) exitWithUsageError(command, '--resume', 'needs --out');
-  if (out === undefined || !existsSync(out)) return undefined;
+  if (out === undefined || !existsSync(out)) return [];
   if (!resume)
     exitWithUsageError(command, '--out', `${out} exists: continue it with --resume, or delete it`);
-  const earlier = await readResults([out]);
-  if (earlier === undefined) return undefined;
-  const refuse = (why: string): never => exitWithUsageError(command, '--resume', why);
-  if (earlier.head.plan !== head.plan)
-    refuse(`${out} contains results from another sweep: use the same settings`);
-  // The plan's ID covers only the given settings, and another release may have other defaults.
-  if (earlier.head.runs !== head.runs)
-    refuse(`${out} was started with other defaults: read it with \`hearsay sim merge\``);
-  return earlier;
+  const { cutOff, sections } = await readResults(out);
+  for (const section of sections) checkRelease(section, THIS_RELEASE);
+  // No error, because a scheduler restarts a killed shard with the same command.
+  if (cutOff !== undefined) writeError(PROGRESS_TEXTS[lang].cutOff(cutOff));
+  return sections.flatMap(({ runs }) => runs);
+}
+
+/** Gives the saved runs of this plan their positions and settings in it. */
+function reusedRows(
+  planned: readonly Pick<ResultRow, 'settings'>[],
+  ids: readonly string[],
+  saved: readonly SavedRun[],
+): ResultRow[] {
+  const byId = new Map(saved.map(({ id, row }) => [id, row]));
+  return ids.flatMap((id, run) => {
+    if (!byId.has(id)) return [];
+    const { run: _earlier, ...row } = byId.get(id)!;
+    return { run, ...row, settings: planned[run]!.settings } as ResultRow;
+  });
 }

@@ -171,11 +171,18 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '没有找到中文字体：请安装一种，或改用 .svg，或加上 --lang en',
   '{0} exists: continue it with --resume, or delete it': '{0} 已存在：请用 --resume 继续，或删除它',
   'needs --out': '需要同时给出 --out',
-  '{0} contains results from another sweep: use the same settings':
-    '{0} 中是另一次参数扫描的结果：请使用相同的设置',
-  '{0} was started with other defaults: read it with `hearsay sim merge`':
-    '{0} 是按另一套默认值开始的：请用 `hearsay sim merge` 读取',
-  'this line belongs to another sweep': '属于另一次参数扫描',
+  'these runs are from another release ({0}): keep them in a file of their own, which `hearsay sim merge` can show':
+    '这些运行来自另一个版本（{0}）：请单独保存，可用 `hearsay sim merge` 查看',
+  'the settings, seeds or protocol differ from {0}: concatenate the files, and pass the result to --out with --resume':
+    '设置、随机种子或协议与 {0} 不同：请把文件拼接起来，传给 --out 并加上 --resume',
+  'this run already has a different result: use the same hearsay version':
+    '这次运行已有不同的结果：请使用同一版本的 hearsay',
+  'a newer release wrote this file: upgrade hearsay': '此文件由更新的版本写入：请升级 hearsay',
+  'this line was edited or damaged: restore it': '此行已被修改或损坏：请恢复',
+  'this line was edited or damaged: restore it, or delete it': '此行已被修改或损坏：请恢复或删除',
+  'This job has an index, but no number of shards. Add it, as in auto/8.':
+    '此作业有序号，但没有分片总数。请补上，例如 auto/8。',
+  'This job is number {0}, but there are only {1} shards.': '此作业是第 {0} 个，但只有 {1} 个分片。',
   'this line was not written by {0}': '不是 {0} 的结果',
   'they contain no results yet': '还没有结果',
   'unknown experiment {0}': '没有实验 {0}',

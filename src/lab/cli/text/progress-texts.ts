@@ -25,9 +25,15 @@ const en = {
   interrupted: (done: number, total: number, isSaved: boolean) =>
     `interrupted after ${done} of ${total} runs; ` +
     (isSaved ? 'continue with --resume' : 'add --out FILE to make it resumable'),
-  mixed: (releases: string) =>
-    `these runs come from releases that may measure differently (${releases}): ` +
-    'rerun them with a single release',
+  unused: (count: number, reused: number) =>
+    `reusing ${counted(reused, 'saved run')}, and keeping ${count} with other settings or code`,
+  cutOff: (place: string) => `${place}: this line was cut off; --resume repeats its run`,
+  missingShards: (shards: readonly string[]) =>
+    `missing or unfinished: ${shards.length > 1 ? 'shards' : 'shard'} ${shards.join(', ')}`,
+  measuredBy: (releases: readonly string[]) =>
+    releases.length > 1
+      ? `These runs mix hearsay ${releases.join(' and ')}, which may measure differently.`
+      : `These runs were measured by hearsay ${releases[0]}.`,
   misnamed: (file: string, flag: string) =>
     `--out writes JSON lines to ${file}. To match the file extension, use ${flag}`,
   leftOut: (commands: string) => `skipped commands that not all protocols support: ${commands}`,
@@ -54,8 +60,13 @@ const zh: ProgressTexts = {
   interrupted: (done, total, isSaved) =>
     `已中断，完成了 ${total} 次运行中的 ${done} 次；` +
     (isSaved ? '可用 --resume 继续' : '下次加上 --out，就能用 --resume 继续'),
-  mixed: (releases) =>
-    `这些运行来自不同的版本（${releases}），测量方式可能不同：请用同一版本重新运行`,
+  unused: (count, reused) => `沿用已保存的 ${reused} 次运行；另有 ${count} 次的设置或代码不同，仍保留在文件中`,
+  cutOff: (place) => `${place}: 此行不完整；--resume 会重做这次运行`,
+  missingShards: (shards) => `缺少或未完成的分片：${shards.join('、')}`,
+  measuredBy: (releases) =>
+    releases.length > 1
+      ? `这些运行混合了 hearsay ${releases.join('、')} 的结果，测量方式可能不同。`
+      : `这些运行由 hearsay ${releases[0]} 测得。`,
   misnamed: (file, flag) => `--out 向 ${file} 写入的是 JSON 行。如需文件名所示的格式，请用 ${flag}`,
   leftOut: (commands) => `以下命令并非所有协议都支持，已略去：${commands}`,
 };
