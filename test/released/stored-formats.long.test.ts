@@ -183,14 +183,17 @@ test.for(filesLike(/-1\.jsonl$/))('$release: $path merges with its pair', ({ rel
 });
 
 // The head of a file from 0.5 has no `releases`.
-test.for(filesLike(/detect-1\.jsonl$/))('$release: $path names its release', ({ release, path }) => {
-  const cwd = unpack(release);
-  const saved = read(cwd, path);
-  const [name] = JSON.parse(linesOf(cwd, path)[0]!).releases ?? ['<=0.5'];
-  expect(program.run(['sim', 'merge', path], { cwd }).out).toContain(name);
-  expect(() => sim(cwd, 'detect', '--nodes', '4', '--out', path, '--resume')).toThrow(name);
-  expect(read(cwd, path)).toBe(saved);
-});
+test.for(filesLike(/detect-1\.jsonl$/))(
+  '$release: $path names its release',
+  ({ release, path }) => {
+    const cwd = unpack(release);
+    const saved = read(cwd, path);
+    const [name] = JSON.parse(linesOf(cwd, path)[0]!).releases ?? ['<=0.5'];
+    expect(program.run(['sim', 'merge', path], { cwd }).out).toContain(name);
+    expect(() => sim(cwd, 'detect', '--nodes', '4', '--out', path, '--resume')).toThrow(name);
+    expect(read(cwd, path)).toBe(saved);
+  },
+);
 
 const FLOOD = join(root, 'examples', 'gossip', 'flood.mjs');
 

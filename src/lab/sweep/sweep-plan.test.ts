@@ -58,3 +58,40 @@ test('protocols are compared without the commands that one of them lacks', () =>
   expect(missingCommands).toEqual(['map-set']);
   for (const { scenario } of runs) expect(scenario.faults).toHaveLength(1);
 });
+
+const scenariosWith = (name: string, ...values: (string | number)[]) =>
+  planSweep({ data, parameters: [{ name, values }], seeds: [1] }).runs.map((run) => run.scenario);
+
+test.each([
+  ['timeline.0.atMs', '5s', { faults: [{ atMs: 5000 }] }],
+  ['network.loss', '5%', { network: { loss: 0.05 } }],
+  ['network.bandwidth.bitsPerSecond', 9000, { network: { bandwidth: { bitsPerSecond: 9000 } } }],
+  ['config.probeIntervalMs', '2s', { config: { probeIntervalMs: 2000 } }],
+  ['untilMs', '40s', { untilMs: 40_000 }],
+  ['start+timeline.0.node', 'converged+n1', { start: 'converged', faults: [{ node: 'n1' }] }],
+])('the path %s takes %s', (name, value, expected) => {
+  expect(scenariosWith(name, value)).toMatchObject([expected]);
+});
+
+test.each([
+  ['timeline.0.atms', 'timeline.0.atMs'],
+  ['timeline.1.node', 'timeline.0.node'],
+  ['timelin.0.node', 'timeline.0.node'],
+  ['timeline.0.node.x', 'timeline.0.node'],
+  ['timeline.0.zzzzzzzzzzzzzzzzzzzz', 'timeline.0.atMs'],
+  ['network.bandwidth', 'network.bandwidth.bitsPerSecond'],
+  ['bandwidth', 'network.bandwidth.bitsPerSecond'],
+])('the path %s is refused, and %s suggested', (name, nearest) => {
+  const message = new RegExp(`no field ${name}: .*${nearest}`);
+  expect(() => scenariosWith(name, 1)).toThrow(withCode('BAD_OPTION', message));
+});
+
+test('a path counts the commands that are left out', () => {
+  const timeline = [{ atMs: 1, node: 'n1', command: 'map-set', argument: 'a=1' }, ...data.timeline];
+  const parameters = [
+    { name: 'design', values: ['hearsay', 'cassandra'] },
+    { name: 'timeline.1.atMs', values: [7] },
+  ];
+  const { runs } = planSweep({ data: { ...data, timeline }, parameters, seeds: [1] });
+  expect(runs[1]!.scenario.faults).toMatchObject([{ type: 'crash', atMs: 7 }]);
+});

@@ -1,5 +1,6 @@
 /** The runs of a sweep: a scenario with every combination of the varied parameters and seeds. */
 import { UsageError } from '../../core/index.ts';
+import { refuse } from '../basics/parameter.ts';
 import { combinations } from '../basics/combinations.ts';
 import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
@@ -7,7 +8,9 @@ import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
 import { systemKey } from '../designs/system-names.ts';
 import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 import type { OwnDesign } from '../own/own-design.ts';
-import { parseSweepValue } from './sweep-value.ts';
+import { FieldError } from '../../sim/scenario/field-error.ts';
+import { entryAt, isFieldPath, pathsWith, withField } from './field-path.ts';
+import { parseFieldValue, parseSweepValue } from './sweep-value.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Cell, Row } from '../../core/table.ts';
 import { checkSize } from '../runner/plan.ts';
@@ -22,6 +25,8 @@ export type SweepValue = number | string | boolean;
 export interface SweepParameter {
   readonly name: string;
   readonly values: readonly SweepValue[];
+  /** For a path into a list: the type of that entry, such as `partition`. */
+  readonly entry?: string | undefined;
 }
 
 export interface SweepRun {
@@ -31,11 +36,18 @@ export interface SweepRun {
   readonly scenario: Scenario;
 }
 
+/** A setting whose runs would exceed a limit. */
+export interface LeftOut extends Pick<SweepRun, 'settings'> {
+  readonly limit: number;
+  readonly unit: 'ms' | 'bytes';
+}
+
 export interface SweepPlan {
   readonly parameters: readonly SweepParameter[];
   readonly runs: readonly SweepRun[];
   /** Commands omitted because some of the compared protocols lack them. */
   readonly missingCommands: readonly string[];
+  readonly leftOut?: readonly LeftOut[];
 }
 
 export interface SweepOptions {
@@ -51,26 +63,33 @@ export interface SweepOptions {
 
 /** @throws UsageError if a value does not fit the scenario */
 export function planSweep({
-  data: given,
+  data,
   parameters: written,
   seeds,
   own,
   apply = withSettings,
 }: SweepOptions): SweepPlan {
   const known = { ...SCENARIO_DESIGNS, ...(own && { [own.name]: own }) };
-  const parameters = written.map(withDesignKeys);
+  const parameters = written
+    .map(withDesignKeys)
+    .map((parameter) => ({ ...parameter, entry: entryAt(data, parameter.name) }));
   const designs = parameters.find(({ name }) => name === 'design')?.values ?? [];
-  const { data, missing } = withCommonCommands(given, designs, known);
+  const twice = parameters.find(
+    ({ name }, i) => parameters.findIndex((one) => one.name === name) < i,
+  );
+  if (twice !== undefined) refuse(`${twice.name} is varied twice: put its values in one list`);
   const valuesByName = Object.fromEntries(parameters.map(({ name, values }) => [name, values]));
   checkSize(Object.values(valuesByName), seeds.length);
   const runs = combinations<Record<string, SweepValue>>(valuesByName).flatMap((settings) => {
-    const scenario = scenarioWith((row) => apply(data, row), settings, known);
+    // Paths count the entries of the file, so commands are left out afterwards.
+    const changed = apply(data, Object.fromEntries(Object.entries(settings).flatMap(separate)));
+    const scenario = scenarioOf(withCommonCommands(changed, designs, known).data, settings, known);
     return seeds.map((seed) => ({ settings, scenario: { ...scenario, seed } }));
   });
   return {
     parameters,
     runs: runs.map((run, index) => ({ index, ...run })),
-    missingCommands: missing,
+    missingCommands: withCommonCommands(data, designs, known).missing,
   };
 }
 
@@ -81,16 +100,25 @@ export function withDesignKeys(parameter: SweepParameter): SweepParameter {
   return { ...parameter, values: [...new Set(keys)] };
 }
 
-function scenarioWith(
-  apply: (settings: Row) => object,
-  settings: Readonly<Record<string, SweepValue>>,
+/** Parses a value of the parameter `name`. */
+export function readSetting(name: string, text: string): SweepValue {
+  if (name.includes('+')) return text;
+  return isFieldPath(name) ? parseFieldValue(name, text) : parseSweepValue(text);
+}
+
+function scenarioOf(
+  changed: object,
+  settings: SweepRun['settings'],
   known: ScenarioDesigns,
 ): Scenario {
-  const changed = apply(Object.fromEntries(Object.entries(settings).flatMap(separate)));
   try {
     return parseScenario(changed, known);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
+    // A name such as `bandwidth` was taken for an option of the design.
+    const [field, name = ''] = error instanceof FieldError ? error.path.map(String) : [];
+    const meant = field === 'config' && name in settings ? pathsWith(changed, name) : [];
+    if (meant.length > 0) refuse(`there is no field ${name}: did you mean ${meant.join(', ')}?`);
     const text = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
     throw new UsageError('BAD_OPTION', `${text.join(', ')}: ${error.message}`);
   }
@@ -102,15 +130,21 @@ function separate([joined, value]: [string, SweepValue]): [string, SweepValue][]
   if (names.length === 1) return [[joined, value]];
   const values = String(value).split('+');
   if (values.length === names.length)
-    return names.map((name, i) => [name, parseSweepValue(values[i]!)]);
+    return names.map((name, i) => [name, readSetting(name, values[i]!)]);
   const example = names.map((_, i) => i + 1).join('+');
   throw new UsageError('BAD_OPTION', `${joined}=${value}: expected values such as ${example}`);
 }
 
-/** Sets fields of a written scenario or of its network, and options of its design. */
+/** Sets fields of a written scenario by path or by name, and options of its design. */
 export function withSettings(data: object, settings: Row): object {
-  const { design, nodes, loss, latency, ...options } = settings;
-  const changed: Record<string, unknown> = { ...data, ...definedOnly({ design, nodes }) };
+  const { paths = [], names = [] } = Object.groupBy(Object.entries(settings), ([name]) =>
+    isFieldPath(name) ? 'paths' : 'names',
+  );
+  const { design, nodes, loss, latency, ...options } = Object.fromEntries(names);
+  const changed: Record<string, unknown> = {
+    ...paths.reduce((edited, [path, value]) => withField(edited, path, value), data),
+    ...definedOnly({ design, nodes }),
+  };
   const network = definedOnly({
     loss,
     latency: latency === undefined ? undefined : { type: 'constant', ms: latency },

@@ -3,13 +3,14 @@ import { ownMeasureNames, type MeasuredRun } from '../scenario/measure-scenario.
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Row } from '../../core/table.ts';
 import { comparisonEnding, type ComparisonEnding } from './comparison-ending.ts';
-import type { SweepParameter, SweepPlan, SweepRun, SweepValue } from './sweep-plan.ts';
+import type { LeftOut, SweepParameter, SweepPlan, SweepRun, SweepValue } from './sweep-plan.ts';
 import { systemTitle } from '../designs/system-names.ts';
 
 export interface SweepHead {
   /** Number of runs in the whole plan. */
   readonly runs: number;
   readonly parameters: readonly SweepParameter[];
+  readonly leftOut?: readonly LeftOut[];
 }
 
 export interface SweepResults {
@@ -17,8 +18,8 @@ export interface SweepResults {
   readonly rows: readonly SweepRow[];
 }
 
-export function headOf({ parameters, runs }: SweepPlan): SweepHead {
-  return { runs: runs.length, parameters };
+export function headOf({ leftOut, parameters, runs }: SweepPlan): SweepHead {
+  return { runs: runs.length, parameters, ...(leftOut && { leftOut }) };
 }
 
 /** The result of one run of a sweep. */
@@ -81,15 +82,13 @@ export function csvRows(rows: readonly SweepRow[]): Row[] {
 export function withTitles({ head, rows }: SweepResults): SweepResults {
   if (!head.parameters.some(({ name }) => name === 'design')) return { head, rows };
   const title = (key: SweepValue | undefined): string => systemTitle(String(key));
-  const parameters = head.parameters.map(({ name, values }) => ({
-    name,
-    values: name === 'design' ? values.map(title) : values,
-  }));
-  return {
-    head: { ...head, parameters },
-    rows: rows.map((row) => ({
-      ...row,
-      settings: { ...row.settings, design: title(row.settings['design']) },
-    })),
-  };
+  const parameters = head.parameters.map((one) =>
+    one.name === 'design' ? { ...one, values: one.values.map(title) } : one,
+  );
+  const titled = <T extends Pick<SweepRun, 'settings'>>(row: T): T => ({
+    ...row,
+    settings: { ...row.settings, design: title(row.settings['design']) },
+  });
+  const leftOut = head.leftOut?.map(titled) ?? [];
+  return { head: { ...head, parameters, leftOut }, rows: rows.map(titled) };
 }

@@ -62,7 +62,19 @@ export function mainMeasure(rows: readonly Pick<SettingResult, 'measures'>[]): s
   );
 }
 
+/** A measure, and any other that answers the same question. */
+export function twinsOf(measure: string): string[] {
+  return [...new Set([measure, ...(TWINS.find((pair) => pair.includes(measure)) ?? [])])];
+}
+
+/** A list that rarely has dead members may just drop live ones, so these belong together. */
+const TWINS = [
+  ['staleMembers', 'missingMembers'],
+  ['staleMembersPercent', 'missingMembersPercent'],
+];
+
 const MAIN = [
+  'staleMembersPercent',
   'healedMs',
   'failoverKnown100Ms',
   'crashKnown100Ms',

@@ -58,16 +58,26 @@ function directionOf(points: readonly TrendPoint[]): number {
   return isSupported ? sign : 0;
 }
 
+/** A peak or a low. It lies somewhere from `from` to `to`, whose means could be equal to it. */
+export interface Turn {
+  readonly isPeak: boolean;
+  readonly from: number;
+  readonly to: number;
+}
+
 /** Where a series that clearly rises and then clearly falls has its peak, or the reverse. */
-export function turnOf(
-  points: readonly TrendPoint[],
-): { readonly x: number; readonly isPeak: boolean } | undefined {
+export function turnOf(points: readonly TrendPoint[]): Turn | undefined {
   const turns = points.slice(1, -1).flatMap((point, i) => {
     const before = directionOf(points.slice(0, i + 2));
     const after = directionOf(points.slice(i + 1));
     return before * after === -1 ? { ...point, isPeak: before === 1 } : [];
   });
-  return turns.toSorted((a, b) => (a.isPeak ? b.mean - a.mean : a.mean - b.mean))[0];
+  const [turn] = turns.toSorted((a, b) => (a.isPeak ? b.mean - a.mean : a.mean - b.mean));
+  if (turn === undefined) return undefined;
+  const ties = points.filter(
+    (point) => point.x === turn.x || (point.found > 1 && couldBeEqual(point, turn)),
+  );
+  return { isPeak: turn.isPeak, from: ties[0]!.x, to: ties.at(-1)!.x };
 }
 
 /** Names a law only if it fits and the other doesn't. Needs three points that span the factor. */

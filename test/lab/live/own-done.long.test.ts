@@ -46,6 +46,34 @@ test('a changed done does not resume the old results', () => {
   expect(run(`${line} --resume`).out).toContain('"rounds": 4');
 });
 
+test.for([
+  ['mjs', "import { limit } from './limit-part.mjs';", 'export const limit ='],
+  ['cjs', "import { limit } from './limit-part.cjs';", 'exports.limit ='],
+])('runs are repeated if an imported .%s file changes, and kept', ([type, imports, exports]) => {
+  const line = `converge --design ${type}.mjs --nodes 9 --runs 1 --out ${type}.jsonl --resume`;
+  save(`${type}.mjs`, `${imports}\n${IDLE}export const done = ({ round }) => round > limit;`);
+  const roundsWith = (limit: number): number => {
+    save(`limit-part.${type}`, `${exports} ${limit};`);
+    return json(line)[0].rounds;
+  };
+  expect([2, 5, 2].map(roundsWith)).toEqual([3, 6, 3]);
+  expect(read(`${type}.jsonl`).match(/"id"/g)).toHaveLength(2);
+});
+
+test.for(['converge', 'sweep --rounds 5'])('%s reuses runs by fanout and edges', (name) => {
+  const file = `${name.length}.jsonl`;
+  const savedAfter = (flags: string): number => {
+    const line = `${name} --design average --nodes 4 --runs 1 --out ${file} --resume ${flags}`;
+    expect(run(line).error).not.toContain('hearsay: --');
+    return new Set(read(file).match(/"id":"\w+"/g)).size;
+  };
+  save('graph.txt', '0 1\n1 2\n2 3\n');
+  expect(savedAfter('--topology graph.txt --fanout 1')).toBe(1);
+  expect(savedAfter('--topology graph.txt,ring --fanout 1,2')).toBe(4);
+  save('graph.txt', '0 1\n0 2\n0 3\n');
+  expect(savedAfter('--topology graph.txt,ring --fanout 1,2')).toBe(6);
+});
+
 test('each run gets a fresh done', () => {
   save('calls.mjs', `${IDLE}let calls = 0;\nexport const done = () => ++calls > 3;`);
   const rows = json('converge --design calls.mjs --nodes 2,3 --runs 1');

@@ -1,19 +1,17 @@
-import { InvalidArgumentError, type Command, type Option } from 'commander';
+import type { Command, Option } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
-import { exitWithUsageError } from '../../../cli/flags.ts';
+import { exitWithUsageError, parseMilliseconds } from '../../../cli/flags.ts';
 import { writeError, writeJson } from '../../../cli/output.ts';
-import { splitList } from '../../../core/setting-text.ts';
+import { memoryLimit } from '../../pool/memory.ts';
 import { pick } from '../../runner/experiment.ts';
-import { readList } from '../../basics/parameter.ts';
 import { seedsOf } from '../../runner/plan.ts';
 import { planSweep, type SweepParameter, type SweepPlan } from '../../sweep/sweep-plan.ts';
 import { csvRows, headOf, sweepRow, withTitles } from '../../sweep/sweep-results.ts';
 import type { SweepResults } from '../../sweep/sweep-results.ts';
-import { mainMeasure, summarize } from '../../sweep/sweep-summary.ts';
-import { parseSweepValue } from '../../sweep/sweep-value.ts';
+import { mainMeasure } from '../../sweep/sweep-summary.ts';
+import { withinLimits } from '../../sweep/left-out.ts';
 import { isComparison } from '../../sweep/system-results.ts';
 import { joinedReport } from '../scenario/answer-each.ts';
-import { settingCharts } from '../charts/setting-charts.ts';
 import { comparisonCharts, overviewChart } from '../charts/system-charts.ts';
 import type { ResultReport } from '../reports/html-report.ts';
 import { isolatedWork, ownDesign, ownProgram } from '../own/loaded-design.ts';
@@ -21,35 +19,30 @@ import { addOwnDesign } from '../own/own-flags.ts';
 import { checkOutputFlags, printText, writeResultFiles } from '../runner/result-files.ts';
 import { scenarioRunId } from '../runner/run-id.ts';
 import { addPlanFlags, runPlan, type PlanFlags } from '../runner/run-plan.ts';
+import { sweepReport } from '../runner/sweep-report.ts';
 import { readScenarioFile, withOwnDesign } from '../scenario/scenario-file.ts';
 import { addScenarioFlags, scenarioLists, warnIfIgnored } from '../scenario/scenario-flags.ts';
 import { comparisonSummary, comparisonText } from '../text/comparison-text.ts';
 import type { SimTexts } from '../text/english.ts';
-import { findingText } from '../text/finding.ts';
-import { shownMeasure, shownMeasures } from '../text/measures.ts';
+import { shownMeasures } from '../text/measures.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
-import { runLabel, sentences, wrapped } from '../text/results.ts';
-import { settingsText } from '../text/settings-table.ts';
-import { sweepText } from '../text/sweep-text.ts';
+import { sentences, wrapped } from '../text/results.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { OWN_SETTINGS, settingsApplier, workloadOptions } from '../own/own-settings.ts';
 import { checkMeasureNames } from '../reports/round-report.ts';
 import { measureOption } from '../options/flags.ts';
+import { varyOption } from '../options/vary-flag.ts';
 
 export const SWEEP_MEASURES = shownMeasures(SIM_TEXTS.en).map(({ key }) => key);
-/** Charted after the main measure. */
-const SIDE_MEASURES = [
-  'bytesPerNodePerSecond',
-  'messagesPerNodePerSecond',
-  'falseSuspicions',
-  'falseDeaths',
-];
 
 const HELP = `
 Runs the scenario with each combination of the values. A parameter is nodes,
-loss, latency (ms), design, or a protocol option such as
-probeIntervalMs or gossipFanout. A plus sign joins parameters that change
-together.
+loss, latency (ms), design, a protocol option such as probeIntervalMs, or the
+path of any field, such as timeline.0.rate. Write values as in the file. A plus
+sign joins parameters that change together.
+
+Settings that need more than the machine's memory or --max-run-time are left
+out, and listed below the table.
 
 Traffic covers the whole run, including cluster startup.
 
@@ -69,6 +62,7 @@ Examples:
     --runs 50 --out results.jsonl --resume
   hearsay sim sweep crash.yaml \\
     --vary probeIntervalMs+probeTimeoutMs=400+200,1000+500
+  hearsay sim sweep crash.yaml --vary timeline.0.atMs=10s..60s:10s
   hearsay sim sweep crash.yaml --vary nodes=10,100 --shard 1/2 --out 1.jsonl`;
 
 export function registerSweep(sim: Command): void {
@@ -82,7 +76,10 @@ export function registerSweep(sim: Command): void {
         ? planSweepOf(command, file, vary)
         : exitWithUsageError(command, '--vary', 'expected values such as nodes=10,100'),
     ...workloadOptions(),
-  ).addHelpText('after', HELP);
+  )
+    .optionsGroup('Runs:')
+    .option('--max-run-time <time>', 'leave out runs predicted to take longer', parseMilliseconds)
+    .addHelpText('after', HELP);
 }
 
 /** Adds the options of a sweep, and runs what `planOf` plans. */
@@ -93,7 +90,7 @@ export function addSweepFlags(
 ): Command {
   addScenarioFlags(command)
     .argument('[file]', 'a scenario in YAML or JSON')
-    .option('--vary <name=values>', 'a parameter and the values to try; repeatable', addParameter)
+    .addOption(varyOption())
     .action(async (file: string | undefined, flags: PlanFlags & { vary?: SweepParameter[] }) => {
       checkOutputFlags(command, flags);
       await runSweep(command, planOf(file, [...(flags.vary ?? []), ...scenarioLists(command)]));
@@ -110,6 +107,7 @@ async function runSweep(command: Command, plan: SweepPlan): Promise<void> {
   const { lang, measure } = command.opts<PlanFlags>();
   const { missingCommands: missing, parameters, runs } = plan;
   if (missing.length > 0) writeError(PROGRESS_TEXTS[lang].leftOut(missing.join(', ')));
+  if (plan.leftOut) writeError(PROGRESS_TEXTS[lang].skipping(plan.leftOut.length));
   const scenarios = runs.map(({ scenario }) => scenario);
   const names = parameters.map(({ name }) => name);
   warnIfIgnored(names, scenarios);
@@ -149,7 +147,7 @@ export function planSweepOf(
     (own?.topology && names.find((name) => name === 'topology'));
   if (fixed !== undefined)
     exitWithUsageError(command, '--vary', `another flag already sets ${fixed}`);
-  return readScenarioFile(command, file, (data) =>
+  const plan = readScenarioFile(command, file, (data) =>
     planSweep({
       data: withOwnDesign(data),
       parameters: parameters.map(withOwnValue),
@@ -157,6 +155,22 @@ export function planSweepOf(
       own,
       apply: settingsApplier(command, own),
     }),
+  );
+  return feasiblePart(command, plan);
+}
+
+function feasiblePart(command: Command, plan: SweepPlan): SweepPlan {
+  const { maxRunTime: ms = Infinity, shard } = command.opts<PlanFlags & { maxRunTime?: number }>();
+  const { cost } = isolatedWork([]);
+  // All shards must have the same plan, whatever the memory of their machines.
+  const fitting = withinLimits(plan, { ms, bytes: shard ? Infinity : memoryLimit() }, cost);
+  if (fitting.runs.length > 0) return fitting;
+  const quick = withinLimits(plan, { ms, bytes: Infinity }, cost);
+  if (quick.runs.length > 0) return quick; // The pool refuses these, and says what they need.
+  return exitWithUsageError(
+    command,
+    '--max-run-time',
+    'every run would take longer: raise the limit',
   );
 }
 
@@ -167,7 +181,11 @@ export function withOwnValue({ name, values }: SweepParameter): SweepParameter {
 }
 
 /** @param remark says where the runs come from, if not from this release */
-export async function printSweep(command: Command, results: SweepResults, remark = ''): Promise<void> {
+export async function printSweep(
+  command: Command,
+  results: SweepResults,
+  remark = '',
+): Promise<void> {
   const flags = command.opts<PlanFlags>();
   const { head, rows } = results;
   const texts = SIM_TEXTS[flags.lang];
@@ -177,11 +195,16 @@ export async function printSweep(command: Command, results: SweepResults, remark
       : sweepReport(
           withTitles(results),
           flags.measure ?? rows[0]?.ownMeasures?.[0] ?? mainMeasure(rows),
-          texts,
+          flags.lang,
         );
   if (flags.json === true) writeJson(rows, 2);
   else
-    printText(flags, rows.length > 0 ? report().table + wrapped(remark) : texts.sweep.missing(head.runs, head.runs));
+    printText(
+      flags,
+      rows.length > 0
+        ? report().table + wrapped(remark)
+        : texts.sweep.missing(head.runs, head.runs),
+    );
   if (isFailed(results)) process.exitCode = ExitCode.Failed;
   const missing = head.runs - rows.length;
   const note = sentences([remark, missing > 0 ? texts.sweep.missing(missing, head.runs) : '']);
@@ -206,45 +229,6 @@ function isFailed({ head, rows }: SweepResults): boolean {
   return isComplete && !isComparison && rows.some(({ violations }) => violations > 0);
 }
 
-function sweepReport(
-  { head, rows: raw }: SweepResults,
-  key: string,
-  texts: SimTexts,
-): ResultReport {
-  const names = head.parameters.map(({ name }) => name);
-  const rows = raw.map((row) => {
-    const labelled = names.map(
-      (name) => [texts.parameters[name] ?? name, row.settings[name]!] as const,
-    );
-    return { ...row, settings: Object.fromEntries(labelled) };
-  });
-  const side = [...(rows[0]!.ownMeasures ?? []), ...SIDE_MEASURES].filter((one) =>
-    rows.some((row) => one in row.measures),
-  );
-  const measures = Array.from(new Set([key, ...side]), (one) => shownMeasure(one, texts));
-  const main = measures[0]!;
-  const summaries = summarize(rows, key);
-  const varied = head.parameters.flatMap(({ name, values }) => (values.length > 1 ? name : []));
-  const title = varied.includes('design')
-    ? texts.sweep.designQuestion
-    : texts.sweep.question(varied.length > 0 ? varied : names);
-  const summary = findingText(summaries, main, texts);
-  const [first, ...others] = settingCharts(rows, measures, texts);
-  const fixed = Object.entries(rows[0]!.settings).filter(([name, value]) =>
-    rows.every(({ settings }) => settings[name] === value),
-  );
-  const footnote = [settingsText(Object.fromEntries(fixed)), runLabel(rows, texts).trim()];
-  return {
-    title,
-    summary,
-    charts: [
-      { ...first!, title, subtitle: summary, footnote: footnote.filter(Boolean).join(', ') },
-      ...others,
-    ],
-    table: sweepText({ head, rows }, main, texts),
-  };
-}
-
 /** One comparison for each combination of the settings after situation, nodes and design. */
 function comparisonReport({ head, rows: all }: SweepResults, texts: SimTexts): ResultReport {
   const more = head.parameters.slice(3);
@@ -264,17 +248,4 @@ function comparisonReport({ head, rows: all }: SweepResults, texts: SimTexts): R
     return { setting: pick(rows[0]!.settings, names), report };
   });
   return names.length > 0 ? joinedReport(parts) : parts[0]!.report();
-}
-
-/** Parses `nodes=10,100` and adds it to the earlier ones. */
-function addParameter(text: string, earlier: readonly SweepParameter[] = []): SweepParameter[] {
-  const [name = '', ...rest] = text.split('=');
-  const values = splitList(rest.join('=').replaceAll('，', ','));
-  if (name.trim() === '' || values.length === 0)
-    throw new InvalidArgumentError('Expected a name and values, such as nodes=10,100.');
-  const range = { help: '', advice: '', step: 1, read: parseSweepValue };
-  const all = values.flatMap((one) =>
-    /^\d.*\.\.\d/.test(one) ? readList(range, one) : range.read(one),
-  );
-  return [...earlier, { name: name.trim(), values: all }];
 }

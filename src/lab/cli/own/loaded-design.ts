@@ -50,7 +50,7 @@ export async function loadDesign({
 }
 
 /**
- * Shows some changes outside the source, as in a data file or an environment variable. It leaves out
+ * Shows some changes outside the source, as in a data file or an environment variable. It omits
  * the options that can be lists, so that adding a value keeps the runs of the others.
  */
 function trialHashOf(file: OwnFile, options: OwnOptions): string {

@@ -9,6 +9,7 @@ import type { OwnDesign } from '../../own/own-design.ts';
 import { plainTimeline, RATE, ROUNDS, withOwnSettings } from '../../own/own-scenarios.ts';
 import { sizeOf } from '../../own/topology.ts';
 import { readOption, refuse } from '../../basics/parameter.ts';
+import { isFieldPath } from '../../sweep/field-path.ts';
 import { withSettings } from '../../sweep/sweep-plan.ts';
 import { optionNames } from '../../runner/common-settings.ts';
 import { listOption, warn } from '../options/flags.ts';
@@ -62,15 +63,20 @@ export function settingsApplier(command: Command, own?: OwnDesign): typeof withS
       ...(nodes && { nodes }),
       ...((rounds ?? rate) && { timeline: plainTimeline(own, chosen) }),
     };
-    const options = withTimeoutNames(own, part(false));
+    const options = withOptionNames(own, part(false));
     return withOwnSettings(own, withSettings({ ...data, ...defaults }, options), chosen);
   };
 }
 
-/** Names the timeouts as `sim detect` does, unless the file reads them under the flags' names. */
-function withTimeoutNames(own: OwnDesign, settings: Row): Row {
+/**
+ * Names the timeouts as `sim detect` does, unless the file reads them under the flags' names. An
+ * option that it reads also wins over a scenario's field with the same name.
+ */
+function withOptionNames(own: OwnDesign, settings: Row): Row {
   if ((settings['design'] ?? own.name) !== own.name) return settings;
-  const rename = (name: string): string =>
-    name.endsWith('After') && !own.readsOption(name) ? (optionNames(own.name)[name] ?? name) : name;
+  const rename = (name: string): string => {
+    if (own.readsOption(name)) return isFieldPath(name) ? `set.${name}` : name;
+    return name.endsWith('After') ? (optionNames(own.name)[name] ?? name) : name;
+  };
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [rename(name), value]));
 }

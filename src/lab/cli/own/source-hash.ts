@@ -11,8 +11,10 @@ import * as nodeModule from 'node:module';
  */
 export function watchSources(url: string): () => string {
   const contents = new Map<string, string>();
-  const contentOf = (file: string): string =>
-    contents.getOrInsertComputed(file, () => hash('sha256', readFileSync(new URL(file))));
+  const contentOf = (file: string): string => {
+    if (!contents.has(file)) contents.set(file, hash('sha256', readFileSync(new URL(file))));
+    return contents.get(file)!;
+  };
   const imports = new Set([contentOf(url)]);
   nodeModule.registerHooks({
     resolve(specifier, context, next) {

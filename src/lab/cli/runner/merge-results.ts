@@ -25,8 +25,8 @@ export function mergeSections(sections: readonly Section[]): Merged {
     checkRelease(section, first.head);
     if (section.head.plan !== first.head.plan)
       refuse(
-        `${section.place}: the settings, seeds or protocol differ from ${first.place}: ` +
-          'concatenate the files, and pass the result to --out with --resume',
+        `${section.place}: the plan or protocol differs from ${first.place}: ` +
+          'concatenate the files, and --resume the result',
       );
     for (const { id, place, row } of section.runs) {
       if (row.run === undefined) continue;
@@ -71,7 +71,7 @@ export function checkRelease(
   if (isSame || runs.length === 0) return;
   refuse(
     `${place}: these runs are from another release (${releaseOf(head)}): ` +
-      'keep them in a file of their own, which `hearsay sim merge` can show',
+      'keep them in a file of their own',
   );
 }
 

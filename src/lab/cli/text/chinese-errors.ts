@@ -171,10 +171,10 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '没有找到中文字体：请安装一种，或改用 .svg，或加上 --lang en',
   '{0} exists: continue it with --resume, or delete it': '{0} 已存在：请用 --resume 继续，或删除它',
   'needs --out': '需要同时给出 --out',
-  'these runs are from another release ({0}): keep them in a file of their own, which `hearsay sim merge` can show':
-    '这些运行来自另一个版本（{0}）：请单独保存，可用 `hearsay sim merge` 查看',
-  'the settings, seeds or protocol differ from {0}: concatenate the files, and pass the result to --out with --resume':
-    '设置、随机种子或协议与 {0} 不同：请把文件拼接起来，传给 --out 并加上 --resume',
+  'these runs are from another release ({0}): keep them in a file of their own':
+    '这些运行来自另一个版本（{0}）：请单独保存',
+  'the plan or protocol differs from {0}: concatenate the files, and --resume the result':
+    '计划或协议与 {0} 不同：请把文件拼接起来，再对它使用 --resume',
   'this run already has a different result: use the same hearsay version':
     '这次运行已有不同的结果：请使用同一版本的 hearsay',
   'a newer release wrote this file: upgrade hearsay': '此文件由更新的版本写入：请升级 hearsay',
@@ -182,7 +182,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'this line was edited or damaged: restore it, or delete it': '此行已被修改或损坏：请恢复或删除',
   'This job has an index, but no number of shards. Add it, as in auto/8.':
     '此作业有序号，但没有分片总数。请补上，例如 auto/8。',
-  'This job is number {0}, but there are only {1} shards.': '此作业是第 {0} 个，但只有 {1} 个分片。',
+  'This job is number {0}, but there are only {1} shards.':
+    '此作业是第 {0} 个，但只有 {1} 个分片。',
   'this line was not written by {0}': '不是 {0} 的结果',
   'they contain no results yet': '还没有结果',
   'unknown experiment {0}': '没有实验 {0}',
@@ -206,6 +207,11 @@ const ENTRIES: Readonly<Record<string, string>> = {
   // Fields of scenarios:
   'write `{0}` instead of `{1}`': '请把 `{1}` 改为 `{0}`',
   'write `{0}`': '请写成 `{0}`',
+  'there is no field {0}: <1>': '没有字段 {0}：<1>',
+  '{0} is varied twice: put its values in one list': '{0} 出现了两次：请把取值写在同一个列表中',
+  'use --seed and --runs': '请使用 --seed 和 --runs',
+  'Use one unit in a range, as in 1%..5%:2%.': '范围内请使用同一单位，例如 1%..5%:2%。',
+  'every run would take longer: raise the limit': '每次运行的用时都会超过此值：请放宽限制',
   'unknown field {0}: <1>': '没有字段 {0}：<1>',
   'unknown {0}: <1>': '无法识别 {0}：<1>',
   'there is no design {0}: <1>': '没有协议 {0}：<1>',

@@ -22,6 +22,7 @@ export const englishFinding = {
     allDeadMs: 'the time until all nodes declare a failed node dead',
     crashKnown100Ms: 'the time until all nodes declare a failed node dead',
     joinKnown100Ms: 'the time until all nodes see a join',
+    startKnown100Ms: 'the time until all nodes know each other',
     eventKnown100Ms: 'the time until all nodes have an event',
     healedMs: 'the time to merge after a partition',
     falseSuspicionsPerNodeHour: 'the rate of false suspicions per node-hour',
@@ -30,6 +31,10 @@ export const englishFinding = {
     slotKnownMs: 'the time until all nodes see a slot move',
     replicaKnownMs: 'the time until all nodes see a failover',
     writingBytesPerSecond: 'the traffic of a writing node in bytes/s',
+    staleMembers: 'the number of dead members in a list',
+    missingMembers: 'the number of live members that a list lacks',
+    staleMembersPercent: 'the percentage of stale members',
+    missingMembersPercent: 'the percentage of missing members',
     error: 'the error in percent',
     push: 'the percentage of peers that get a block by push',
   } as Readonly<Record<string, string>>,
@@ -64,8 +69,15 @@ export const englishFinding = {
     `${subject} ${['falls', 'changes', 'rises'][sign + 1]} ${listed(changes)}.`,
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
-  turn: (isPeak: boolean, settings: string) =>
-    `It ${isPeak ? 'rises' : 'falls'} until ${settings}, and then ${isPeak ? 'falls' : 'rises'}.`,
+  /** Two places enclose a turn that the runs can't locate exactly. */
+  turn: (isPeak: boolean, places: Texts, subject = 'it') =>
+    sentence(
+      `${subject} ${isPeak ? 'rises' : 'falls'} until ` +
+        `${places.length > 1 ? 'somewhere between ' : ''}${listed(places)}, ` +
+        `and then ${isPeak ? 'falls' : 'rises'}`,
+    ),
+  noTurn: (sign: number, subject = 'it') =>
+    sentence(`${subject} ${['only falls', 'shows no clear trend', 'only rises'][sign + 1]}`),
   enoughFanout: (fanout: number) => `A fanout of ${fanout} already gives most of that drop.`,
   unclear: (settings: Texts, isAll: boolean) =>
     `${isAll ? 'Any' : `With ${settings.join(' or ')}, any`} change could be noise.`,
@@ -98,6 +110,7 @@ export const chineseFinding: typeof englishFinding = {
     allDeadMs: '所有节点判定故障节点死亡的用时',
     crashKnown100Ms: '所有节点判定故障节点死亡的用时',
     joinKnown100Ms: '所有节点得知新节点加入的用时',
+    startKnown100Ms: '所有节点互相认识的用时',
     eventKnown100Ms: '所有节点收到事件的用时',
     healedMs: '分区后重新合并的用时',
     falseSuspicionsPerNodeHour: '每节点每小时的误怀疑次数',
@@ -106,6 +119,10 @@ export const chineseFinding: typeof englishFinding = {
     slotKnownMs: '所有节点得知槽迁移的用时',
     replicaKnownMs: '所有节点得知故障转移的用时',
     writingBytesPerSecond: '写入时每个节点每秒的字节数',
+    staleMembers: '每个列表中残留的已死成员数',
+    missingMembers: '每个列表缺少的存活成员数',
+    staleMembersPercent: '残留成员的百分比',
+    missingMembersPercent: '缺失成员的百分比',
     error: '误差（%）',
     push: '靠推送得到区块的节点百分比',
   },
@@ -128,7 +145,11 @@ export const chineseFinding: typeof englishFinding = {
     joinedSeconds(`${name}从 ${span.join(' 增加到 ')} 时，`) +
     joinedSeconds(`${subject}${['下降', '的变化', '上升'][sign + 1]}：${changes.join('，')}。`),
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
-  turn: (isPeak, settings) => `它先${isPeak ? '升后降' : '降后升'}，转折点为${settings}。`,
+  turn: (isPeak, places, subject = '它') =>
+    `${subject}先${isPeak ? '升后降' : '降后升'}，转折点` +
+    (places.length > 1 ? `在${places.join(' 与')} 之间。` : `为${places[0]}。`),
+  noTurn: (sign, subject = '它') =>
+    `${subject}${['只降不升', '没有明显趋势', '只升不降'][sign + 1]}。`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
   unclear: (settings, isAll) =>
     `${isAll ? '这些' : `其中 ${settings.join('、')} 的`}变化可能只是随机波动。`,
@@ -145,6 +166,7 @@ export const chineseFinding: typeof englishFinding = {
 function settingSubject(name: string): string {
   if (name === 'failed') return 'the share of failed nodes';
   if (name.length === 1) return name;
+  if (/^[a-z -]+ (rate|length|time|share)$/.test(name)) return `the ${name}`;
   if (!/^[a-z]+$/.test(name)) return `"${name}"`;
   return /[^s]s$/.test(name) ? `the number of ${name}` : `the ${name}`;
 }

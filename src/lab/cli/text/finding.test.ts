@@ -285,3 +285,19 @@ test.for([
   ];
   expect(finding(key, rows)).toMatch(expected);
 });
+
+const byFanout = (means: readonly number[], more = {}): Row[] =>
+  means.map((mean, i) => [{ fanout: i + 1, ...more }, mean - 0.2, mean, mean + 0.2]);
+
+test('a low between settings that could be equal is not pinned to one of them', () => {
+  expect(finding('rounds', byFanout([9, 3.1, 3, 5, 9]))).toContain(
+    'between fanout 2 and fanout 3,',
+  );
+});
+
+test('each series has its own low, or none', () => {
+  const rows = [...byFanout([9, 3, 7], { link: 'slow' }), ...byFanout([9, 3, 1], { link: 'fast' })];
+  expect(finding('rounds', rows)).toMatch(
+    /slow, the .* falls until fanout 2, .* fast, it only falls/,
+  );
+});

@@ -100,13 +100,30 @@ function trendText(data: Data): string | undefined {
     name,
     points: same.map((one) => ({ ...one, x: Number(one.settings[x]) })).sort((a, b) => a.x - b.x),
   }));
-  const turn = series.length === 1 ? turnOf(series[0]!.points) : undefined;
-  if (turn !== undefined) {
-    const where = settingsWithUnits({ [x]: turn.x }, data.units);
-    return sentences([rangeText(data), texts.finding.turn(turn.isPeak, where)]);
-  }
   const isSize = x === (texts.parameters['nodes'] ?? 'nodes');
-  return (isSize ? growthText(data, series, x) : undefined) ?? directionText(data, series, x);
+  return (
+    turnText(data, series, x) ??
+    (isSize ? growthText(data, series, x) : undefined) ??
+    directionText(data, series, x)
+  );
+}
+
+/** Says where each series turns around, if any does. */
+function turnText(data: Data, series: readonly Series[], x: string): string | undefined {
+  const { finding } = data.texts;
+  const turns = series.map(({ points }) => turnOf(points));
+  if (series.length > NAMED_SERIES_MAX || !turns.some(Boolean)) return undefined;
+  const isAlone = series.length === 1;
+  const courses = series.map(({ name, points }, i) => {
+    const turn = turns[i];
+    const subject = isAlone || i > 0 ? undefined : subjectOf(data);
+    if (!turn) return finding.at(name, finding.noTurn(sharedDirection([points]), subject));
+    const places = Array.from(new Set([turn.from, turn.to]), (one) =>
+      settingsWithUnits({ [x]: one }, data.units),
+    );
+    return finding.at(name, finding.turn(turn.isPeak, places, subject));
+  });
+  return sentences([isAlone ? rangeText(data) : '', ...courses]);
 }
 
 /** Says what a larger cluster changes, if each series follows a logarithm or a power. */

@@ -1,7 +1,13 @@
 /** What the commands write to stderr while they work. */
 import type { Language } from '../../../cli/text/language.ts';
-import { chineseUnits, estimateText } from '../../../core/quantity-text.ts';
+import {
+  bytesText,
+  chineseUnits,
+  durationText,
+  estimateText,
+} from '../../../core/quantity-text.ts';
 import { counted } from '../../../cli/text/quantities.ts';
+import type { LeftOut } from '../../sweep/sweep-plan.ts';
 
 const en = {
   units: { runs: 'runs', seeds: 'seeds', settings: 'settings', live: 'seconds with real agents' },
@@ -36,6 +42,13 @@ const en = {
       : `These runs were measured by hearsay ${releases[0]}.`,
   misnamed: (file: string, flag: string) =>
     `--out writes JSON lines to ${file}. To match the file extension, use ${flag}`,
+  tooExpensive: ({ limit, unit }: LeftOut, settings: readonly string[]) =>
+    'Left out, because a run would ' +
+    (unit === 'ms'
+      ? `take over ${durationText(limit)}`
+      : `need over ${bytesText(limit)} of memory`) +
+    `: ${settings.join('; ')}.`,
+  skipping: (count: number) => `leaving out ${counted(count, 'setting')} with too much to compute`,
   leftOut: (commands: string) => `skipped commands that not all protocols support: ${commands}`,
 };
 
@@ -60,7 +73,8 @@ const zh: ProgressTexts = {
   interrupted: (done, total, isSaved) =>
     `已中断，完成了 ${total} 次运行中的 ${done} 次；` +
     (isSaved ? '可用 --resume 继续' : '下次加上 --out，就能用 --resume 继续'),
-  unused: (count, reused) => `沿用已保存的 ${reused} 次运行；另有 ${count} 次的设置或代码不同，仍保留在文件中`,
+  unused: (count, reused) =>
+    `沿用已保存的 ${reused} 次运行；另有 ${count} 次的设置或代码不同，仍保留在文件中`,
   cutOff: (place) => `${place}: 此行不完整；--resume 会重做这次运行`,
   missingShards: (shards) => `缺少或未完成的分片：${shards.join('、')}`,
   measuredBy: (releases) =>
@@ -68,6 +82,13 @@ const zh: ProgressTexts = {
       ? `这些运行混合了 hearsay ${releases.join('、')} 的结果，测量方式可能不同。`
       : `这些运行由 hearsay ${releases[0]} 测得。`,
   misnamed: (file, flag) => `--out 向 ${file} 写入的是 JSON 行。如需文件名所示的格式，请用 ${flag}`,
+  tooExpensive: ({ limit, unit }, settings) =>
+    '以下设置已略去，因为单次运行' +
+    (unit === 'ms'
+      ? `的用时会超过 ${chineseUnits(durationText(limit))}`
+      : `的内存会超过 ${bytesText(limit)}`) +
+    `：${settings.join('；')}。`,
+  skipping: (count) => `有 ${count} 组设置的计算量过大，已略去`,
   leftOut: (commands) => `以下命令并非所有协议都支持，已略去：${commands}`,
 };
 

@@ -15,25 +15,26 @@ export interface Unit {
 
 export type Units = (setting: string) => Unit;
 
-/** Ends the label of a setting whose values are milliseconds. */
-const MS = ' (ms)';
+/** A label that ends with the unit of its values, such as `latency (ms)` or `churn rate (%/s)`. */
+const WITH_UNIT = /^(.*) \((ms|bit\/s|%|%?\/\w+)\)$/;
 
 export function unitsOf(
   samples: readonly Pick<SettingResult, 'settings'>[],
   texts: SimTexts,
 ): Units {
-  const inSeconds = Object.keys(samples[0]?.settings ?? {}).filter((name) =>
+  const inThousands = Object.keys(samples[0]?.settings ?? {}).filter((name) =>
     samples.some(({ settings }) => Number(settings[name]) >= 1000),
   );
   return (name) => {
     if (['loss', 'failed'].some((share) => name === share || name === texts.parameters[share]))
       return { title: name, factor: 100, suffix: texts.percent(0).slice(1) };
     const isSelfExplanatory = name === (texts.parameters['design'] ?? 'design');
-    if (!name.endsWith(MS)) return { title: name, factor: 1, suffix: '', isSelfExplanatory };
-    const title = name.slice(0, -MS.length);
-    return inSeconds.includes(name)
-      ? { title, factor: 0.001, suffix: texts.seconds('') }
-      : { title, factor: 1, suffix: ' ms' };
+    const [, title, unit] = WITH_UNIT.exec(name) ?? [];
+    if (!title || !unit) return { title: name, factor: 1, suffix: '', isSelfExplanatory };
+    const larger = { ms: texts.seconds(''), 'bit/s': ' kbit/s' }[unit];
+    if (larger && inThousands.includes(name)) return { title, factor: 0.001, suffix: larger };
+    const suffix = unit.replace(/^\w/, ' $&').replace('%', texts.percent(0).slice(1));
+    return { title, factor: 1, suffix };
   };
 }
 

@@ -1,7 +1,6 @@
 import type { SweepResults } from '../../sweep/sweep-results.ts';
-import { summarize, troubleMeasures } from '../../sweep/sweep-summary.ts';
+import { troubleMeasures } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
-import { findingText } from './finding.ts';
 import { shownMeasure, type ShownMeasure } from './measures.ts';
 import { majorityReason } from './reasons.ts';
 import { runLabel, sentences, wrapped } from './results.ts';
@@ -15,11 +14,11 @@ const WORKLOAD_MEASURES = ['messagesPerWrite', 'writeLatencyMedianMs'];
 /** One row for each combination of the parameters, with means over the seeds. */
 export function sweepText(
   { head, rows }: SweepResults,
-  measure: ShownMeasure,
+  main: readonly ShownMeasure[],
   texts: SimTexts,
 ): string {
+  const measure = main[0]!;
   const { missing: missingText, violations: violationsText } = texts.sweep;
-  const summaries = summarize(rows, measure.key);
   const missing = head.runs - rows.length;
   const violations = rows.reduce((sum, row) => sum + row.violations, 0);
   const violated = rows.find((row) => row.violations > 0);
@@ -37,8 +36,7 @@ export function sweepText(
         ]),
   ];
   return [
-    `${wrapped(findingText(summaries, measure, texts))}\n`,
-    settingsTable(rows, [measure, ...sideMeasures(rows, measure, texts)], texts),
+    settingsTable(rows, [...main, ...sideMeasures(rows, measure, texts)], texts),
     curvesText(rows, measure, texts),
     runLabel(rows, texts),
     checked.length > 0 ? wrapped(texts.run.checked(checked)) : '',
