@@ -79,6 +79,7 @@ function splitsCluster(cut: ScenarioFault, nodes: number): boolean {
 }
 
 function countAlive({ protocol }: ObservedHost): number {
+  if (protocol.aliveCount !== undefined) return protocol.aliveCount;
   let count = 0;
   for (const { status } of protocol.members()) if (status === 'alive') count++;
   return count;

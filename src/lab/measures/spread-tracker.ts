@@ -267,7 +267,8 @@ function isListed(viewer: ObservedHost, host: ObservedHost): boolean {
   return isLive(statusIn(viewer, host) ?? 'left');
 }
 
-function statusIn(viewer: ObservedHost, { self }: ObservedHost): Status | undefined {
-  for (const { peer, status } of viewer.protocol.members()) if (peer === self) return status;
+function statusIn({ protocol }: ObservedHost, { self }: ObservedHost): Status | undefined {
+  if (protocol.statusOfPeer) return protocol.statusOfPeer(self);
+  for (const { peer, status } of protocol.members()) if (peer === self) return status;
   return undefined;
 }
