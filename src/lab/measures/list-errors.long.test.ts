@@ -4,8 +4,10 @@ import { parseScenario } from '../../sim/scenario/parse-scenario.ts';
 import { runScenario } from '../../sim/scenario/run-scenario.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { HEARTBEAT_DEFAULTS } from '../../systems/heartbeat/config.ts';
+import { designOf } from '../api/options.ts';
 import { mean } from '../basics/statistics.ts';
 import { SCENARIO_DESIGNS } from '../designs/scenario-designs.ts';
+import type { LabProgram } from '../own/gossip-program.ts';
 import { measureScenario } from '../scenario/measure-scenario.ts';
 import { REPLACEMENTS_FOLLOWED_MAX } from './spread-tracker.ts';
 
@@ -61,6 +63,23 @@ test.for(Object.keys(SCENARIO_DESIGNS))('%s runs under churn and shares', (desig
   );
   expect({ failure, violations }).toEqual({ failure: undefined, violations: [] });
   expect(measures['staleMembers']! > 0).toBe(design !== 'rumor');
+});
+
+test('a custom protocol is measured, and a list that never changes gets ever worse', () => {
+  const program: LabProgram = ({ peers }) => {
+    const members = Object.fromEntries(peers.map((name) => [name, 'alive' as const]));
+    return { receive() {}, members: () => members };
+  };
+  const designs = { own: designOf(program) };
+  const timeline = [{ atMs: 0, type: 'churn', rate: '2%/s' }];
+  const measuresAfter = (untilMs: string) => {
+    const data = { design: 'own', nodes: 20, start: 'converged', timeline, untilMs };
+    return measureScenario(parseScenario(data, designs), designs).measures;
+  };
+  const [early, late] = [measuresAfter('10s'), measuresAfter('60s')];
+  expect(late['staleMembers']).toBeGreaterThan(2 * early['staleMembers']!);
+  expect(late['missingMembers']).toBeCloseTo(late['staleMembers']!);
+  expect(late['oldestStaleMs']).toBeGreaterThan(30_000);
 });
 
 test('nodes that leave make fewer stale members than machines that lose power', () => {

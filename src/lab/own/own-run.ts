@@ -2,13 +2,13 @@ import type { Violation } from '../../sim/checkers/checker.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
 import { RunError } from '../../sim/run-error.ts';
 import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
-import type { Outcome, RunObserver } from '../../sim/scenario/scenario-design.ts';
+import type { ObservedHost, Outcome, RunObserver } from '../../sim/scenario/scenario-design.ts';
 import type { ScenarioCommand, SteeredRun } from '../../sim/scenario/scenario-design.ts';
 import { nodesOf } from '../../sim/scenario/scenario-nodes.ts';
 import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import { happenedFaults, lastingFaults } from '../measures/lasting-faults.ts';
 import type { FileError, OwnFile } from './own-file.ts';
-import { configsOf, type OwnOptions } from './own-config.ts';
+import { configsOf, type OwnConfig, type OwnOptions } from './own-config.ts';
 import type { OwnMessage } from './own-node.ts';
 import { RoundObserver, type FailedCheck, type RoundMeasures } from './round-observer.ts';
 import { Directory, ownProtocolDesign, type OwnEvent, type OwnProtocol } from './own-protocol.ts';
@@ -26,6 +26,9 @@ export const FINAL_CHECKS: readonly string[] = ['convergence', 'data'];
 
 /** With `map-set`, a file can run the same scenario as hearsay. */
 export const WRITE_COMMANDS = ['write', 'map-set'];
+
+/** A program has no join that `start: converged` could skip: it always starts with `node.peers`. */
+const NO_JOIN = { withoutJoin: (config: OwnConfig) => config, introduce(): void {} };
 
 export function keyAndValue(argument = ''): [key: string, value: string] {
   const at = argument.indexOf('=');
@@ -71,6 +74,7 @@ export class OwnRun {
   readonly #scenario: Scenario;
   readonly #options: OwnRunOptions;
   readonly #run: SteeredRun;
+  readonly #hosts: ReadonlyMap<string, ObservedHost>;
   readonly #file: OwnFile;
   readonly #directory = new Directory();
   readonly #writes = new OwnWrites();
@@ -102,7 +106,13 @@ export class OwnRun {
       protocol.write(env, key, value);
     };
     const commands = Object.fromEntries(WRITE_COMMANDS.map((name) => [name, write]));
-    const runs = scenarioDesign(design, configsOf(scenario, complete), commands);
+    const runs = scenarioDesign(
+      design,
+      configsOf(scenario, complete),
+      commands,
+      undefined,
+      NO_JOIN,
+    );
     this.#run = runs.open({ ...scenario, checks, wire: false }, (run, onCommand) => {
       this.#directory.hosts = run.hosts;
       run.on(({ name }, event) => {
@@ -112,6 +122,7 @@ export class OwnRun {
 
       observe?.(run, onCommand);
     });
+    this.#hosts = new Map(this.#run.observed.hosts.map((host) => [host.name, host]));
     for (const fault of scenario.faults) this.#watch(fault);
     if (options.measure || options.check || options.done || options.states)
       this.#run.observed.at(0, () => this.#observeRound());
@@ -263,10 +274,8 @@ export class OwnRun {
 
   #watch(fault: ScenarioFault): void {
     if (fault.type !== 'crash' && fault.type !== 'power-off') return;
-    const { observed } = this.#run;
-    observed.at(fault.atMs, () => {
-      const { isUp } = observed.hosts.find(({ name }) => name === fault.node)!;
-      if (!isUp) this.#apply(fault.node, { type: 'ended' });
+    this.#run.observed.at(fault.atMs, () => {
+      if (!this.#hosts.get(fault.node)!.isUp) this.#apply(fault.node, { type: 'ended' });
     });
   }
 

@@ -20,7 +20,7 @@ function drawn(timeline: readonly object[], fields: object = {}): Scenario {
 }
 
 function victimsOf({ faults }: Scenario, type = 'crash'): string[] {
-  return faults.flatMap((fault) => (fault.type === type && 'node' in fault ? fault.node! : []));
+  return faults.flatMap((fault) => (fault.type === type && 'node' in fault ? fault.node : []));
 }
 
 test.for([

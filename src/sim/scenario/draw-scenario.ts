@@ -106,8 +106,8 @@ class Places {
     return {
       ...fault,
       ...('groups' in fault && { groups: fault.groups.map(allOf) }),
-      ...('from' in fault && { from: allOf(fault.from!) }),
-      ...('to' in fault && { to: allOf(fault.to!) }),
+      ...('from' in fault && { from: allOf(fault.from) }),
+      ...('to' in fault && { to: allOf(fault.to) }),
       ...('pairs' in fault && {
         pairs: fault.pairs.flatMap(([a, b]) => allPairs(all(a), all(b), ['timeline'])),
       }),

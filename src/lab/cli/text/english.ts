@@ -243,8 +243,8 @@ export const english = {
         `${stale} dead ones.`,
       replaced: (count: number) => `Churn replaced ${counted(count, 'node')} in the first run.`,
       errors:
-        'A list is missing a live member that it has as neither alive nor suspect, and a dead ' +
-        'member that it has as either is stale. Both are means over the second half of the churn.',
+        'Missing members are running but not listed as alive or suspect. Stale members have ' +
+        'stopped but are still listed. Both are means over the second half of the churn.',
       sampled: (count: number) =>
         `The rows for joins, crashes and leaves cover a sample of up to ${count} replacements.`,
       unsteady: (age: string, warmUp: string) =>
