@@ -74,12 +74,10 @@ export class ListErrors {
     const live = running.filter((host) => clusterOf(host) !== null);
     const isNewcomer = ({ index }: ObservedHost): boolean =>
       elapsedMs - (this.#nodes[index]!.atMs ?? 0) < NEWCOMER_MS;
+    // A list can have a tombstone for every node that has ended.
+    const lists = Math.ceil(SAMPLE_ENTRIES / hosts.length);
     for (const group of Map.groupBy(live, isNewcomer).values()) {
-      const chosen = sampleBelow(
-        group.length,
-        Math.ceil(SAMPLE_ENTRIES / live.length),
-        this.#random,
-      );
+      const chosen = sampleBelow(group.length, lists, this.#random);
       const weight = group.length / chosen.length / live.length;
       for (const viewer of chosen.map((i) => group[i]!)) {
         const { length } = clusters.get(clusterOf(viewer))!;
