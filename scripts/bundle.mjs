@@ -37,14 +37,15 @@ const STARTED = [
 ];
 /**
  * Packages that are bundled instead of installed, so they belong in `devDependencies`.
- * `@noble/hashes` and `@exodus/bytes` have no CommonJS build, and the others are slow to load file
- * by file.
+ * `@noble/hashes`, `@exodus/bytes` and `d3-dsv` have no CommonJS build, and the others are slow to
+ * load file by file.
  */
 const BUNDLED = [
   '@exodus/bytes',
   '@hono/node-server',
   '@noble/hashes',
   'commander',
+  'd3-dsv',
   'eventsource-parser',
   'hono',
   'lru-cache',

@@ -118,7 +118,7 @@ const PORTABLE = [
 ];
 const PURE_PARTS = new Set([...cluster, 'sim', 'systems', 'lab']);
 /** Packages without input or output, which also work in a simulation. */
-const PURE_PACKAGES = new Set(['zod', 'lru-cache/raw', '@noble/hashes/sha2.js']);
+const PURE_PACKAGES = new Set(['zod', 'lru-cache/raw', '@noble/hashes/sha2.js', 'd3-dsv']);
 
 export function kindOf(path: string): Kind {
   if (PORTABLE.some((pattern) => pattern.test(path))) return 'portable';

@@ -49,7 +49,7 @@ export function addOwnFlags(command: Command, ...more: readonly Option[]): Comma
       'sets node.peers: full, line, ring, grid, tree, or a file of edges',
     ).argParser(splitTopologies),
     new Option('--largest-component', 'use only the largest connected part of a file of edges'),
-    new Option('--ignore-weights', 'read only the first two columns of a file of edges'),
+    new Option('--ignore-weights', 'read only the two nodes of each edge in a file'),
     ...more,
   ].filter(({ long }) => !command.options.some((option) => option.long === long));
   for (const option of added)

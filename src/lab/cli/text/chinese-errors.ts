@@ -74,6 +74,39 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'write one pair of nodes per line, such as {0}, or pass {1}':
     '请每行写一对节点，例如 {0}，或加 {1}',
   'write one pair of nodes per line, such as {0}': '请每行写一对节点，例如 {0}',
+  'the file has no edges: <0>': '文件中没有边：<0>',
+  'too many nodes: the limit is {0}': '节点过多：上限为 {0}',
+  'expected 2 nodes, but {0} has {1}: <2>': '应有 2 个节点，但 {0} 有 {1} 个：<2>',
+  '{0} is not a pair of node numbers: correct the line, or start it with #':
+    '{0} 不是一对节点编号：请修改这一行，或在行首加 #',
+  'a spreadsheet has replaced an id with {0}: export the ids again, as text':
+    '电子表格把一个 ID 改成了 {0}：请把 ID 设为文本后重新导出',
+  'the header must come first: start the lines above with #':
+    '表头必须在最前：请在它上面各行的行首加 #',
+  'this row has more cells than the header: put names that contain the separator in quotes':
+    '这一行的列数多于表头：请给含有分隔符的名字加上引号',
+  '{0} is not supported: export the graph as an edge list, CSV, JSON or Matrix Market':
+    '不支持 {0}：请导出为边列表、CSV、JSON 或 Matrix Market',
+  '{0} is skipped as a comment. If it is an edge, put its first name in quotes':
+    '{0} 被当作注释跳过。如果它是一条边，请给第一个名字加上引号',
+  '{0} is read as one name. A comment needs its own line': '{0} 被当作一个名字。注释须单独占一行',
+  '{0} and {1} are read as two nodes, because ids are text':
+    'ID 按文本比较，所以 {0} 和 {1} 是两个节点',
+  'unused columns: {0}. All links have the same latency and loss, which {1} and {2} set. <3>':
+    '未使用的列：{0}。所有链路的延迟和丢包率都相同，由 {1} 和 {2} 设定。<3>',
+  'To hide this warning, pass {0}': '加 {0} 可隐藏此警告',
+  'expected a list of edges, or an object with {0} or {1}':
+    '应为边的列表，或含有 {0} 或 {1} 的对象',
+  '{0} is not an edge: write each edge as {1} or {2}': '{0} 不是一条边：请把每条边写成 {1} 或 {2}',
+  '{0} is not a node id: write each edge as {1} or {2}':
+    '{0} 不是节点 ID：请把每条边写成 {1} 或 {2}',
+  '{0} is not in `nodes`: add it there': '`nodes` 中没有 {0}：请添加',
+  'this Matrix Market file is dense: save it as {0}': '这是稠密矩阵：请保存为 {0} 格式',
+  'expected the numbers of rows, columns and entries of the matrix':
+    '此处应为矩阵的行数、列数和元素个数',
+  'the matrix is {0} by {1}: a graph needs a square one': '矩阵为 {0} 行 {1} 列：图需要方阵',
+  'expected {0} entries, but the file has {1}: check that it is complete':
+    '应有 {0} 个元素，但文件中有 {1} 个：请检查文件是否完整',
   "'{0}' is invalid. <1>": "不能是 '{0}'。<1>",
 
   // Values of flags:
