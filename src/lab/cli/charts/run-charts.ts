@@ -1,5 +1,5 @@
-import { median, sorted } from '../../basics/statistics.ts';
-import { SPREAD_PERCENTS } from '../../measures/change-spread.ts';
+import { quantile, sorted } from '../../basics/statistics.ts';
+import { SPREAD_PERCENTS, type SpreadTimes } from '../../measures/change-spread.ts';
 import type { ChangeKind } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { SimTexts } from '../text/english.ts';
@@ -8,16 +8,17 @@ import { panelsBy, type Chart } from './chart.ts';
 /** Infection curves: the share of the nodes that know of a change over time, by kind of change. */
 export function spreadChart(runs: readonly MeasuredRun[], texts: SimTexts): Chart {
   const { caption, nodes, seconds, title } = texts.run.spreadChart;
-  const values = Object.entries(texts.changes).flatMap(([kind, change]) =>
-    SPREAD_PERCENTS.flatMap((percent, i) => {
-      const times = runs.flatMap(({ spread }) => spread[kind as ChangeKind]?.slowestMs[i] ?? []);
-      if (times.length === 0) return [];
-      const found = sorted(times.map((ms) => ms / 1000));
-      return { change, percent, low: found[0], middle: median(found), high: found.at(-1) };
-    }),
-  );
-  const y = { field: 'percent', type: 'quantitative', title: nodes };
-  const x = { type: 'quantitative', title: seconds };
+  const values = Object.entries(texts.changes).flatMap(([kind, change]) => {
+    const curves = runs.flatMap(({ spread }) => {
+      const times = spread[kind as ChangeKind];
+      return times ? [times.slowestMs] : [];
+    });
+    return stepsOf(curves).map((step) => ({ change, ...step }));
+  });
+  const x = { field: 'seconds', type: 'quantitative', title: seconds };
+  const y = { type: 'quantitative', title: nodes, scale: { domain: [0, 100] } };
+  // A slope between two points would show progress where there may be none, as in a partition.
+  const steps = { interpolate: 'step-after', color: '#0072b2' };
   return {
     title,
     caption,
@@ -31,13 +32,10 @@ export function spreadChart(runs: readonly MeasuredRun[], texts: SimTexts): Char
         height: 180,
         layer: [
           {
-            mark: { type: 'area', orient: 'horizontal', color: '#0072b2', opacity: 0.25 },
-            encoding: { y, x: { ...x, field: 'low' }, x2: { field: 'high' } },
+            mark: { type: 'area', opacity: 0.25, ...steps },
+            encoding: { x, y: { ...y, field: 'low' }, y2: { field: 'high' } },
           },
-          {
-            mark: { type: 'line', color: '#0072b2' },
-            encoding: { y, x: { ...x, field: 'middle' }, order: { field: 'percent' } },
-          },
+          { mark: { type: 'line', ...steps }, encoding: { x, y: { ...y, field: 'middle' } } },
         ],
       },
     },
@@ -45,6 +43,25 @@ export function spreadChart(runs: readonly MeasuredRun[], texts: SimTexts): Char
 }
 
 const PANELS_IN_ROW = 3;
+
+/**
+ * The percentages that the slowest, the median and the fastest run have reached, whenever one of
+ * them changes. A run that never reaches a percentage counts as the slowest.
+ */
+function stepsOf(curves: readonly SpreadTimes['slowestMs'][]): Record<string, number>[] {
+  const times = SPREAD_PERCENTS.map((_, i) => sorted(curves.map((one) => one[i] ?? Infinity)));
+  const [fastest, middle, slowest] = [0, 0.5, 1].map((share) =>
+    times.map((all) => quantile(all, share)),
+  );
+  const changesMs = [fastest!, middle!, slowest!].flat().filter(Number.isFinite);
+  if (changesMs.length === 0) return [];
+  return Array.from(sorted([...new Set([0, ...changesMs])]), (ms) => {
+    const percentOf = (curve: readonly number[]): number =>
+      SPREAD_PERCENTS.findLast((_, i) => curve.slice(0, i + 1).every((one) => one <= ms)) ?? 0;
+    const [high, low] = [percentOf(fastest!), percentOf(slowest!)];
+    return { seconds: ms / 1000, low, middle: percentOf(middle!), high };
+  });
+}
 
 /** Distribution of the time at which the nodes listed a crashed node as dead. */
 export function detectionChart(runs: readonly MeasuredRun[], texts: SimTexts): Chart {
