@@ -17,6 +17,7 @@ type Optional<O> = Partial<Omit<O, 'design' | 'open'>> & {
   readonly design?: DesignName | LabProgram;
 };
 type ModelOptions = Parameters<typeof convergence.estimateConverge>[0];
+type ModelResult = ReturnType<typeof convergence.estimateConverge>;
 
 const CLUSTER = { design: 'heartbeat', nodes: 100, loss: 0, seed: 1 } as const;
 
@@ -37,7 +38,7 @@ export function converge(
 }
 
 /** A much faster estimate of `converge` for the heartbeat design, using a bitset model. */
-export function estimateConverge(given: Partial<ModelOptions> = {}): convergence.ConvergeResult {
+export function estimateConverge(given: Partial<ModelOptions> = {}): ModelResult {
   const defaults = { ...CLUSTER, fanout: 3, mode: 'push-pull' } as const;
   return convergence.estimateConverge(checked(given, defaults, 'peers intervalMs untilMs'));
 }

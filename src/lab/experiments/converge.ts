@@ -8,6 +8,7 @@ import { TOPOLOGIES } from '../../sim/scenario/topology.ts';
 import { converge as simulate, estimateConverge } from '../studies/membership/converge.ts';
 import type { ConvergeResult } from '../studies/membership/converge.ts';
 import { ROUNDS_MAX } from '../studies/membership/converge-rounds.ts';
+import { dependsOnLatency } from '../studies/membership/model-range.ts';
 import { GOALS, isOwnGoal, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
@@ -47,14 +48,14 @@ export interface ConvergeRow extends ConvergeResult {
   /** Length of a round. */
   readonly intervalMs: number;
   readonly engine: 'packets' | 'model';
-  /** True if the model, which ignores timeouts, ran long enough for one to fire. */
+  /** True if the model can't tell the outcome, because the protocol could drop live members. */
   readonly couldTimeOut: boolean;
 }
 
 /** Null if no time has passed. */
 type Rates = Record<'messagesPerNodePerSecond' | 'bytesPerNodePerSecond', number | null>;
 
-type JsonRow = ConvergeRow & Rates & { readonly finished: boolean };
+type JsonRow = ConvergeRow & Rates & { readonly finished: boolean; readonly isLowerBound: boolean };
 type ConvergeResults = Results<ConvergeSetting, ConvergeRow>;
 
 /** Above this size, a run with packets takes too long for an interactive answer. */
@@ -216,14 +217,15 @@ function run(setting: ConvergeSetting & { seed: number }, { own }: ExperimentHos
   const intervalMs = roundMsOf(setting, own);
   const untilMs = limitMsOf(setting, intervalMs);
   if (setting.engine === 'model') {
-    const { observedMs, ...result } = estimateConverge({
-      ...setting,
-      fanout,
-      mode: mode!,
-      intervalMs,
-      untilMs,
-    });
-    const couldTimeOut = observedMs > heartbeatTimes(setting).failureTimeoutMs;
+    const {
+      couldTimeOut,
+      isLowerBound: _,
+      observedMs,
+      ...result
+    } = estimateConverge(
+      { ...setting, fanout, mode: mode!, intervalMs, untilMs },
+      heartbeatTimes(setting),
+    );
     return { ...result, peers, intervalMs, engine: 'model', couldTimeOut, observedMs };
   }
   const options = { ...setting, fanout, latency: latencyOf(setting), untilMs };
@@ -277,6 +279,11 @@ function ratesOf(result: ConvergeRow): Rates {
   };
 }
 
+/** True if the model estimated the rounds, and the protocol can need many more. */
+export function isLowerBound(result: ConvergeRow): boolean {
+  return result.engine === 'model' && dependsOnLatency(result);
+}
+
 function rowsOf({ given, runs, varied }: ConvergeResults): JsonRow[] {
   const times = varied.filter((name) => name in TIMES);
   const later = LATER_SETTINGS.filter((name) => name in given);
@@ -284,7 +291,8 @@ function rowsOf({ given, runs, varied }: ConvergeResults): JsonRow[] {
     const { finished: _, observedMs: __, ...released } = result as JsonRow;
     const ending = { observedMs: observedMsOf(result) ?? null, finished: result.converged };
     const added = { ...ending, ...ratesOf(result), ...pick(settings, later) };
-    return { ...released, ...pick(settings, times), ...added } as JsonRow;
+    const row = { ...released, ...pick(settings, times), ...added };
+    return { ...row, isLowerBound: isLowerBound(result) } as JsonRow;
   });
 }
 

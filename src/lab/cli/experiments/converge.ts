@@ -7,6 +7,7 @@ import {
   AUTO_PACKETS_MAX,
   classicRows,
   converge,
+  isLowerBound,
   SPARSE_ROUNDS_MAX,
   type ConvergeRow,
 } from '../../experiments/converge.ts';
@@ -21,6 +22,7 @@ import { ownPathOf, type OwnFlags } from '../own/own-flags.ts';
 import { OWN_TEXTS } from '../own/own-texts.ts';
 import { whereText } from '../runner/endings.ts';
 import { listed } from '../text/finding-texts.ts';
+import { sentences } from '../text/results.ts';
 import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
@@ -45,17 +47,23 @@ const en = {
     `after ${listed(times)}.`,
   time: (duration: string, rounds: number, name: string) =>
     `${duration} (${counted(rounds, 'round')})${name && ` with ${name}`}`,
+  atLeast: (duration: string) => `at least ${duration}`,
+  undecided: (names: readonly string[]) =>
+    "The model can't tell whether all nodes ever know each other" +
+    (names.length > 0 ? ` with ${listed(names)}` : '') +
+    ', because timeouts could drop live members.',
   seed: 'All nodes start with the same seed node. For random peers, pass --peers 2.',
   unequal: (rounds: readonly (readonly [name: string, duration: string])[]) =>
     `A round takes ${listed(rounds.map(([name, duration]) => `${duration} with ${name}`))}. ` +
     'For equal rounds, pass --interval.',
   model: 'The model has no latency or timeouts, and counts a whole table as one message.',
   mixed: `Sizes above ${AUTO_PACKETS_MAX} use the model.`,
-  optimistic:
-    'With a seed node, the model is optimistic for pull and push-pull, especially at fanout 1. ' +
-    'Use --peers 2 or --engine packets.',
+  optimistic: (where: string) =>
+    `The model gives only a lower bound (${where}): latency adds rounds to pull and push-pull ` +
+    'from a seed node, and if rounds are short. Use --engine packets.',
   timeouts: (where: string) =>
-    `Timeouts could have fired (${where}): the model ran longer than --suspect-after.`,
+    `The model holds only until --dead-after (${where}): gossip this slow can lose members to ` +
+    'timeouts. Raise --dead-after or --fanout, or use --engine packets.',
   unharmed: (count: number, where: string) =>
     `No node failed in ${counted(count, 'run')} (${where}): a run can end before the failure at ` +
     `${FAILURE_MS} ms, and a small --failed rounds to zero nodes.`,
@@ -104,15 +112,21 @@ const zh: typeof en = {
     `${nodes === undefined ? '所有在线' : `全部 ${nodes} 个`}节点互相认识的${isMean ? '平均' : ''}用时：` +
     `${times.join('，')}。`,
   time: (duration, rounds, name) => `${name && `${name} `}${duration}（${rounds} 轮）`,
+  atLeast: (duration) => `至少 ${duration}`,
+  undecided: (names) =>
+    (names.length > 0 ? `使用 ${names.join('、')} 时，` : '') +
+    '超时可能会移除在线成员，因此模型无法判断所有节点能否互相认识。',
   seed: '开始时，大家只认识同一个种子节点。改用随机邻居：--peers 2。',
   unequal: (rounds) =>
     `每轮的时长不同：${rounds.map((round) => round.join(' ')).join('，')}。用 --interval 可以统一。`,
   model: '模型（model）不考虑延迟和超时，并把整张表算作一条消息。',
   mixed: `超过 ${AUTO_PACKETS_MAX} 个节点时使用模型。`,
-  optimistic:
-    '使用种子节点时，模型对 pull 和 push-pull 的估计偏快，扇出为 1 时最明显。' +
-    '请用 --peers 2 或 --engine packets。',
-  timeouts: (where) => `超时有可能触发（${where}）：模型的运行时间超过了 --suspect-after。`,
+  optimistic: (where) =>
+    `模型只能给出下限（${where}）：从种子节点开始的 pull 和 push-pull，或每轮很短时，延迟会增加轮数。` +
+    '请用 --engine packets。',
+  timeouts: (where) =>
+    `模型只在 --dead-after 之前成立（${where}）：传播这么慢时，成员可能因超时被移除。` +
+    '请增大 --dead-after 或 --fanout，或用 --engine packets。',
   unharmed: (count, where) =>
     `有 ${count} 次运行没有节点发生故障（${where}）：运行可能在第 ${FAILURE_MS} 毫秒的故障之前结束，` +
     '--failed 太小时也会舍入为零个节点。',
@@ -138,22 +152,25 @@ const zh: typeof en = {
 const answer: NonNullable<ViewOf<typeof converge>['answer']> = {
   across: ['design', 'mode'],
   text({ runs }, lang) {
-    const { known, time } = { en, zh }[lang];
+    const { atLeast, known, time, undecided } = { en, zh }[lang];
     const { duration, system } = SIM_TEXTS[lang];
-    const groups = bySetting(runs);
-    const times = groups.map((same) => {
-      const { design, mode } = same[0]!.result;
-      const meanOf = (key: 'rounds' | 'timeMs'): number =>
-        mean(same.map(({ result }) => result[key]!));
-      const name = [system(design), mode].filter(Boolean).join(' ');
-      return time(
-        duration(meanOf('timeMs')),
-        Number(meanOf('rounds').toFixed(1)),
-        groups.length > 1 ? name : '',
-      );
+    const groups = bySetting(runs).map((same) => same.map(({ result }) => result));
+    const nameOf = ([first]: readonly ConvergeRow[]): string =>
+      groups.length > 1 ? [system(first!.design), first!.mode].filter(Boolean).join(' ') : '';
+    const open = groups.filter((same) => same.some(({ couldTimeOut }) => couldTimeOut));
+    const decided = groups.filter((same) => !open.includes(same));
+    if (decided.flat().some(({ converged }) => !converged)) return undefined;
+    const times = decided.map((same) => {
+      const meanOf = (key: 'rounds' | 'timeMs'): number => mean(same.map((one) => one[key]!));
+      const meanTime = duration(meanOf('timeMs'));
+      const rounds = Number(meanOf('rounds').toFixed(1));
+      return time(same.some(isLowerBound) ? atLeast(meanTime) : meanTime, rounds, nameOf(same));
     });
     const { failed, nodes } = runs[0]!.settings;
-    return known(failed ? undefined : nodes, times, groups.length < runs.length);
+    return sentences([
+      times.length > 0 ? known(failed ? undefined : nodes, times, groups.length < runs.length) : '',
+      open.length > 0 ? undecided(open.map(nameOf).filter(Boolean)) : '',
+    ]);
   },
 };
 
@@ -165,9 +182,9 @@ Without options, this simulates 5 to 100 nodes. With only --engine model, it
 gives the model's results for 5 to 1,000 nodes.
 
 Otherwise --engine auto simulates every packet up to ${AUTO_PACKETS_MAX} nodes, and uses the
-model above that. Only the heartbeat protocol has a model, and it ignores
-latency. Without --max-rounds or --until, a run stops after two simulated
-minutes, or after 240 rounds of --interval.
+model above that. Only the heartbeat protocol has a model, and it says where
+latency or timeouts could change its result. Without --max-rounds or --until,
+a run stops after two simulated minutes, or after 240 rounds of --interval.
 
 If the --design file exports done(world), the result is the first round in
 which it returns true. A file with only write() and values() runs until one
@@ -192,6 +209,8 @@ Examples:
   variant({ runs, varied }) {
     const goal = ownGoalOf(runs);
     if (goal) return { en: { ...en, ...en[goal] }, zh: { ...zh, ...zh[goal] }, columns: ['nodes'] };
+    // No trend follows from lower bounds and undecided runs.
+    if (runs.some(({ result }) => result.couldTimeOut || isLowerBound(result))) return { answer };
     // Other settings ask for a trend, which the standard headline states.
     const isTrend = varied.some((name) => !answer.across.includes(name));
     return isTrend || runs.some(({ result }) => !result.converged) ? undefined : { answer };
@@ -231,7 +250,7 @@ Examples:
   },
   notes({ given, runs }, lang) {
     const texts = { en, zh }[lang];
-    const failed = runs.find(({ result }) => !result.converged);
+    const failed = runs.find(({ result }) => !result.converged && !result.couldTimeOut);
     const failedGoal = failed && ownGoalOf([failed]);
     const hasLimit = given.maxRounds ?? given.until;
     const remedy = failed && isOwn(failed.result.design) ? texts.ownRemedy : texts.remedy;
@@ -253,7 +272,7 @@ Examples:
     const where = (some: readonly Run[]): string => whereText(some, ['nodes', ...varied], lang);
     const modelled = runs.filter(({ result }) => result.engine === 'model');
     const late = modelled.filter(({ result }) => result.couldTimeOut);
-    const isSeeded = modelled.some(({ result }) => result.peers === null && result.mode !== 'push');
+    const bounded = modelled.filter(({ result }) => result.converged && isLowerBound(result));
     const instant = runs.filter(
       ({ result, settings }) => settings.goal === 'done' && result.rounds === 0 && result.nodes > 1,
     );
@@ -270,7 +289,7 @@ Examples:
         modelled.length < runs.length &&
         !varied.includes('engine') &&
         texts.mixed,
-      isSeeded && texts.optimistic,
+      bounded.length > 0 && texts.optimistic(where(bounded)),
       late.length > 0 && texts.timeouts(where(late)),
     ];
   },

@@ -12,6 +12,7 @@ import { milliseconds } from '../../basics/statistics.ts';
 import { nodesBetween } from '../../designs/list-agreement.ts';
 import { openTrial, type DesignName, type Trial } from '../../designs/trial.ts';
 import { convergeRounds, ROUNDS_MAX, type ConvergeRoundsOptions } from './converge-rounds.ts';
+import { dependsOnLatency, outrunsTimeouts } from './model-range.ts';
 import type { Tuning } from '../../designs/adapter.ts';
 
 export interface ConvergeOptions {
@@ -109,6 +110,14 @@ export function trafficOf(
   };
 }
 
+/** The model claims nothing outside the range in which it agrees with the protocol. */
+type Reservations = {
+  /** True if the run ended undecided, when the protocol could first have dropped a live member. */
+  readonly couldTimeOut: boolean;
+  /** True if latency, which the model ignores, can add many rounds. */
+  readonly isLowerBound: boolean;
+};
+
 /** Estimates the same for the heartbeat design with a model of its rounds, much faster. */
 export function estimateConverge(
   options: Omit<ConvergeRoundsOptions, 'roundsMax'> & {
@@ -116,10 +125,18 @@ export function estimateConverge(
     readonly intervalMs?: number;
     readonly untilMs?: number | undefined;
   },
-): ConvergeResult {
-  const { mode, nodes, fanout, loss, seed } = options;
+  times?: Pick<HeartbeatConfig, 'heartbeatIntervalMs' | 'cleanupTimeoutMs'>,
+): ConvergeResult & Reservations {
+  const { mode, nodes, fanout, loss, peers = null, seed } = options;
   const { intervalMs = HEARTBEAT_DEFAULTS.gossipIntervalMs } = options;
-  const { untilMs = ROUNDS_MAX * intervalMs } = options;
+  const { untilMs: limitMs = ROUNDS_MAX * intervalMs } = options;
+  // By default, the timeouts last as many rounds as they do at the default interval.
+  const scale = times ? 1 : intervalMs / HEARTBEAT_DEFAULTS.gossipIntervalMs;
+  const { cleanupTimeoutMs, heartbeatIntervalMs } = times ?? HEARTBEAT_DEFAULTS;
+  const silentRounds = (scale * (cleanupTimeoutMs - heartbeatIntervalMs)) / intervalMs;
+  const untilMs = outrunsTimeouts(options, silentRounds)
+    ? limitMs
+    : Math.min(limitMs, scale * cleanupTimeoutMs);
   const run = convergeRounds({ ...options, roundsMax: untilMs / intervalMs });
   const timeMs = milliseconds(run.time * intervalMs);
   return {
@@ -137,6 +154,8 @@ export function estimateConverge(
     events: run.messages,
     traceHash: run.traceHash,
     observedMs: run.converged ? timeMs : untilMs,
+    couldTimeOut: !run.converged && untilMs < limitMs,
+    isLowerBound: dependsOnLatency({ intervalMs, mode, peers }),
   };
 }
 
