@@ -1,5 +1,7 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { gapBetween, LABEL_HEIGHT, squareAt } from '../../web/playground/label-places.ts';
+import { placeNamed } from '../../web/shared/node-layout.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
 import { playgroundOpener } from './playground-page.ts';
 
@@ -236,4 +238,62 @@ test('the tables of the failure lesson say whose view they show', async (context
   await page.getByRole('row', { name: "observer sees n5 as n5's heartbeat" }).waitFor();
   await page.getByRole('link', { name: 'SWIM' }).click();
   await page.getByRole('heading', { name: 'Members as n0 sees them' }).waitFor();
+});
+
+const PHONE = { ...PAUSED, colorScheme: 'dark', viewport: { width: 360, height: 640 } } as const;
+
+test.for(['en-US', 'zh-CN'])(
+  'a phone shows Start, then the picture: %s',
+  async (locale, context) => {
+    const page = await open(context, '', { ...PHONE, locale });
+    const boxOf = async (selector: string) => (await page.locator(selector).first().boundingBox())!;
+    for (const step of ['discovery', 'replicas&step=keys', 'failures&step=timeout', 'sums']) {
+      await page.evaluate(`location.hash = '#v1&lesson=${step}'`);
+      await page.reload();
+      await page.locator('.story .main:enabled').waitFor();
+      await page.evaluate('scrollTo(0, 0)');
+      const button = await boxOf('.story .main');
+      expect(button.y + button.height).toBeLessThanOrEqual(PHONE.viewport.height);
+      await page.mouse.click(button.x + 9, button.y + 9);
+      const picture = await boxOf('.picture, .replicas, .estimates');
+      expect(picture.y).toBeGreaterThanOrEqual(0);
+      expect(picture.y + picture.height).toBeLessThanOrEqual((await boxOf('.story')).y);
+    }
+  },
+);
+
+test.for([
+  ['discovery', 10, /^\d+\/10$/],
+  ['replicas', 6, / v\d$/],
+  ['redis&step=slot', 6, /^slot on/],
+  ['redis&step=slot&value=12', 12, /^→n/],
+  ['cost&step=interval&value=8', 8, /^[\d.]+ s$/],
+] as const)('on a phone, each badge of %s is nearest to its node', async (lesson, context) => {
+  const [link, nodes, pattern] = lesson;
+  const page = await open(context, `#v1&lesson=${link}`, PHONE);
+  await watchTexts(page);
+  await page.getByRole('button', { name: 'Skip to the answer' }).click();
+  await page.locator('.finding code').waitFor();
+  const badges = async () => (await textsOn(page)).filter(({ text }) => pattern.test(text));
+  await expect.poll(badges, PATIENT).toHaveLength(nodes);
+  const { height, width } = (await page.locator('.overlay').boundingBox())!;
+  const { size, x, y } = placeNamed(nodes, width, height, 1);
+  for (const [own, badge] of (await badges()).entries()) {
+    const box = { ...badge, width: badge.width + 12, height: LABEL_HEIGHT };
+    const gaps = Array.from(x, (left, node) => gapBetween(box, squareAt([left, y[node]!], size)));
+    expect(gaps.indexOf(Math.min(...gaps))).toBe(own);
+    expect(gaps[own]).toBeLessThan(LABEL_HEIGHT + 10);
+  }
+});
+
+test('in dark mode, the nodes that a rumor missed stand out', async (context) => {
+  const page = await open(context, '#v1&lesson=rumors', PHONE);
+  await page.locator('.legend', { hasText: 'not reached199' }).first().waitFor();
+  // Nearly all nodes are still hollow, so many bright pixels can only come from their rings.
+  const bright = await page.evaluate<number>(`{
+    const canvas = document.querySelector('[role=application]');
+    const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+    data.filter((green, i) => i % 4 === 1 && green > 128).length;
+  }`);
+  expect(bright).toBeGreaterThan(199 * 10);
 });

@@ -1,22 +1,24 @@
 import { useComputed } from '@preact/signals';
 import type { JSX } from 'preact';
 import { textsOf } from '../shared/language.ts';
-import { nodesCutOff, secondsUntilKnown, shownRuns } from './playground.ts';
+import { nodesCutOff, shownRuns } from './playground.ts';
 
 const TEXTS = {
   en: {
     cut: 'Network partitioned.',
     whole: 'Network connected.',
-    known: 'Every node knows.',
+    known: 'Every running node knows.',
     unknown: '',
   },
-  zh: { cut: '网络已断开。', whole: '网络正常。', known: '已全部知道。', unknown: '' },
+  zh: { cut: '网络已断开。', whole: '网络正常。', known: '运行中的节点已全部知道。', unknown: '' },
 };
 
 /** Tells screen readers what others see in the picture. */
 export function Announcements(): JSX.Element {
-  const isCut = useComputed(() => nodesCutOff().length > 0);
-  const isKnown = useComputed(() => secondsUntilKnown(shownRuns.value[0]!) !== undefined);
+  const isCut = useComputed(() => nodesCutOff.value.length > 0);
+  const isKnown = useComputed(
+    () => shownRuns.value[0]!.session.frame.value.status.type === 'converged',
+  );
   const texts = textsOf(TEXTS);
   return (
     <>

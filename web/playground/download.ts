@@ -1,36 +1,62 @@
 /** Files of the shown run. Each has the whole run, however much of it was played. */
+import { legendCounts } from '../../src/lab/playground/frame-looks.ts';
 import { theoryCurve } from '../../src/lab/playground/theory.ts';
+import { countUntil } from '../../src/lab/playground/time-series.ts';
 import { chartCanvas, type Line } from '../shared/line-chart.tsx';
 import { drawShape, type NodeLook } from '../shared/node-sprites.ts';
 import { colour } from '../shared/theme.ts';
 import { currentLink } from './address.ts';
-import { curveTimes, expectedAt, knownAt } from './curve-points.ts';
+import { curveTimes, expectedAt } from './curve-points.ts';
 import { chartOf } from './curve.tsx';
-import { legendCounts, legendOf } from './node-looks.ts';
-import { finishRuns, player, rival, settings, shownRuns, type ShownRun } from './playground.ts';
+import { legendOf } from './node-looks.ts';
+import {
+  clicks,
+  finishRuns,
+  player,
+  rival,
+  settings,
+  shownRuns,
+  type ShownRun,
+} from './playground.ts';
 import { wordingOf } from './row-table.tsx';
+import { captionOf } from './status-text.ts';
 import { answer, answerLines, rivalAnswer } from './survey.ts';
-import { choiceOf, runTitle } from './titles.ts';
+import { choiceOf } from './titles.ts';
 
-export async function downloadScenario({ session }: ShownRun): Promise<void> {
-  const text = JSON.stringify(await session.scenarioFile(), null, 2);
-  download(new Blob([`${text}\n`], { type: 'application/json' }), 'hearsay-scenario.json');
+export async function downloadScenario(run: ShownRun): Promise<void> {
+  const suffix = shownRuns.value.length > 1 ? `-${choiceOf(run)}` : '';
+  const text = JSON.stringify((await run.session.export()).scenario, null, 2);
+  const blob = new Blob([`${text}\n`], { type: 'application/json' });
+  download(blob, `hearsay-scenario${suffix}.json`);
 }
 
-/** Number of nodes that know over time, in each run and in theory. */
+/**
+ * Number of nodes that know over time, in each run and in theory. Besides evenly spaced rows, it
+ * has one for each fault and for each millisecond in which a count changes.
+ */
 export async function downloadCurve(): Promise<void> {
   if (!(await finishRuns())) return;
   const runs = shownRuns.value;
   const theory = theoryCurve(settings.value);
   const names = runs.map(choiceOf);
-  const rows = curveTimes().map((ms) => [
-    Number((ms / 1000).toFixed(4)),
-    ...runs.map((run) => knownAt(run, ms)),
-    ...(theory === undefined ? [] : [expectedAt(theory, ms).toFixed(1)]),
-  ]);
+  const times = [...curveTimes(), ...clicks.value.map(({ atMs }) => atMs)];
+  const curves = await Promise.all(runs.map(exactCurveOf));
+  const allTimes = new Set(times.concat(...curves.map((curve) => curve.times)).map(Math.ceil));
+  const rows = [...allTimes]
+    .toSorted((a, b) => a - b)
+    .map((ms) => [
+      ms / 1000,
+      ...curves.map((curve) => curve.known[countUntil(curve.times, ms) - 1] ?? 0),
+      ...(theory === undefined ? [] : [expectedAt(theory, ms).toFixed(1)]),
+    ]);
   const head = ['seconds', ...names, ...(theory === undefined ? [] : ['theory'])];
   const text = [head, ...rows].map((cells) => `${cells.join(',')}\n`).join('');
   download(new Blob([text], { type: 'text/csv' }), 'hearsay-curve.csv');
+}
+
+async function exactCurveOf({ session }: ShownRun): Promise<Record<'times' | 'known', number[]>> {
+  const { changes } = await session.export();
+  return { times: changes.map(([atMs]) => atMs), known: changes.map(([, known]) => known) };
 }
 
 interface PicturePart {
@@ -84,10 +110,24 @@ function isAnswered(): boolean {
 function copyOfNodes(picture: Element, index: number): PicturePart {
   const layers = picture.querySelectorAll('canvas');
   const canvas = layers[0]!.cloneNode() as HTMLCanvasElement;
-  for (const layer of layers) canvas.getContext('2d')!.drawImage(layer, 0, 0);
+  const context = canvas.getContext('2d')!;
+  const messages = picture.querySelector('path');
+  if (messages !== null) drawPath(context, messages);
+  for (const layer of layers) context.drawImage(layer, 0, 0);
   const run = shownRuns.value[index]!;
   const seconds = (run.session.frame.value.ms / 1000).toFixed(2);
-  return { title: `${runTitle(run)}, ${seconds} s`, canvas, lines: [] };
+  return { title: `${seconds} s · ${captionOf(run)}`, canvas, lines: [] };
+}
+
+/** Copies a path whose coordinates are those of the canvas. */
+function drawPath(context: CanvasRenderingContext2D, path: SVGPathElement): void {
+  const { stroke, strokeOpacity } = getComputedStyle(path);
+  context.save();
+  context.strokeStyle = stroke;
+  context.globalAlpha = Number(strokeOpacity);
+  context.lineWidth = devicePixelRatio;
+  context.stroke(new Path2D(path.getAttribute('d')!));
+  context.restore();
 }
 
 function pictureOf(parts: readonly PicturePart[], looks: readonly NodeLook[]): HTMLCanvasElement {
@@ -101,16 +141,16 @@ function pictureOf(parts: readonly PicturePart[], looks: readonly NodeLook[]): H
   const context = canvas.getContext('2d')!;
   context.fillStyle = colour('panel');
   context.fillRect(0, 0, canvas.width, canvas.height);
-  const write = (text: string, size: number, colourName: string, x: number, y: number): void => {
-    context.fillStyle = colour(colourName);
+  const write = (text: string, size: number, tone: string, x: number, y: number, room?: number) => {
+    context.fillStyle = colour(tone);
     context.font = `${size * scale}px system-ui, sans-serif`;
-    context.fillText(text, x, y, canvas.width - x - gap);
+    context.fillText(text, x, y, room ?? canvas.width - x - gap);
   };
 
   let left = gap;
   for (const { canvas: part, lines, title } of parts) {
     context.drawImage(part, left, 2 * gap);
-    write(title, 14, 'text', left, 1.3 * gap);
+    write(title, 14, 'text', left, 1.3 * gap, part.width);
     let x = left;
     for (const line of lines) {
       write(`— ${line.label}`, 12, line.colour, x, part.height + 2.6 * gap);

@@ -12,6 +12,11 @@ export interface Box {
 
 export const LABEL_HEIGHT = 18;
 
+/** Distances of a label from its node, with room for none to three labels between them. */
+const GAPS = [4, 14, 24, 44, 64];
+/** 24 directions in radians, turning alternately left and right. */
+const TURNS = Array.from({ length: 24 }, (_, i) => (Math.PI / 12) * (i % 2 ? (i + 1) / 2 : -i / 2));
+
 export class LabelPlaces {
   readonly #area: Pick<Box, 'width' | 'height'>;
   readonly #taken: Box[];
@@ -37,6 +42,38 @@ export class LabelPlaces {
     }
     return undefined;
   }
+}
+
+/**
+ * Centres for a label that belongs to `own`, one of the `nodes`. First come those that touch it and
+ * no other node, in the order of their angle to `outwards`. Then come those further away.
+ */
+export function centresAround(
+  own: Box,
+  nodes: readonly Box[],
+  width: number,
+  outwards: number,
+): readonly Point[] {
+  const boxes = GAPS.flatMap((gap) =>
+    TURNS.map((turn): Box => {
+      const [dx, dy] = [Math.cos(outwards + turn), Math.sin(outwards + turn)];
+      const reach = Math.max(Math.abs(dx), Math.abs(dy));
+      const x = own.x + (dx / reach) * ((own.width + width) / 2 + gap);
+      const y = own.y + (dy / reach) * ((own.height + LABEL_HEIGHT) / 2 + gap);
+      return { x, y, width, height: LABEL_HEIGHT };
+    }),
+  );
+  const isClear = (box: Box): boolean =>
+    nodes.every((node) => node === own || gapBetween(box, node) > gapBetween(box, own) + 2);
+  return [...boxes.filter(isClear), ...boxes].map(({ x, y }) => [x, y]);
+}
+
+/** The point of a box that is nearest to another point. */
+export function nearestIn({ height, width, x, y }: Box, [toX, toY]: Point): Point {
+  return [
+    Math.max(x - width / 2, Math.min(toX, x + width / 2)),
+    Math.max(y - height / 2, Math.min(toY, y + height / 2)),
+  ];
 }
 
 /** Negative if the boxes overlap. */

@@ -96,7 +96,7 @@ export function NodeActions(): JSX.Element {
         <ActionButton
           text={texts.heal}
           action={{ type: 'heal' }}
-          isPossible={nodesCutOff().length > 0}
+          isPossible={nodesCutOff.value.length > 0}
         />
       </div>
     </section>

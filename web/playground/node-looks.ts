@@ -1,4 +1,5 @@
 /** How nodes look: what a node does, what it knows, and what the others believe of it. */
+import { Look, valuesOf } from '../../src/lab/playground/frame-looks.ts';
 import { NodeState } from '../../src/lab/playground/node-history.ts';
 import { ListedAs } from '../../src/lab/playground/opinions.ts';
 import { ownTermOf, type Wording } from '../../src/lab/playground/packet-words.ts';
@@ -63,16 +64,14 @@ function labelsOf(wording: Wording): Labels {
 /** In the order of `NodeState`. */
 function newsLooks(labels: Labels): NodeLook[] {
   return [
-    { label: labels.unaware, colour: 'unknown', shape: 'ring' },
+    { label: labels.unaware, colour: 'quiet', shape: 'ring' },
     { label: labels.informed, colour: 'accent', shape: 'disc' },
     { label: labels.paused, colour: 'quiet', shape: 'bars' },
     { label: labels.down, colour: 'dead', shape: 'cross' },
   ];
 }
 
-/** Indices of `memberLooks`. `Running` and `Paused` are followed by one for each `ListedAs`. */
-const Look = { Down: 0, Suspects: 1, Knows: 2, Running: 3, Paused: 6 } as const;
-
+/** In the order of `Look`. */
 function memberLooks(labels: Labels): NodeLook[] {
   return [
     { label: labels.down, colour: 'dead', shape: 'cross' },
@@ -99,37 +98,6 @@ export function legendOf(question: Question, wording: Wording): readonly NodeLoo
   return looksOf(question, wording).slice(0, Look.Paused + 1);
 }
 
-/** Counts the nodes to which each label of the legend applies; 0 if none has its look. */
-export function legendCounts(frame: Frame): readonly number[] {
-  const counts = Array.from({ length: Look.Paused + 1 }, () => 0);
-  const states = statesOf(frame);
-  for (const look of states) counts[Math.min(look, Look.Paused)]!++;
-  if (frame.question === 'news') return counts;
-  // A node that others accuse shows only that, but more labels apply to it.
-  for (const [node, look] of states.entries()) {
-    if (look <= Look.Running || look >= Look.Paused) continue;
-    const [, suspects, dead, ofCrashed] = valuesOf(frame.values, node);
-    const hidden: number[] = [[Look.Running, Look.Suspects, Look.Knows][ofCrashed]!];
-    if (suspects > 0 && dead > 0) hidden.push(Look.Running + ListedAs.Suspect);
-    for (const other of hidden) if (counts[other]! > 0) counts[other]!++;
-  }
-  return counts;
-}
-
-/** Returns the index of each node's look in a frame. `isPlain` hides all suspicions. */
-export function statesOf({ question, values }: Frame, isPlain = false): Uint8Array {
-  if (question === 'news') return new Uint8Array(values);
-  return Uint8Array.from({ length: values.length / 4 }, (_, node) => {
-    const [state, suspects, dead, ofCrashed] = valuesOf(values, node);
-    const listedAs = dead > 0 ? ListedAs.Dead : suspects > 0 ? ListedAs.Suspect : ListedAs.Alive;
-    if (state === NodeState.Down) return Look.Down;
-    if (isPlain) return Look.Running;
-    if (state === NodeState.Paused) return Look.Paused + listedAs;
-    if (listedAs !== ListedAs.Alive || ofCrashed === ListedAs.Alive) return Look.Running + listedAs;
-    return ofCrashed === ListedAs.Dead ? Look.Knows : Look.Suspects;
-  });
-}
-
 /** Says the state of a node in words. */
 export function describeNode(
   { question, values }: Frame,
@@ -149,17 +117,6 @@ export function describeNode(
   return wording.language === 'zh'
     ? `n${node}：${parts.join('，')}`
     : `n${node}: ${parts.join(', ')}`;
-}
-
-/** State, how many suspect it and list it as dead, and how it lists the crashed node. */
-function valuesOf(values: Uint16Array, node: number): readonly [number, number, number, number] {
-  const nodes = values.length / 4;
-  return [
-    values[node]!,
-    values[nodes + node]!,
-    values[2 * nodes + node]!,
-    values[3 * nodes + node]!,
-  ];
 }
 
 function stateLabel(labels: Labels, question: Question, state: number): string {

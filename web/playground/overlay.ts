@@ -1,4 +1,4 @@
-/** Drawings over the nodes: names, packets, timeouts, broken links, and the mark of a crash. */
+/** Drawings over the nodes: names, packets, timeouts, network faults, and the mark of a crash. */
 import type { Countdown } from '../../src/lab/playground/member-tables.ts';
 import { packetLabel } from '../../src/lab/playground/packet-label.ts';
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
@@ -6,9 +6,11 @@ import type { Wording } from '../../src/lab/playground/packet-words.ts';
 import type { Surface } from '../shared/node-field.tsx';
 import { colour } from '../shared/theme.ts';
 import {
+  centresAround,
   gapBetween,
   LABEL_HEIGHT,
   LabelPlaces,
+  nearestIn,
   squareAt,
   type Box,
   type Point,
@@ -25,6 +27,10 @@ export interface Scene {
   /** What each node has, shown beside it. */
   readonly badges: readonly (readonly Tag[])[];
   readonly crash: { readonly node: number; readonly text: string } | undefined;
+  /** True draws a partition as a line between the two halves. */
+  readonly isHalved?: boolean;
+  /** Nodes that any other partition isolates. */
+  readonly cutOff: readonly number[];
   readonly broken: {
     readonly links: readonly (readonly [number, number])[];
     readonly text: string;
@@ -49,6 +55,8 @@ export interface Tag {
   readonly text: string;
   readonly colourName: string;
   readonly isFilled: boolean;
+  /** Replaces the text of a badge in a crowded picture. */
+  readonly short?: string;
 }
 
 /** A packet at one moment. */
@@ -68,6 +76,9 @@ const REACH = 14;
 /** CSS pixels beside the text of a label, on both sides together. */
 const PADDING = 12;
 
+/** CSS pixels of the picture's width that each node needs for badges with words. */
+const WIDTH_PER_NODE = 45;
+
 /** Draws each packet as a dot on its way, then the labels that have room, the important first. */
 export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget[] {
   const { centreOf, context, hint, nodeRadius } = surface;
@@ -77,15 +88,14 @@ export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget
   const flights = scene.packets
     .map((packet) => flightOf(surface, packet, scene))
     .toSorted((a, b) => rank(a) - rank(b));
+  drawPartition(surface, scene);
   for (const flight of flights) drawFlight(context, flight, isOpened(flight));
   context.globalAlpha = 1;
   for (const countdown of scene.countdowns ?? []) drawCountdown(surface, countdown);
 
   const nodes = Array.from({ length: scene.named }, (_, node) => node);
-  const places = new LabelPlaces(
-    surface,
-    nodes.map((node) => squareAt(centreOf(node), 2 * nodeRadius)),
-  );
+  const boxes = nodes.map((node) => squareAt(centreOf(node), 2 * nodeRadius));
+  const places = new LabelPlaces(surface, boxes);
   drawNames(
     surface,
     places,
@@ -94,7 +104,7 @@ export function drawScene(surface: Surface, scene: Scene): readonly PacketTarget
   );
   setFont(context, '12px');
   if (scene.crash !== undefined) drawCrash(surface, places, scene.crash.node, scene.crash.text);
-  for (const node of nodes) drawBadges(surface, places, node, scene.badges[node] ?? []);
+  drawBadges(surface, places, boxes, scene.badges);
   setFont(context, '12px');
   for (const link of scene.broken.links) drawBrokenLink(surface, places, link, scene.broken.text);
   if (hint !== undefined) {
@@ -152,27 +162,33 @@ function drawNames(
   }
 }
 
-/** Prefers the outer side, where no packets fly. Round ends tell a badge from a packet. */
+/**
+ * Prefers the outer side, where no packets fly. Round ends tell a badge from a packet, and a stem
+ * ties it to its node.
+ */
 function drawBadges(
-  surface: Surface,
+  { context, height, nodeRadius, width }: Surface,
   places: LabelPlaces,
-  node: number,
-  badges: readonly Tag[],
+  nodes: readonly Box[],
+  badges: Scene['badges'],
 ): void {
-  const { centreOf, context, nodeRadius } = surface;
-  const [x, y] = centreOf(node);
-  const dy = nodeRadius + LABEL_HEIGHT / 2 + 3;
+  const isCrowded = width < WIDTH_PER_NODE * nodes.length;
   setFont(context, 'bold 13px');
-  for (const badge of badges) {
-    const width = context.measureText(badge.text).width + PADDING;
-    const dx = (x < surface.width / 2 ? -1 : 1) * (nodeRadius + 4 + width / 2);
-    const centres: Point[] = [
-      [x + dx, y],
-      [x, y + dy],
-      [x, y - dy],
-      ...beside(surface, node, width),
-    ];
-    drawTag(context, places, badge, centres, LABEL_HEIGHT / 2);
+  for (const [node, own] of nodes.entries()) {
+    const centre: Point = [own.x, own.y];
+    const outwards = Math.atan2(own.y - height / 2, own.x - width / 2);
+    for (const badge of badges[node] ?? []) {
+      const text = isCrowded ? (badge.short ?? badge.text) : badge.text;
+      const room = context.measureText(text).width + PADDING;
+      const centres = centresAround(own, nodes, room, outwards);
+      const box = drawTag(context, places, { ...badge, text }, centres, LABEL_HEIGHT / 2);
+      if (box === undefined) continue;
+      const end = nearestIn({ ...box, width: box.width - LABEL_HEIGHT }, centre);
+      const rim = nodeRadius / Math.hypot(end[0] - own.x, end[1] - own.y);
+      context.strokeStyle = colour(badge.colourName);
+      context.lineWidth = 2;
+      drawLine(context, between(centre, end, rim), end, []);
+    }
   }
 }
 
@@ -188,6 +204,18 @@ function drawCountdown(surface: Surface, { left, node, outcome }: Countdown): vo
   context.lineWidth = 4;
   arc(1, 'line');
   arc(left, outcome === 'removed' ? 'quiet' : outcome);
+}
+
+function drawPartition(surface: Surface, { cutOff, isHalved = false }: Scene): void {
+  const { centreOf, context, height, nodeRadius, width } = surface;
+  context.strokeStyle = colour('dead');
+  context.lineWidth = isHalved ? 3 : 2;
+  if (isHalved) drawLine(context, [width / 2, 0], [width / 2, height], []);
+  for (const node of cutOff) {
+    context.beginPath();
+    context.arc(...centreOf(node), nodeRadius + 2, 0, 2 * Math.PI);
+    context.stroke();
+  }
 }
 
 /** Draws a halo that is large even around a tiny node, and a text in the place of its name. */

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
+import { legendCounts, statesOf } from '../../src/lab/playground/frame-looks.ts';
+import { roundAt } from '../../src/lab/playground/run-status.ts';
 import { brokenLinks, isAboutData } from '../../src/lab/playground/scenes.ts';
 import { NodeState } from '../../src/lab/playground/node-history.ts';
 import { isCloseUp } from '../../src/lab/playground/settings.ts';
@@ -8,29 +10,22 @@ import { NodeField, type NodeFieldProps } from '../shared/node-field.tsx';
 import { NodeLegend } from '../shared/node-legend.tsx';
 import { view } from './address.ts';
 import { badgesOf } from './lessons/badges.ts';
-import { describeNode, legendCounts, looksOf, statesOf } from './node-looks.ts';
+import { describeNode, looksOf } from './node-looks.ts';
 import { closeOnEscape, closePacket, NextPacket, openedIn, openPacket } from './opened-packet.tsx';
 import { drawScene, packetAt, type PacketTarget } from './overlay.ts';
 import './picture.css';
-import {
-  nodesCutOff,
-  secondsUntilKnown,
-  selected,
-  shownCrash,
-  shownRuns,
-  type ShownRun,
-} from './playground.ts';
+import { nodesCutOff, selected, shownCrash, shownRuns, type ShownRun } from './playground.ts';
 import { wordingOf } from './row-table.tsx';
-import { runTitle } from './titles.ts';
+import { captionOf } from './status-text.ts';
 
 const TEXTS = {
   en: {
     nodes: 'Nodes. Use the arrow keys to select one.',
-    known: (system: string, seconds: string) => `${system}: converged in ${seconds} s`,
     round: (round: number) => `Round ${round}`,
     roundAfter: (round: number) => `Round ${round} after the failure`,
     before: 'Before the failure',
     complete: (round: number) => `, converged in round ${round}`,
+    detected: (round: number) => `, detected by all in round ${round}`,
     soon: 'is about to fail',
     down: 'is down',
     lost: 'lost',
@@ -38,11 +33,11 @@ const TEXTS = {
   },
   zh: {
     nodes: '节点。用方向键选择。',
-    known: (system: string, seconds: string) => `${system}：${seconds} 秒后全部知道`,
     round: (round: number) => `第 ${round} 轮`,
     roundAfter: (round: number) => `故障后第 ${round} 轮`,
     before: '故障之前',
     complete: (round: number) => `，第 ${round} 轮全部知道`,
+    detected: (round: number) => `，第 ${round} 轮全部得知`,
     soon: '即将故障',
     down: '已停机',
     lost: '丢失',
@@ -71,35 +66,30 @@ export function Pictures(): JSX.Element {
   );
 }
 
-/** Names the system, and says how long it took when all know. */
-function captionOf(run: ShownRun): string {
-  const title = runTitle(run);
-  const seconds = secondsUntilKnown(run);
-  return seconds === undefined ? title : textsOf(TEXTS).known(title, seconds);
-}
-
 /** Counts intervals of gossip since the news or the crash. */
 function Round({ run: { session, settings } }: { readonly run: ShownRun }): JSX.Element {
   const texts = textsOf(TEXTS);
-  const { ms } = session.frame.value;
+  const { ms, status } = session.frame.value;
   // Only these lessons speak of rounds.
   if (settings.scene && !['strangers', 'record'].includes(settings.scene.name))
     return <span class="round" />;
-  const { allKnowSinceMs = Infinity } = session.progress.value;
   const crash = settings.question === 'members' ? shownCrash.value : undefined;
   const startMs = crash?.atMs ?? 0;
-  const roundAt = (atMs: number): number => Math.ceil((atMs - startMs) / settings.intervalMs);
-  const count = crash === undefined ? texts.round : texts.roundAfter;
-  const isComplete = allKnowSinceMs >= startMs && allKnowSinceMs <= ms;
+  const { intervalMs } = settings;
+  const [count, result] = crash
+    ? [texts.roundAfter, texts.detected]
+    : [texts.round, texts.complete];
   return (
     <span class="round">
-      {ms < startMs ? texts.before : count(roundAt(ms))}
-      {isComplete && <span class="quiet">{texts.complete(roundAt(allKnowSinceMs))}</span>}
+      {ms < startMs ? texts.before : count(roundAt(ms - startMs, intervalMs))}
+      {status.type === 'converged' && (
+        <span class="quiet">{result(roundAt(status.afterMs, intervalMs))}</span>
+      )}
     </span>
   );
 }
 
-/** Draws the crash, and in a small cluster names and packets. */
+/** Draws the crash and the partition, and in a small cluster names and packets. */
 function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay' | 'actionAt'> {
   const { closeUp, ms, readings = [], values } = run.session.frame.value;
   const texts = textsOf(TEXTS);
@@ -108,14 +98,18 @@ function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay
   const isDown = values[node] === NodeState.Down;
   const isMarked = node < nodes && (isDown || ms < crash!.atMs);
   const opened = openedIn(run);
+  const cutOff = nodesCutOff.value;
   const targets = useRef<readonly PacketTarget[]>([]);
   return useMemo(() => {
-    if (closeUp === undefined && !isMarked) return {};
+    if (closeUp === undefined && !isMarked && cutOff.length === 0) return {};
+    const isHalved = isFirstHalf(cutOff, run);
     const scene = {
       ms,
       named: closeUp === undefined ? 0 : nodes,
       badges: run.settings.scene ? readings.map((row) => badgesOf(row, nodes)) : [],
       crash: isMarked ? { node, text: `n${node} ${isDown ? texts.down : texts.soon}` } : undefined,
+      isHalved,
+      cutOff: isHalved ? [] : cutOff.filter((one) => one < nodes),
       packets: closeUp?.packets ?? [],
       // Only a lesson explains the rings.
       countdowns: view.value === 'free' ? [] : closeUp?.countdowns,
@@ -132,7 +126,12 @@ function useOverlay(run: ShownRun, nodes: number): Pick<NodeFieldProps, 'overlay
         return packet && (() => openPacket({ run, packet, ms }));
       },
     };
-  }, [run, closeUp, node, isMarked, isDown, texts, opened]);
+  }, [run, closeUp, node, isMarked, isDown, texts, opened, cutOff]);
+}
+
+function isFirstHalf(cutOff: readonly number[], { settings }: ShownRun): boolean {
+  const half = Math.floor(settings.nodes / 2);
+  return cutOff.length === half && cutOff.every((node) => node < half);
 }
 
 /** All nodes at the shown moment. */
@@ -142,23 +141,19 @@ function Picture({ run }: { readonly run: ShownRun }): JSX.Element {
   const looks = useMemo(() => looksOf(question, wordingOf(run)), [run, question, language.value]);
   const states = useMemo(() => statesOf(frame, isAboutData(run.settings)), [frame]);
   const overlay = useOverlay(run, states.length);
-  const cutOff = nodesCutOff();
-  const isHalved =
-    cutOff.length === Math.floor(run.settings.nodes / 2) &&
-    cutOff.every((node) => node < cutOff.length);
+  const cutOff = nodesCutOff.value;
   return (
     <div class="drawing">
-      <div class={`picture ${isHalved ? 'halved' : ''}`}>
+      <div class="picture">
         <NodeField
           label={textsOf(TEXTS).nodes}
           states={states}
           looks={looks}
           lines={messages}
           selected={selected.value}
-          isHalved={isHalved || run.settings.scene?.name === 'zones'}
+          isHalved={isFirstHalf(cutOff, run) || run.settings.scene?.name === 'zones'}
           isNamed={frame.closeUp !== undefined}
           {...overlay}
-          circled={isHalved ? [] : cutOff.filter((node) => node < states.length)}
           onSelect={(node) => {
             closePacket();
             selected.value = node;

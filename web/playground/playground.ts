@@ -52,6 +52,9 @@ export const isFinishing = computed(() => waitingForEnd.value > 0);
 /** News is faster than people can follow, and detecting a failure takes long. */
 const SPEED_AT_START = { news: 0.5, members: 1 } as const;
 
+/** Always the same array, so that nothing is drawn again while time passes. */
+const NO_NODES: readonly number[] = [];
+
 const session = new RunSession();
 const rivalSession = signal<RunSession | undefined>(undefined);
 
@@ -132,13 +135,13 @@ function timeOfAction(): number {
   return (isClose ? Math.max(computedMs, shownMs) : shownMs) + 1;
 }
 
-/** Returns the nodes that are cut off from the others at the shown moment. */
-export function nodesCutOff(): readonly number[] {
+/** The nodes that are cut off from the others at the shown moment. */
+export const nodesCutOff = computed((): readonly number[] => {
   const [cut] = clicks.value
     .filter(({ atMs, type }) => atMs <= player.ms.value && /^(partition|heal)$/.test(type))
     .toSorted((a, b) => b.atMs - a.atMs);
-  return cut?.type === 'partition' ? cut.nodes : [];
-}
+  return cut?.type === 'partition' ? cut.nodes : NO_NODES;
+});
 
 /** The last crash up to the shown moment, or else the first one. */
 export const shownCrash = computed((): Click | undefined => {
@@ -171,16 +174,6 @@ export async function skipToEnd(): Promise<void> {
   const expectedMs = player.endMs.value;
   player.pauseAt(expectedMs);
   if ((await finishRuns()) && player.ms.value === expectedMs) player.pauseAt(player.endMs.value);
-}
-
-/** Time from the start or the last crash until all knew; undefined before the shown moment. */
-export function secondsUntilKnown({ session, settings }: ShownRun): string | undefined {
-  const { allKnowSinceMs = Infinity } = session.progress.value;
-  if (allKnowSinceMs > player.ms.value) return undefined;
-  const crashes = clicks.value.filter((click) => isCrash(click) && click.atMs <= allKnowSinceMs);
-  const startMs =
-    settings.question === 'news' ? 0 : Math.max(0, ...crashes.map(({ atMs }) => atMs));
-  return ((allKnowSinceMs - startMs) / 1000).toFixed(1);
 }
 
 /** Begins to compute and show runs. */

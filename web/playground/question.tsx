@@ -7,7 +7,8 @@ import { language, textsOf } from '../shared/language.ts';
 import { NumberField } from '../shared/number-field.tsx';
 import { currentLink } from './address.ts';
 import { lossField } from './loss-field.ts';
-import { change, rival, secondsUntilKnown, settings, shownCrash, shownRuns } from './playground.ts';
+import { change, rival, settings, shownRuns } from './playground.ts';
+import { statusText } from './status-text.ts';
 import {
   answer,
   answerLines,
@@ -29,8 +30,6 @@ const TEXTS = {
     end: '?',
     copy: 'Copy as comment',
     progress: (seconds: string) => `The first run is at ${seconds} s.`,
-    known: (seconds: string) => `This run converged in ${seconds} s.`,
-    unknown: "This run hasn't converged yet.",
   },
   zh: {
     nodes: '节点数',
@@ -43,8 +42,6 @@ const TEXTS = {
     end: '？',
     copy: '复制为注释',
     progress: (seconds: string) => `第一次运行已模拟 ${seconds} 秒。`,
-    known: (seconds: string) => `本次运行：${seconds} 秒后全部知道。`,
-    unknown: '本次运行：尚未全部知道。',
   },
 };
 
@@ -112,10 +109,7 @@ function progressText(ms: number): string {
   return ms === 0 ? '' : textsOf(TEXTS).progress((ms / 1000).toFixed(1));
 }
 
-/** Says how long it takes in the shown run, because the answer is about runs without faults. */
-function ThisRun(): JSX.Element | null {
-  if (settings.value.question === 'members' && shownCrash.value === undefined) return null;
-  const texts = textsOf(TEXTS);
-  const seconds = secondsUntilKnown(shownRuns.value[0]!);
-  return <span>{seconds === undefined ? texts.unknown : texts.known(seconds)}</span>;
+/** Describes the shown run, because the answer is about other runs, without added faults. */
+function ThisRun(): JSX.Element {
+  return <span>{statusText(shownRuns.value[0]!)}</span>;
 }

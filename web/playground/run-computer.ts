@@ -4,7 +4,13 @@ import type { Recording } from '../../src/lab/playground/recording.ts';
 import { advanceToEnd, plannedEndMs, wholeScenarioFile } from '../../src/lab/playground/run-end.ts';
 import { PlaygroundRun } from '../../src/lab/playground/run.ts';
 import type { Click } from '../../src/lab/playground/clicks.ts';
-import type { Curve, OpenRequest, ShowRequest, WorkerNotice } from './worker-messages.ts';
+import type {
+  Curve,
+  OpenRequest,
+  RunExport,
+  ShowRequest,
+  WorkerNotice,
+} from './worker-messages.ts';
 
 /** Longest time that a request waits, unless one step takes longer. */
 const SLICE_MS = 12;
@@ -33,9 +39,10 @@ export class RunComputer {
     this.#notify = notify;
   }
 
-  get scenarioFile(): object {
+  /** Its changes cover only what has been computed. */
+  export(): RunExport {
     this.#openRequested();
-    return wholeScenarioFile(this.#run!);
+    return { scenario: wholeScenarioFile(this.#run!), changes: this.#run!.knownChanges };
   }
 
   /** Opens the newest of the waiting requests, because a slider sends many. */
@@ -79,6 +86,7 @@ export class RunComputer {
       ms: atMs,
       question: run.settings.question,
       values,
+      status: run.statusAt(atMs, isOver),
       messages: messages?.between(atMs - messagesMs, atMs) ?? [],
       log: events?.until(atMs) ?? [],
       readings: readings?.at(atMs),
@@ -118,11 +126,11 @@ export class RunComputer {
 
   #report(): void {
     const run = this.#run!;
-    const { allKnowSinceMs, elapsedMs: computedMs, traceHash } = run;
+    const { elapsedMs: computedMs, traceHash } = run;
     const endMs = this.#hasEnded ? computedMs : (plannedEndMs(run) ?? computedMs);
     const hasEnded = this.#hasEnded;
     const curve = curveOf(run, endMs);
-    const progress = { computedMs, endMs, hasEnded, traceHash, allKnowSinceMs, curve };
+    const progress = { computedMs, endMs, hasEnded, traceHash, curve };
     this.#notify({ type: 'progress', id: this.#openId, progress });
   }
 }

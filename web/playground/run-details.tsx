@@ -4,7 +4,7 @@ import { textsOf } from '../shared/language.ts';
 import { currentLink } from './address.ts';
 import { downloadCurve, downloadPicture, downloadScenario } from './download.ts';
 import { FoldedPanel } from './folded-panel.tsx';
-import { finishRuns, isFinishing, shownRuns } from './playground.ts';
+import { finishRuns, isFinishing, shownRuns, type ShownRun } from './playground.ts';
 import { runTitle } from './titles.ts';
 
 const TEXTS = {
@@ -39,32 +39,21 @@ const TEXTS = {
 /** What people take away from a run: link, hash and files. */
 export function RunDetails(): JSX.Element {
   const texts = textsOf(TEXTS);
-  const [run] = shownRuns.value;
-  const { hasEnded, traceHash } = run!.session.progress.value;
   return (
     <FoldedPanel title={texts.title}>
       <p class="row">
         <CopyButton text={currentLink}>{texts.link}</CopyButton>
         <span class="quiet">{texts.explained}</span>
       </p>
-      <p class="row">
-        {texts.hash}:
-        {hasEnded ? (
-          <>
-            <code data-testid="trace-hash">{traceHash}</code>
-            <CopyButton text={() => traceHash}>{texts.copy}</CopyButton>
-          </>
-        ) : (
-          <button onClick={() => void finishRuns()}>{texts.compute}</button>
-        )}
-      </p>
+      {shownRuns.value.map((run, i) => (
+        <TraceHash key={i} run={run} />
+      ))}
       <p class="row">
         <button onClick={() => void downloadPicture()}>{texts.picture}</button>
         <button onClick={() => void downloadCurve()}>{texts.curve}</button>
         {shownRuns.value.map((one, i) => (
           <button key={i} onClick={() => void downloadScenario(one)}>
-            {texts.scenario}
-            {i > 0 && ` (${runTitle(one)})`}
+            {labelFor(one, texts.scenario)}
           </button>
         ))}
         <span class="quiet">
@@ -74,4 +63,27 @@ export function RunDetails(): JSX.Element {
       <p role="status">{isFinishing.value && texts.finishing}</p>
     </FoldedPanel>
   );
+}
+
+function TraceHash({ run }: { readonly run: ShownRun }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  const { hasEnded, traceHash } = run.session.progress.value;
+  return (
+    <p class="row">
+      {labelFor(run, texts.hash)}:
+      {hasEnded ? (
+        <>
+          <code data-testid="trace-hash">{traceHash}</code>
+          <CopyButton text={() => traceHash}>{texts.copy}</CopyButton>
+        </>
+      ) : (
+        <button onClick={() => void finishRuns()}>{texts.compute}</button>
+      )}
+    </p>
+  );
+}
+
+/** Names the run if there are two. */
+function labelFor(run: ShownRun, label: string): string {
+  return shownRuns.value.length > 1 ? `${label} (${runTitle(run)})` : label;
 }

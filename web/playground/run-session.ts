@@ -4,6 +4,7 @@ import type { PlaygroundSettings } from '../../src/lab/playground/settings.ts';
 import { VERSION } from './version.ts';
 import type {
   Frame,
+  RunExport,
   RunProgress,
   ShowRequest,
   WorkerNotice,
@@ -16,6 +17,7 @@ export class RunSession {
     ms: 0,
     question: 'news',
     values: new Uint16Array(),
+    status: { type: 'idle' },
     messages: [],
     log: [],
   });
@@ -26,7 +28,8 @@ export class RunSession {
   #isWaiting = false;
   #next: ShowRequest | undefined;
   #openId = 0;
-  #receiveScenario: ((scenario: object) => void) | undefined;
+  /** The worker answers in the order of the requests. */
+  readonly #exports: ((run: RunExport) => void)[] = [];
 
   constructor() {
     this.#worker.addEventListener('message', ({ data }) => this.#receive(data as WorkerNotice));
@@ -45,10 +48,9 @@ export class RunSession {
     if (!this.#isWaiting && this.#openId > 0) this.#requestFrame();
   }
 
-  /** Returns the whole run as a scenario file. */
-  async scenarioFile(): Promise<object> {
+  async export(): Promise<RunExport> {
     return new Promise((resolve) => {
-      this.#receiveScenario = resolve;
+      this.#exports.push(resolve);
       this.#send({ type: 'export' });
     });
   }
@@ -67,7 +69,7 @@ export class RunSession {
     if (notice.type === 'progress' && notice.id === this.#openId) {
       this.progress.value = notice.progress;
     }
-    if (notice.type === 'scenario') this.#receiveScenario?.(notice.scenario);
+    if (notice.type === 'export') this.#exports.shift()!(notice);
     if (notice.type !== 'frame') return;
     this.frame.value = notice;
     this.#requestFrame();

@@ -9,7 +9,7 @@ const computer = new RunComputer(notify);
 addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
   if (data.type === 'open') computer.open(data);
   if (data.type === 'show') computer.show(data);
-  if (data.type === 'export') notify({ type: 'scenario', scenario: computer.scenarioFile });
+  if (data.type === 'export') notify({ type: 'export', ...computer.export() });
   if (data.type === 'survey') answerSurvey(data, notify);
   if (data.type === 'lesson') answerLesson(data.choice).catch(reportError);
 });

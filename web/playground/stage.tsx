@@ -1,11 +1,12 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { legendCounts } from '../../src/lab/playground/frame-looks.ts';
 import { isAboutData } from '../../src/lab/playground/scenes.ts';
 import { language } from '../shared/language.ts';
 import { NodeLegend } from '../shared/node-legend.tsx';
 import { ClickList } from './click-list.tsx';
 import { Curve } from './curve.tsx';
-import { legendCounts, legendOf } from './node-looks.ts';
+import { legendOf } from './node-looks.ts';
 import { Pictures } from './picture.tsx';
 import { hasLog, settings, shownRuns } from './playground.ts';
 import { wordingOf } from './row-table.tsx';

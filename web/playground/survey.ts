@@ -1,10 +1,11 @@
 import { computed, effect, signal, type Signal } from '@preact/signals';
 import { answerText } from '../../src/lab/playground/answer-text.ts';
+import { isCrash } from '../../src/lab/playground/clicks.ts';
 import type { PlaygroundSettings } from '../../src/lab/playground/settings.ts';
 import type { SurveyResult } from '../../src/lab/playground/answer.ts';
 import { language, textsOf } from '../shared/language.ts';
 import { view } from './address.ts';
-import { hasOwnFaults, settings, shownRuns } from './playground.ts';
+import { clicks, hasOwnFaults, settings, shownRuns } from './playground.ts';
 import { startWorker } from './run-session.ts';
 import { runTitle } from './titles.ts';
 import type { WorkerNotice, WorkerRequest } from './worker-messages.ts';
@@ -19,20 +20,35 @@ export const firstRunMs = signal(0);
 export const rivalFirstRunMs = signal(0);
 
 const TEXTS = {
-  en: { asking: 'Simulating…', undisturbed: ' (Ignores the faults you added.)' },
-  zh: { asking: '正在模拟…', undisturbed: '（不计添加的故障。）' },
+  en: {
+    asking: 'Simulating…',
+    undisturbed: (text: string) => `${text} (Ignores the faults you added.)`,
+    supposed: (text: string) =>
+      `No node crashes in this run. If one does, ${text[0]!.toLowerCase()}${text.slice(1)}`,
+  },
+  zh: {
+    asking: '正在模拟…',
+    undisturbed: (text: string) => `${text}（不计添加的故障。）`,
+    supposed: (text: string) => `本次运行没有节点崩溃。如果有一个节点崩溃，${text}`,
+  },
 };
 
 /** Answer for each shown system, for the page and its exports. */
 export const answerLines = computed(() => {
-  const { asking, undisturbed } = textsOf(TEXTS);
-  const scope = hasOwnFaults.value ? undisturbed : '';
   return shownRuns.value.map((run, i, runs) => {
     const { value } = i === 0 ? answer : rivalAnswer;
     const name = runs.length > 1 ? `${runTitle(run)}: ` : '';
-    return value === undefined ? name + asking : name + answerText(value, language.value) + scope;
+    return name + (value ? scoped(answerText(value, language.value)) : textsOf(TEXTS).asking);
   });
 });
+
+/** Says how the runs behind an answer differ from the shown one. */
+function scoped(text: string): string {
+  if (!hasOwnFaults.value) return text;
+  const { supposed, undisturbed } = textsOf(TEXTS);
+  if (settings.value.question === 'news' || clicks.value.some(isCrash)) return undisturbed(text);
+  return clicks.value.length === 0 ? supposed(text) : undisturbed(supposed(text));
+}
 
 export function startSurvey(): void {
   keepAsking(() => settings.value, answer, firstRunMs, isAnswerComplete);

@@ -1,4 +1,5 @@
 import type { LogEntry } from '../../src/lab/playground/event-log.ts';
+import type { NodeValues } from '../../src/lab/playground/frame-looks.ts';
 import type { LessonAnswer } from '../../src/lab/playground/lessons/answers.ts';
 import type { LessonChoice } from '../../src/lab/playground/lessons/lessons.ts';
 import type { Moment } from '../../src/lab/playground/lessons/moment.ts';
@@ -6,7 +7,8 @@ import type { Countdown, MemberRow } from '../../src/lab/playground/member-table
 import type { Packet } from '../../src/lab/playground/packet-log.ts';
 import type { Row } from '../../src/lab/playground/packet-words.ts';
 import type { Click } from '../../src/lab/playground/clicks.ts';
-import type { PlaygroundSettings, Question } from '../../src/lab/playground/settings.ts';
+import type { RunStatus } from '../../src/lab/playground/run-status.ts';
+import type { PlaygroundSettings } from '../../src/lab/playground/settings.ts';
 import type { SurveyResult } from '../../src/lab/playground/answer.ts';
 
 /** Requests to the worker that simulates. */
@@ -59,15 +61,19 @@ export type WorkerNotice =
     }
   | { readonly type: 'moments'; readonly moments: readonly Moment[] }
   | { readonly type: 'lesson'; readonly answer: LessonAnswer }
-  | { readonly type: 'scenario'; readonly scenario: object };
+  | ({ readonly type: 'export' } & RunExport);
+
+/** The whole run, for files. */
+export interface RunExport {
+  readonly scenario: object;
+  /** Each change in the number of nodes that know. */
+  readonly changes: readonly (readonly [atMs: number, known: number])[];
+}
 
 /** All nodes at one moment. */
-export interface Frame {
+export interface Frame extends NodeValues {
   readonly ms: number;
-  /** Says what the values mean. */
-  readonly question: Question;
-  /** What `PlaygroundRun.frameAt` returns. */
-  readonly values: Uint16Array<ArrayBuffer>;
+  readonly status: RunStatus;
   /** Sender and receiver of recent messages. */
   readonly messages: readonly number[];
   readonly log: readonly LogEntry[];
@@ -94,8 +100,6 @@ export interface RunProgress {
   readonly hasEnded: boolean;
   /** Hash of the run up to `computedMs`. */
   readonly traceHash: string;
-  /** Time since which all running nodes know; undefined if they do not. */
-  readonly allKnowSinceMs?: number | undefined;
   /** Number of nodes that know, over time. */
   readonly curve: Curve;
 }

@@ -34,8 +34,6 @@ export interface NodeFieldProps {
   readonly overlay?: ((surface: Surface) => void) | undefined;
   /** Returns what a click does at a point of the overlay, if there is something. */
   readonly actionAt?: (x: number, y: number) => (() => void) | undefined;
-  /** Nodes with a circle around them. */
-  readonly circled?: readonly number[];
   readonly onSelect?: (node: number | undefined) => void;
   /** Text about a node, shown beside it. */
   readonly describe?: (node: number) => string;
@@ -55,7 +53,7 @@ export interface Surface {
 /** 1 to 50,000 nodes as a picture. Mouse and arrow keys select a node. */
 export function NodeField(props: NodeFieldProps): JSX.Element {
   const { describe, looks, overlay, selected, states } = props;
-  const { circled = [], isHalved = false, isNamed = false, lines = [] } = props;
+  const { isHalved = false, isNamed = false, lines = [] } = props;
   const place = useRef<HTMLDivElement>(null);
   const size = useSize(place);
   const { height, scale, width } = size;
@@ -87,9 +85,6 @@ export function NodeField(props: NodeFieldProps): JSX.Element {
         {...pointer}
       />
       {overlay !== undefined && <Overlay draw={overlay} hint={hint} layout={layout} size={size} />}
-      {circled.map((node) => (
-        <span key={node} class="node-mark circled" style={markAt(layout, node, scale)} />
-      ))}
       {Object.entries(marks).map(
         ([kind, node]) =>
           node !== undefined &&

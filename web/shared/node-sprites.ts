@@ -37,8 +37,8 @@ export function nodeSprites(looks: readonly NodeLook[], size: number): NodeSprit
       context.fillStyle = colour('panel');
       context.fillRect(0, 0, size, size);
       context.fillStyle = colour(look.colour);
-      // A tiny ring is pale instead of hollow. The colour `unknown` is pale already.
-      const isPale = size < SHAPES_FROM && look.shape === 'ring' && look.colour !== 'unknown';
+      // A tiny ring is pale instead of hollow.
+      const isPale = size < SHAPES_FROM && look.shape === 'ring';
       context.globalAlpha = isPale ? 0.35 : 1;
       if (size < SHAPES_FROM) context.fillRect(0, 0, size, size);
       else drawShape(context, look, size);

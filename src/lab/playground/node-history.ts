@@ -4,6 +4,7 @@ import { statusChangeOf, type DesignEvent } from '../designs/status-change.ts';
 import { ChangeLog } from './change-log.ts';
 import type { Click } from './clicks.ts';
 import { ListedAs, Opinions } from './opinions.ts';
+import type { RunStatus } from './run-status.ts';
 import type { PlaygroundSettings } from './settings.ts';
 import { TimeSeries } from './time-series.ts';
 
@@ -14,12 +15,14 @@ export type NodeState = (typeof NodeState)[keyof typeof NodeState];
 /** Follows a run from its start. */
 export abstract class NodeHistory {
   /** Number of running nodes that know the news. */
-  readonly known = new TimeSeries();
+  readonly known = new TimeSeries(0);
   readonly size: number;
   protected readonly run: ObservedRun;
   protected readonly log: ChangeLog;
-  /** Time since which all running nodes know; undefined if they do not. */
-  allKnowSinceMs: number | undefined;
+  /** Time at which the news began; undefined while there is none. */
+  protected readonly startMs = new TimeSeries<number | undefined>(0);
+  readonly #allKnowSinceMs = new TimeSeries<number | undefined>(undefined);
+  readonly #running: TimeSeries<number>;
   /** True if a running node was suspected. */
   hasFalseSuspicion = false;
 
@@ -27,8 +30,25 @@ export abstract class NodeHistory {
   constructor(run: ObservedRun, size: number) {
     this.run = run;
     this.size = size;
+    this.#running = new TimeSeries(run.hosts.length);
     this.log = new ChangeLog(size);
     run.on((host, event) => this.handleEvent(host.index, event as DesignEvent));
+  }
+
+  /** Time since which all running nodes know; undefined if they do not. */
+  get allKnowSinceMs(): number | undefined {
+    return this.#allKnowSinceMs.latest;
+  }
+
+  statusAt(atMs: number, isOver: boolean): RunStatus {
+    const [running, startMs] = [this.#running.at(atMs), this.startMs.at(atMs)];
+    if (running === 0) return { type: 'stopped' };
+    if (startMs === undefined) return { type: 'idle' };
+    const sinceMs = this.#allKnowSinceMs.at(atMs);
+    if (sinceMs !== undefined)
+      return { type: 'converged', running, afterMs: Math.max(0, sinceMs - startMs) };
+    const missed = running - this.known.at(atMs);
+    return isOver ? { type: 'ended', running, missed } : { type: 'spreading' };
   }
 
   valuesAt(atMs: number): Uint16Array {
@@ -56,8 +76,9 @@ export abstract class NodeHistory {
   protected recordKnown(known: number, running: number): void {
     const { elapsedMs } = this.run;
     this.known.add(elapsedMs, known);
-    if (known < running) this.allKnowSinceMs = undefined;
-    else this.allKnowSinceMs ??= elapsedMs;
+    this.#running.add(elapsedMs, running);
+    const sinceMs = known < running ? undefined : (this.allKnowSinceMs ?? elapsedMs);
+    this.#allKnowSinceMs.add(elapsedMs, sinceMs);
   }
 
   protected handleAction(node: number, type: 'crash' | 'pause' | 'resume' | 'restart'): void {
@@ -123,6 +144,7 @@ class MembersHistory extends NodeHistory {
     this.#opinions = new Opinions(nodes);
     this.#indexOf = new Map(run.hosts.map(({ index }) => [`n${index}`, index]));
     for (let node = 0; node < nodes; node++) this.setState(node, NodeState.Informed);
+    this.startMs.add(0, undefined);
   }
 
   protected runningState(): NodeState {
@@ -152,22 +174,30 @@ class MembersHistory extends NodeHistory {
     node: number,
     type: 'crash' | 'pause' | 'resume' | 'restart',
   ): void {
+    const wasDown = this.log.latest(node) === NodeState.Down;
     super.handleAction(node, type);
-    if (type === 'crash') this.#crashed = node;
-    if (type === 'restart' && node === this.#crashed) {
-      this.#crashed = undefined;
-      this.recordKnown(0, this.#nodes);
-    }
+    if (type === 'crash' && !wasDown) this.#follow(node);
+    if (type === 'restart' && node === this.#crashed) this.#follow(undefined);
     if (type !== 'crash' && type !== 'restart') return;
     this.#opinions.forget(node, (other) => this.#record(other));
     for (let viewer = 0; viewer < this.#nodes; viewer++) this.#recordKnowledge(viewer);
   }
 
   protected countKnown(): void {
-    if (this.#crashed === undefined) return;
-    let running = 0;
-    for (let node = 0; node < this.#nodes; node++) if (this.isRunning(node)) running++;
-    this.recordKnown(this.#opinions.listedDeadBy[this.#crashed]!, running);
+    const crashed = this.#crashed;
+    let [known, running] = [0, 0];
+    for (let node = 0; node < this.#nodes; node++) {
+      if (!this.isRunning(node)) continue;
+      running++;
+      if (crashed !== undefined && this.#opinions.of(node, crashed) === ListedAs.Dead) known++;
+    }
+    this.recordKnown(known, running);
+  }
+
+  #follow(crashed: number | undefined): void {
+    const { elapsedMs } = this.run;
+    this.#crashed = crashed;
+    this.startMs.add(elapsedMs, crashed === undefined ? undefined : elapsedMs);
   }
 
   #recordKnowledge(viewer: number): void {
@@ -183,6 +213,29 @@ class MembersHistory extends NodeHistory {
   }
 }
 
-export function historyOf({ nodes, question }: PlaygroundSettings, run: ObservedRun): NodeHistory {
-  return question === 'news' ? new NewsHistory(run, nodes) : new MembersHistory(run, nodes);
+/** The news is the member list itself: a node knows once it lists everyone. */
+class DiscoveryHistory extends MembersHistory {
+  constructor(run: ObservedRun, nodes: number) {
+    super(run, nodes);
+    this.startMs.add(0, 0);
+  }
+
+  protected override handleEvent(viewer: number, event: DesignEvent): void {
+    super.handleEvent(viewer, event);
+    this.countKnown();
+  }
+
+  protected override countKnown(): void {
+    const { hosts } = this.run;
+    const complete = hosts.filter(
+      ({ isUp, protocol }) => isUp && [...protocol.members()].length === hosts.length,
+    );
+    this.recordKnown(complete.length, hosts.length);
+  }
+}
+
+export function historyOf(settings: PlaygroundSettings, run: ObservedRun): NodeHistory {
+  const { nodes, question, scene } = settings;
+  if (question === 'news') return new NewsHistory(run, nodes);
+  return new (scene?.name === 'strangers' ? DiscoveryHistory : MembersHistory)(run, nodes);
 }

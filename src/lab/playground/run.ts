@@ -5,6 +5,7 @@ import { historyOf, type NodeHistory } from './node-history.ts';
 import { PLAYGROUND_DESIGNS } from './designs.ts';
 import { sceneOf } from './scenes.ts';
 import { record, type Recording } from './recording.ts';
+import type { RunStatus } from './run-status.ts';
 import { scenarioFileOf, scenarioOf } from './scenario.ts';
 import type { PlaygroundSettings } from './settings.ts';
 
@@ -105,6 +106,16 @@ export class PlaygroundRun {
    */
   knownAt(atMs: number): number {
     return this.#history.known.at(atMs);
+  }
+
+  /** Each change of `knownAt` so far, with its exact time. */
+  get knownChanges(): readonly (readonly [atMs: number, known: number])[] {
+    return this.#history.known.changes;
+  }
+
+  /** @param isOver true if the run ends at this time */
+  statusAt(atMs: number, isOver = false): RunStatus {
+    return this.#history.statusAt(atMs, isOver);
   }
 
   /** Records messages, events and member lists. Call it once, before the run advances. */

@@ -1,19 +1,31 @@
-/** A number that changes over time. */
-export class TimeSeries {
-  readonly #times: number[] = [];
-  readonly #values: number[] = [];
+/** A value that changes over time. */
+export class TimeSeries<T> {
+  readonly #times = [-Infinity];
+  readonly #values: T[];
+
+  constructor(initial: T) {
+    this.#values = [initial];
+  }
+
+  get latest(): T {
+    return this.#values.at(-1)!;
+  }
+
+  /** Each new value with its time. */
+  get changes(): (readonly [atMs: number, value: T])[] {
+    return this.#times.map((atMs, i) => [atMs, this.#values[i]!] as const).slice(1);
+  }
 
   /** Records a value. Times never decrease. */
-  add(atMs: number, value: number): void {
+  add(atMs: number, value: T): void {
+    if (value === this.latest) return;
     if (this.#times.at(-1) === atMs) this.#values.pop();
     else this.#times.push(atMs);
     this.#values.push(value);
   }
 
-  /** The value at a time; 0 before the first one. */
-  at(atMs: number): number {
-    const count = countUntil(this.#times, atMs);
-    return count === 0 ? 0 : this.#values[count - 1]!;
+  at(atMs: number): T {
+    return this.#values[countUntil(this.#times, atMs) - 1]!;
   }
 }
 

@@ -42,12 +42,13 @@ export function badgesOf(row: Row, nodes: number): readonly Tag[] {
   const texts = textsOf(TEXTS);
   const { decided, health, interval, keys, members, merged, slotOwner, value, version } = row;
   const role = nodes <= ROLES_MAX ? row.role : undefined;
-  const badge = (reading: Row['value'], text: string, isFilled = true): Tag[] =>
+  const badge = (reading: Row['value'], text: string, isFilled = true, short = text): Tag[] =>
     reading === undefined || reading === NOTHING
       ? []
       : [
           {
             text,
+            short,
             colourName: isFilled ? (COLOURS[String(reading)] ?? 'accent') : 'quiet',
             isFilled,
           },
@@ -59,8 +60,10 @@ export function badgesOf(row: Row, nodes: number): readonly Tag[] {
     ...badge(merged, String(merged)),
     ...badge(decided, decided === 'waits' ? texts.waits : texts.granted),
     ...badge(role, role === 'master' ? texts.master : texts.replica, role === 'master'),
-    ...badge(slotOwner, `${texts.slot} ${slotOwner}`, slotOwner === 'n0'),
-    ...badge(health, health === 'fails' ? texts.avoids : texts.uses),
+    ...badge(slotOwner, `${texts.slot} ${slotOwner}`, slotOwner === 'n0', `→${slotOwner}`),
+    ...(health === 'fails'
+      ? badge(health, texts.avoids, true, '✕ n0')
+      : badge(health, texts.uses, true, '✓ n0')),
     ...badge(interval, `${interval} s`),
   ];
 }

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import type { Moment } from '../../../src/lab/playground/lessons/moment.ts';
 import { textsOf } from '../../shared/language.ts';
 import type { Player } from '../player.ts';
@@ -28,8 +28,17 @@ export function Story(props: {
   useEffect(() => {
     if (hasEnded) onEnd();
   }, [hasEnded]);
+  const story = useRef<HTMLDivElement>(null);
+  // On a narrow screen the story stays in view, but the picture may have scrolled away.
+  const showPicture = (): void =>
+    story.current!.parentElement!.scrollIntoView({ block: 'nearest' });
+  const proceed = (): void => {
+    if (next === undefined) return onEnd();
+    showPicture();
+    player.playTo(next.atMs);
+  };
   return (
-    <div class="story">
+    <div class="story" ref={story}>
       <p class={isStop ? '' : 'quiet'} aria-live="polite">
         {moment === undefined ? texts.opening : textsOf(moment)}
       </p>
@@ -39,17 +48,16 @@ export function Story(props: {
             key={i}
             aria-label={texts.moment(i + 1)}
             aria-current={i === index}
-            onClick={() => player.pauseAt(atMs)}
+            onClick={() => {
+              showPicture();
+              player.pauseAt(atMs);
+            }}
           >
             {i + 1}
           </button>
         ))}
       </div>
-      <button
-        class="main"
-        disabled={!isReady}
-        onClick={() => (next === undefined ? onEnd() : player.playTo(next.atMs))}
-      >
+      <button class="main" disabled={!isReady} onClick={proceed}>
         {isLast ? texts.reveal : index < 0 ? texts.start : texts.proceed}
       </button>
     </div>

@@ -18,9 +18,9 @@ const LOOKS = {
   alive: { colour: 'alive', shape: 'disc' },
   suspect: { colour: 'suspect', shape: 'triangle' },
   dead: { colour: 'dead', shape: 'square' },
-  unknown: { colour: 'unknown', shape: 'ring' },
+  unknown: { colour: 'quiet', shape: 'ring' },
   same: { colour: 'accent', shape: 'disc' },
-  different: { colour: 'unknown', shape: 'ring' },
+  different: { colour: 'quiet', shape: 'ring' },
   sameState: { colour: 'accent', shape: 'disc' },
   otherState: { colour: 'quiet', shape: 'square' },
   emptyState: { colour: 'quiet', shape: 'ring' },
@@ -82,7 +82,6 @@ export function OwnPicture({ run }: { readonly run: OwnRecording }): JSX.Element
               {...overlay}
               isNamed
               selected={selected.value}
-              circled={cutsAt(run.faults, player.ms.value).nodes.map((name) => names.indexOf(name))}
               onSelect={(node) => (selected.value = node ?? selected.value)}
               describe={(node) => `${printable(names[node]!)}: ${looks[states[node]!]!.label}`}
             />
@@ -105,15 +104,15 @@ function useOverlay(
   const targets = useRef<readonly PacketTarget[]>([]);
   const ms = player.ms.value;
   const stopped = { text: texts.looks.down, colourName: 'dead', isFilled: true };
-  const links = cutsAt(faults, ms).pairs.map(
-    ([a, b]) => [names.indexOf(a), names.indexOf(b)] as const,
-  );
+  const cuts = cutsAt(faults, ms);
+  const links = cuts.pairs.map(([a, b]) => [names.indexOf(a), names.indexOf(b)] as const);
   const scene = {
     ms,
     named: names.length,
     names: names.map((name) => printable(name)),
     badges: names.map((name) => (views.value.running.has(name) ? [] : [stopped])),
     crash: undefined,
+    cutOff: cuts.nodes.map((name) => names.indexOf(name)),
     broken: { links, text: texts.cutLink },
     hasCornerNames: topology === 'grid' || topology === 'line',
     packets: packets

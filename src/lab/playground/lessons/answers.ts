@@ -221,18 +221,18 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     };
   },
   failover([run], value) {
-    const { crashDetectedMs, crashKnown100Ms, failoverKnown100Ms } = run!.measures;
-    const known = seconds(failoverKnown100Ms);
+    const { crashDetectedMs, crashKnown100Ms } = run!.measures;
+    const used = seconds(run!.usedMs);
     return {
       en:
-        `Every node knows the new master ${known} s after the power failure. Failover can't ` +
+        `Every node uses the new master ${used} s after the power failure. Failover can't ` +
         `start until a ping has gone unanswered for ${value} s.`,
-      zh: `断电 ${known} 秒后，所有节点都知道了新的主节点。心跳要先有 ${value} 秒得不到回应，才会标记 PFAIL。`,
+      zh: `断电 ${used} 秒后，所有节点都改用新的主节点。心跳要先有 ${value} 秒得不到回应，才会标记 PFAIL。`,
       unit: { en: 'seconds after the power failure', zh: '断电后的秒数' },
       bars: [
         ['first PFAIL', '首次标记 PFAIL', seconds(crashDetectedMs)],
         ['FAIL everywhere', '全部得知 FAIL', seconds(crashKnown100Ms)],
-        ['new master known', '全部得知新主节点', known],
+        ['new master in use', '全部改用新主节点', used],
       ],
     };
   },
@@ -315,7 +315,7 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     };
   },
   service([run], value) {
-    const known = seconds(run!.measures['stateKnown100Ms']);
+    const known = seconds(run!.knownMs);
     return {
       en:
         'The failure goes unnoticed until n0 runs its next health check. The result then ' +

@@ -6,10 +6,13 @@ import { pushSum } from '../../experiments/push-sum.ts';
 import { PLAYGROUND_DESIGNS } from '../designs.ts';
 import type { LinkedRun } from '../link.ts';
 import { plannedEndMs } from '../run-end.ts';
+import { roundAt } from '../run-status.ts';
 import { scenarioOf } from '../scenario.ts';
+import { SERVICE_BREAKS_MS } from '../scenes.ts';
 import type { PlaygroundSettings } from '../settings.ts';
 import { keyExchange } from './key-exchange.ts';
 import { lessonRun, pushSumOf, type LessonChoice } from './lessons.ts';
+import { NEVER, RunSearch } from './run-search.ts';
 
 export const SIZES = [5, 10, 20, 50, 100];
 export const COST_SIZES = [10, 100, 1000, 10_000];
@@ -19,10 +22,15 @@ export const RUNS = 10;
 const NEWS_ROUNDS = 40;
 
 export const EXPERIMENTS = {
-  tables({ seed, value }: LessonChoice) {
+  tables(choice: LessonChoice) {
+    const { intervalMs } = lessonRun(choice)!.settings;
     const common = { design: 'heartbeat', mode: 'push', peers: 2, loss: 0 } as const;
     return SIZES.flatMap((nodes) =>
-      seedsFrom(seed, 5).map((seed) => converge({ ...common, nodes, fanout: Number(value), seed })),
+      seedsFrom(choice.seed, 5).map((seed) => {
+        const run = converge({ ...common, nodes, fanout: Number(choice.value), seed });
+        // Its own count follows the nodes' timers. The picture's follows the clock.
+        return { ...run, rounds: run.timeMs === null ? null : roundAt(run.timeMs, intervalMs) };
+      }),
     );
   },
   exchange(choice: LessonChoice) {
@@ -43,13 +51,13 @@ export const EXPERIMENTS = {
   link: shownRun,
   merge: shownRun,
   quorum: shownRun,
-  failover: shownRun,
+  failover: measureFailover,
   slot: shownRun,
   copies: (choice: LessonChoice) => COST_SIZES.map((nodes) => measure(choice, { nodes })),
   zones: shownRun,
   interval: shownRun,
   'push-sum': (choice: LessonChoice) => pushSum(pushSumOf(choice)),
-  service: shownRun,
+  service: measureFailedCheck,
 };
 
 /** Time at which the measurement of a run ends. */
@@ -61,10 +69,37 @@ function shownRun(choice: LessonChoice, runs = 1) {
   return seedsFrom(choice.seed, runs).map((seed) => measure(choice, { seed }));
 }
 
-function measure(choice: LessonChoice, changes: Partial<PlaygroundSettings>) {
+/** Waits for the table, because a node uses a new master up to one tick after it learns of it. */
+function measureFailover(choice: LessonChoice) {
+  const search = new RunSearch(lessonRun(choice)!);
+  const atMs = search.when((ms) =>
+    search.column('slotOwner', ms).every((owner, node) => node === 0 || owner === 'n3'),
+  );
+  const usedMs = atMs === NEVER ? null : atMs - search.run.clicks[0]!.atMs;
+  return [{ ...measure(choice), usedMs }];
+}
+
+/** Follows only the failed check. The usual measure is the slowest of all writes. */
+function measureFailedCheck(choice: LessonChoice) {
+  const scenario = scenarioFor(choice);
+  const timesMs: number[] = [];
+  const outcome = PLAYGROUND_DESIGNS[scenario.design]!.run(scenario, (run) => {
+    run.on((_, event) => {
+      const isChange = (event as { readonly type: string }).type === 'state-changed';
+      if (isChange && run.elapsedMs >= SERVICE_BREAKS_MS) timesMs.push(run.elapsedMs);
+    });
+  });
+  const isKnown = timesMs.length === scenario.nodes;
+  return [{ ...outcome, knownMs: isKnown ? timesMs.at(-1)! - timesMs[0]! : null }];
+}
+
+function measure(choice: LessonChoice, changes?: Partial<PlaygroundSettings>) {
+  return measureScenario(scenarioFor(choice, changes), PLAYGROUND_DESIGNS);
+}
+
+function scenarioFor(choice: LessonChoice, changes?: Partial<PlaygroundSettings>) {
   const run = lessonRun(choice)!;
-  const scenario = scenarioOf({ ...run.settings, ...changes }, run.clicks, measuredUntilMs(run));
-  return measureScenario(scenario, PLAYGROUND_DESIGNS);
+  return scenarioOf({ ...run.settings, ...changes }, run.clicks, measuredUntilMs(run));
 }
 
 function seedsFrom(first: number, runs: number): number[] {
