@@ -122,3 +122,62 @@ test('a cut link is marked, and healing it brings a verdict with a warning', asy
   await page.getByText(/No violation.*1 warning/).waitFor();
   await page.getByRole('button', { name: /^That was a false positive/ }).waitFor();
 });
+
+test('settings and faults outlive an error, a reload and a restart', async (context) => {
+  save(example('replicas.mjs'));
+  const start = () => program.spawn(['playground', '--design', 'agent.mjs'], { cwd });
+  const first = start();
+  const line = await firstLine(first);
+  const page = await browser.open(context, /http:\S+/.exec(line)![0], { reducedMotion: 'reduce' });
+  page.removeAllListeners('console'); // Chromium reports each lost connection.
+  await page.getByLabel('Nodes', { exact: true }).fill('7');
+  await page.getByRole('row', { name: 'n6' }).waitFor();
+  await page.getByRole('button', { name: 'Write on n0' }).click();
+  const expectKept = async () => {
+    await page.getByRole('alert').waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: /n0 wrote x=A/ }).waitFor();
+    await page.getByRole('button', { name: /n0 crashed/ }).waitFor();
+    expect(await page.getByLabel('Nodes', { exact: true }).inputValue()).toBe('7');
+  };
+  await page.getByRole('button', { name: 'Crash n0' }).click();
+  await expectKept();
+
+  save('export default (');
+  await page.getByRole('alert').waitFor();
+  save(example('replicas.mjs'));
+  await expectKept();
+  await page.reload();
+  await expectKept();
+  first.kill();
+  await page.locator('[role=alert] code', { hasText: new URL(page.url()).port }).waitFor();
+  expect(await firstLine(start())).toBe(line);
+  await expectKept();
+
+  save('export default (');
+  await page.getByRole('button', { name: 'Reset settings and faults' }).click();
+  save(example('heartbeat.mjs'));
+  await page.getByRole('button', { name: /n4 crashed/ }).waitFor();
+});
+
+test('a second playground takes a free port, and each file has its own token', async () => {
+  const links = [];
+  for (const design of ['heartbeat', 'heartbeat', 'rumor']) {
+    const line = await firstLine(
+      program.spawn(['playground', '--design', `${design}.mjs`], { cwd }),
+    );
+    links.push(new URL(/http:\S+/.exec(line)![0]));
+  }
+  expect(new Set(links.map(({ port }) => port)).size).toBe(3);
+  expect(links[2]!.hash).not.toBe(links[0]!.hash);
+});
+
+test.for([
+  ['heartbeat.mjs', 'every running node lists exactly the running nodes'],
+  ['replicas.mjs', 'all running nodes have the same values'],
+  ['rumor.mjs', /same values|but missing at/],
+] as const)('the lesson program %s opens with how its run ends', async ([name, text], context) => {
+  save(example(name));
+  const page = await open(context);
+  await page.locator('.verdict').getByText(text).waitFor();
+  expect(await page.locator('main').innerText()).not.toMatch(/Nothing was checked|`/);
+});

@@ -10,12 +10,13 @@ import '../playground.css';
 import { MeasureCharts } from './measure-charts.tsx';
 import { Faults, Settings } from './own-controls.tsx';
 import { OwnPicture } from './own-picture.tsx';
-import { error, file, isConnected, isRunning } from './own-state.ts';
+import { choice, error, file, isRunning, outage, resetChoice } from './own-state.ts';
 import { pastEntries, player, recording, selected, tables } from './own-state.ts';
 import { OwnStory } from './own-story.tsx';
 import { OwnTables } from './own-tables.tsx';
 import { OWN_TEXTS } from './own-texts.ts';
 import './own.css';
+import { Prose } from './prose.tsx';
 import { TimelineMarks } from './timeline-marks.tsx';
 import { jsonText } from './value-text.ts';
 
@@ -25,7 +26,6 @@ const STATE_LENGTH_MAX = 80;
 export function OwnPage(): JSX.Element {
   const texts = textsOf(OWN_TEXTS);
   const run = recording.value;
-  const problem = isConnected.value ? (error.value ?? run?.error) : texts.lost;
   return (
     <>
       <PageHeader title={printable(file.value.name) || 'hearsay'}>
@@ -33,16 +33,15 @@ export function OwnPage(): JSX.Element {
       </PageHeader>
       <main class="own-page">
         <div class="screen">
-          {problem !== undefined && (
-            <p class="notice" role="alert">
-              {printable(problem)}
-            </p>
-          )}
+          <Problem />
           {run?.fullMs !== undefined && <p class="notice">{texts.full(secondsOf(run.fullMs))}</p>}
           <div class="row">
             {run && <Settings run={run} />}
+            {Object.keys(choice.value).length > 0 && error.value !== undefined && (
+              <button onClick={resetChoice}>{texts.resetAll}</button>
+            )}
             <span class="quiet" role="status">
-              {isRunning.value ? texts.running : texts.saved}
+              {outage.value === undefined && (isRunning.value ? texts.running : texts.saved)}
             </span>
           </div>
           {run && (
@@ -66,6 +65,17 @@ export function OwnPage(): JSX.Element {
         </div>
       </main>
     </>
+  );
+}
+
+function Problem(): JSX.Element | null {
+  const advice = outage.value && textsOf(OWN_TEXTS).outages[outage.value](location.port);
+  const message = error.value ?? recording.value?.error;
+  if ((advice ?? message) === undefined) return null;
+  return (
+    <p class="notice" role="alert">
+      {advice ? <Prose text={advice} /> : printable(message!)}
+    </p>
   );
 }
 

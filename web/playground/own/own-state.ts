@@ -3,15 +3,26 @@ import { batch, computed, signal } from '@preact/signals';
 import type { OwnRecording } from '../../../src/lab/own/own-recording.ts';
 import type { PageChoice } from '../../../src/lab/own/shown-scenario.ts';
 import { Views } from '../../../src/lab/own/views.ts';
+import type { ServedFile } from '../../../src/lab/playground/served-file.ts';
 import { tokenHeaders } from '../../shared/token.ts';
 import { Player } from '../player.ts';
 import { storyOf, type Sentence } from '../../../src/lab/own/story.ts';
 
+type Outage = 'lost' | 'refused';
+
 const POLL_MS = 500;
 const LEAD_MS = 1000;
 
-export const file = signal({ name: '', savedMs: -1, hasScenario: false });
-export const isConnected = signal(true);
+export const file = signal<ServedFile>({
+  name: '',
+  hasScenario: false,
+  experiment: '',
+  revision: '',
+});
+/** Why the server can't be used: it doesn't respond, or it rejects this tab's token. */
+export const outage = signal<Outage | undefined>(undefined);
+/** What people have changed. The tab keeps it through errors, reloads and server restarts. */
+export const choice = signal<PageChoice>({});
 /** Undefined before the first run, and after an `error`. */
 export const recording = signal<OwnRecording | undefined>(undefined);
 export const error = signal<string | undefined>(undefined);
@@ -51,33 +62,37 @@ export const hasState = computed(
   () => recording.value?.entries.some(({ type }) => type === 'state') ?? false,
 );
 
-let choice: PageChoice = {};
 let request: AbortController | undefined;
 
 /** Runs the file now, and each time that it is saved. */
 export async function watchFile(): Promise<void> {
-  const now = await get<typeof file.value>('own/file');
-  if (now !== undefined && (now.savedMs !== file.value.savedMs || !isConnected.value)) {
-    if (!isConnected.value) choice = {}; // Another command may serve the page now.
+  const now = await get<ServedFile>('own/file');
+  if (typeof now === 'object' && (now.revision !== file.value.revision || outage.value)) {
     file.value = now;
+    choice.value = JSON.parse(sessionStorage.getItem(now.experiment) ?? '{}') as PageChoice;
     void runWith({});
   }
-  isConnected.value = now !== undefined;
+  outage.value = typeof now === 'string' ? now : undefined;
   setTimeout(() => void watchFile(), POLL_MS);
+}
+
+export function resetChoice(): void {
+  choice.value = {};
+  void runWith({});
 }
 
 /** Runs the file with a changed choice, and plays the run from a moment. */
 export async function runWith(changes: PageChoice, fromMs?: number): Promise<void> {
-  choice = { ...choice, ...changes };
+  const json = JSON.stringify({ ...choice.value, ...changes });
+  choice.value = JSON.parse(json) as PageChoice;
+  sessionStorage.setItem(file.value.experiment, json);
   request?.abort();
   request = new AbortController();
   isRunning.value = true;
   player.pause();
-  const path = `own/run?choice=${encodeURIComponent(JSON.stringify(choice))}`;
+  const path = `own/run?choice=${encodeURIComponent(json)}`;
   const answer = await get<{ run?: OwnRecording; error?: string }>(path, request.signal);
-  if (answer === undefined) return;
-  // Without a run there are no controls, so a choice that fails could not be taken back.
-  if (answer.run === undefined) choice = {};
+  if (typeof answer === 'string') return;
   batch(() => {
     isRunning.value = false;
     recording.value = answer.run;
@@ -113,8 +128,15 @@ function showFinding(run: OwnRecording): void {
   player.seek(((run.failedCheck ?? change ?? lastWrite)?.atMs ?? run.endMs) - LEAD_MS);
 }
 
-async function get<T>(path: string, abort: AbortSignal | null = null): Promise<T | undefined> {
-  return fetch(path, { signal: abort, headers: tokenHeaders })
-    .then(async (response) => (response.ok ? ((await response.json()) as T) : undefined))
-    .catch(() => undefined);
+async function get<T extends object>(
+  path: string,
+  abort: AbortSignal | null = null,
+): Promise<T | Outage> {
+  try {
+    const response = await fetch(path, { signal: abort, headers: tokenHeaders });
+    if (response.ok) return (await response.json()) as T;
+    return response.status === 401 ? 'refused' : 'lost';
+  } catch {
+    return 'lost';
+  }
 }

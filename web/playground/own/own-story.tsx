@@ -1,11 +1,15 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { printable } from '../../../src/core/printable.ts';
+import { secondsOf } from '../../../src/lab/own/own-file.ts';
 import type { OwnRecording } from '../../../src/lab/own/own-recording.ts';
+import { STORY_TEXTS } from '../../../src/lab/own/story-texts.ts';
 import { assumptionOf, storyOf, type Sentence } from '../../../src/lab/own/story.ts';
+import { Views } from '../../../src/lab/own/views.ts';
 import { language, textsOf } from '../../shared/language.ts';
-import { showMoment, tables } from './own-state.ts';
+import { file, showMoment, tables } from './own-state.ts';
 import { OWN_TEXTS } from './own-texts.ts';
+import { Prose } from './prose.tsx';
 
 /** The story has a longer excerpt. */
 const ERROR_LENGTH_MAX = 120;
@@ -35,8 +39,7 @@ export function OwnStory({ run }: { readonly run: OwnRecording }): JSX.Element {
 function Verdict({ run }: { readonly run: OwnRecording }): JSX.Element {
   const texts = textsOf(OWN_TEXTS);
   const { checked, failedCheck, flaw, warnings } = run;
-  if (checked.length === 0)
-    return <p class="verdict quiet">{tables.value.length > 0 ? texts.unsettled : texts.noCheck}</p>;
+  if (checked.length === 0) return <Unchecked run={run} />;
   return (
     <p class="verdict">
       {(failedCheck ?? flaw) ? (
@@ -49,6 +52,31 @@ function Verdict({ run }: { readonly run: OwnRecording }): JSX.Element {
       {texts.checked(checked.map((name) => texts.checks[name]))}
     </p>
   );
+}
+
+/** Tells how a run without checks ends. It may be too short to call that right or wrong. */
+function Unchecked({ run }: { readonly run: OwnRecording }): JSX.Element {
+  const texts = textsOf(OWN_TEXTS);
+  const facts = useMemo(() => factsAtEnd(run), [run, language.value]);
+  if (tables.value.length === 0) return <p class="verdict quiet">{texts.noCheck}</p>;
+  return (
+    <p class="verdict">
+      <span>{printable(texts.ending(secondsOf(run.endMs), facts))}</span>{' '}
+      <span class="quiet">
+        <Prose text={file.value.hasScenario ? texts.unsettled : texts.search} />
+      </span>
+    </p>
+  );
+}
+
+function factsAtEnd({ entries }: OwnRecording): string[] {
+  const { endings } = textsOf(OWN_TEXTS);
+  const views = new Views();
+  for (const entry of entries) views.apply(entry.node, entry);
+  if (views.running.size === 0) return [endings.stopped];
+  const { flaw } = views;
+  if (flaw !== undefined) return [textsOf(STORY_TEXTS).flaws[flaw.type](flaw)];
+  return tables.value.map((table) => endings[table]);
 }
 
 /** `storyOf` stops at the first finding. The page also plays the later warnings and faults. */

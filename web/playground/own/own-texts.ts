@@ -4,7 +4,13 @@ const en = {
   lessons: 'Lessons',
   running: 'Running your file…',
   saved: 'Save the file to rerun it.',
-  lost: 'The playground is not responding. Run `hearsay playground --design FILE` for a new link.',
+  outages: {
+    lost: (port: string) =>
+      `The playground is not responding. Run the same command again with \`--port ${port}\`, ` +
+      'and this page will reconnect with your settings and faults.',
+    refused: (_port: string) =>
+      "The playground doesn't accept this tab's link. Open the link that it printed.",
+  },
   full: (seconds: number) =>
     `This run is too large to show packets, states and logs after ${seconds} s.`,
   nodes: 'Nodes',
@@ -24,6 +30,14 @@ const en = {
     values: 'values() converges on all nodes, with no missing, stale or spurious values',
   },
   noCheck: 'Nothing was checked. Export check(world) to test what state() returns.',
+  ending: (seconds: number, facts: readonly string[]) =>
+    `When this run ends at ${seconds} s, ${facts.join(', and ')}.`,
+  endings: {
+    stopped: 'no node is running',
+    members: 'every running node lists exactly the running nodes',
+    values: 'all running nodes have the same values',
+  },
+  search: 'To look for bugs under random faults, run `hearsay sim search` with the same file.',
   unsettled:
     'Nothing was checked. The built-in checks need a run saved by `hearsay sim search`, with ' +
     'no network cuts or pauses still active at the end.',
@@ -83,13 +97,18 @@ const en = {
   heal: 'Heal the network',
   write: (node: string) => `Write on ${node}`,
   reset: 'Reset faults',
+  resetAll: 'Reset settings and faults',
 };
 
 const zh: typeof en = {
   lessons: '课程',
   running: '正在运行文件……',
   saved: '保存文件后会自动重新运行。',
-  lost: '演练场没有响应。请重新执行 `hearsay playground --design FILE`，并打开它输出的链接。',
+  outages: {
+    lost: (port) =>
+      `演练场没有响应。请加上 \`--port ${port}\` 重新执行原来的命令，本页会自动重连，设置和故障都会保留。`,
+    refused: () => '演练场不接受这个标签页的链接。请打开它输出的链接。',
+  },
   full: (seconds) => `数据量太大，第 ${seconds} 秒之后的数据包、状态和日志不再显示。`,
   nodes: '节点数',
   fixedNodes: (count) => `节点数：${count}`,
@@ -108,6 +127,13 @@ const zh: typeof en = {
     values: '各节点的 values() 最终一致，没有缺失、过时或凭空出现的值',
   },
   noCheck: '未做任何检查。导出 check(world) 即可检查 state() 的返回值。',
+  ending: (seconds, facts) => `本次运行在第 ${seconds} 秒结束，此时：${facts.join('；')}。`,
+  endings: {
+    stopped: '没有节点在运行',
+    members: '各节点的成员表恰好列出运行中的节点',
+    values: '运行中的节点的值完全一致',
+  },
+  search: '要在随机故障下寻找 bug，请对同一个文件运行 `hearsay sim search`。',
   unsettled:
     '未做任何检查。内置检查需要 `hearsay sim search` 保存的运行，且结束时网络已恢复、没有暂停的节点。',
   faults: {
@@ -162,6 +188,7 @@ const zh: typeof en = {
   heal: '恢复网络',
   write: (node) => `在 ${node} 写入`,
   reset: '重置故障',
+  resetAll: '重置设置和故障',
 };
 
 export const OWN_TEXTS = { en, zh };

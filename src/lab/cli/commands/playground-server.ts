@@ -1,12 +1,19 @@
 /** The playground's page on this machine, or as a folder. */
 import { spawn } from 'node:child_process';
+import { createHmac, hash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HttpServer } from '../../../agent/http/http-server.ts';
 import { Tokens } from '../../../agent/http/tokens.ts';
 import { PAGES_FOLDER, WebPages } from '../../../agent/http/web-pages.ts';
 import { HearsayError, UsageError } from '../../../core/index.ts';
-import { drawToken } from '../../../live/user-credentials.ts';
+import { drawToken, userToken } from '../../../live/user-credentials.ts';
+import type { OwnRoutes } from '../own/playground-routes.ts';
+
+/** Links that people keep need the same port again. */
+const PORT = 7980;
+/** The ports for users' files: above those of common servers, and below the ephemeral range. */
+const FILE_PORTS = { first: 20_000, count: 5000 };
 
 /**
  * Serves the page until the process is stopped, and prints its address.
@@ -14,23 +21,44 @@ import { drawToken } from '../../../live/user-credentials.ts';
  * @param own runs a user's file, so it needs the token in that address
  */
 export async function servePlayground(
-  port: number,
+  port: number | undefined,
   isOpened: boolean,
-  own?: (request: Request) => Promise<Response>,
+  own?: OwnRoutes,
 ): Promise<void> {
   const pages = new WebPages('playground');
-  const token = drawToken();
+  const token = own ? tokenFor(own.file) : drawToken();
   const tokens = new Tokens([`admin:${token}`]);
-  const server = await HttpServer.open({ host: '127.0.0.1', port, hosts: [] }, async (request) => {
+  const respond = async (request: Request): Promise<Response> => {
     const path = new URL(request.url).pathname.slice(1);
     if (!own || !path.startsWith('own/'))
       return pages.respond(request, own && path === '' ? 'own.html' : path);
-    if (tokens.roleOf(request.headers.get('authorization')) === 'admin') return own(request);
+    if (tokens.roleOf(request.headers.get('authorization')) === 'admin')
+      return own.respond(request);
     return Response.json({ error: 'open the link that the playground printed' }, { status: 401 });
-  });
+  };
+  const listen = async (at: number): Promise<HttpServer> =>
+    HttpServer.open({ host: '127.0.0.1', port: at, hosts: [] }, respond);
+  const server = await (own && port === undefined
+    ? listen(portFor(own.file)).catch(async () => listen(0))
+    : listen(port ?? PORT));
   const url = `${server.url}/${own ? `#token=${token}` : ''}`;
   process.stdout.write(`The playground is at ${url} (press Ctrl-C to stop).\n`);
   if (isOpened) openBrowser(url);
+}
+
+/** Each file has its own port, so that a restarted server is where its open tab expects it. */
+function portFor(file: string): number {
+  return FILE_PORTS.first + (hash('sha256', file, 'buffer').readUInt32BE() % FILE_PORTS.count);
+}
+
+/** Survives a restart too. It is derived, so the link gives no access to daemons or other files. */
+function tokenFor(file: string): string {
+  try {
+    const digest = createHmac('sha256', userToken().text).update(`playground ${file}`).digest();
+    return digest.toString('base64url', 0, 16);
+  } catch {
+    return drawToken(); // Without a usable home folder, a restart needs the new link.
+  }
 }
 
 /**

@@ -3,15 +3,12 @@ import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { addOwnFlags, ownOptionsOf, ownTopologyOf } from '../own/own-flags.ts';
 
 interface PlaygroundFlags {
-  readonly port: number;
+  readonly port?: number;
   readonly open?: boolean;
   readonly out?: string;
   readonly design?: string;
   readonly run?: string;
 }
-
-/** Links that people keep need the same port again. */
-const PORT = 7980;
 
 export function registerPlayground(program: Command): void {
   const command: Command = program
@@ -21,9 +18,8 @@ export function registerPlayground(program: Command): void {
     )
     .option(
       '--port <port>',
-      'local port; 0 (the default with --design) picks a free one',
+      'local port, or 0 for a free one (default: 7980, or one per --design file)',
       integerBetween(0, 65_535),
-      PORT,
     )
     .option('--open', 'also open the page in the browser')
     .option('--out <folder>', 'export the playground as static files and exit')
@@ -42,9 +38,7 @@ Examples:
       if (design !== undefined && out !== undefined)
         exitWithUsageError(command, '--out', 'a --design file cannot be exported as static files');
       const own = design === undefined ? undefined : await routesFor(command, design, run);
-      // A lesson prints this command while its own playground has the default port.
-      const isAnyPort = own !== undefined && command.getOptionValueSource('port') === 'default';
-      if (out === undefined) await servePlayground(isAnyPort ? 0 : port, open, own);
+      if (out === undefined) await servePlayground(port, open, own);
       else writePlayground(out);
     });
   addOwnFlags(command, new Option('--run <file>', 'show this scenario or recorded run'));

@@ -39,7 +39,9 @@ if ('programUrl' in task) await import(task.programUrl);
 else {
   try {
     const design = await loadDesign(task);
-    const run = recordOwn(design, shownScenario(design, task.choice, task.scenario));
+    // The page keeps its faults when the file changes, and the file may have lost its write().
+    const faults = task.choice.faults?.filter(({ type }) => type !== 'command' || design.hasWrite);
+    const run = recordOwn(design, shownScenario(design, { ...task.choice, faults }, task.scenario));
     post('result', JSON.stringify({ run }));
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
