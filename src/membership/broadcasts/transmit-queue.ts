@@ -9,15 +9,17 @@ import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 
 export class TransmitQueue<T, K = number> {
-  readonly #items = new Map<K, TransmitItem<T, K>>();
+  /** Most queues are empty, and then nothing reads the map, which saves two cache misses. */
+  #size = 0;
   #bytes = 0;
+  readonly #items = new Map<K, TransmitItem<T, K>>();
   /** Items by number of transmissions. Undefined while all items fit a packet. */
   #bySent: Fifo<TransmitItem<T, K>>[] | undefined;
   /** Number of deleted items that are still in `#bySent`. */
   #stale = 0;
 
   get size(): number {
-    return this.#items.size;
+    return this.#size;
   }
 
   get bytes(): number {
@@ -25,7 +27,7 @@ export class TransmitQueue<T, K = number> {
   }
 
   has(key: K): boolean {
-    return this.#items.has(key);
+    return this.#size > 0 && this.#items.has(key);
   }
 
   /**
@@ -38,20 +40,22 @@ export class TransmitQueue<T, K = number> {
     this.delete(key);
     const item: TransmitItem<T, K> = { key, content, bytes, sent, stale: false };
     this.#items.set(key, item);
+    this.#size++;
     this.#bytes += bytes;
     if (this.#bySent !== undefined) level(this.#bySent, sent).push(item);
   }
 
   delete(key: K): void {
-    const item = this.#items.get(key);
+    const item = this.#size > 0 ? this.#items.get(key) : undefined;
     if (item === undefined) return;
     this.#drop(item);
     this.#stale++;
-    if (this.#stale > this.#items.size + STALE_MAX) this.#bySent = undefined; // Sort again.
+    if (this.#stale > this.#size + STALE_MAX) this.#bySent = undefined; // Sort again.
   }
 
   clear(): void {
     this.#items.clear();
+    this.#size = 0;
     this.#bytes = 0;
     this.#bySent = undefined;
   }
@@ -72,7 +76,7 @@ export class TransmitQueue<T, K = number> {
    * @param limit transmissions after which an item is removed
    */
   take(bytesMax: number, times: number, limit: number): readonly T[] {
-    if (this.#items.size === 0) return NONE;
+    if (this.#size === 0) return NONE;
     const fitsAll = this.#bytes <= bytesMax;
     if (fitsAll) this.#bySent = undefined;
     else coverageMark('packet-full');
@@ -121,6 +125,7 @@ export class TransmitQueue<T, K = number> {
   #drop(item: TransmitItem<T, K>): void {
     item.stale = true;
     this.#items.delete(item.key);
+    this.#size--;
     this.#bytes -= item.bytes;
   }
 }

@@ -4,34 +4,43 @@ import type { BucketDigest } from '../wire/digest-codec.ts';
 
 type Buckets = Pick<BucketDigest, 'bucketCount' | 'buckets'>;
 
-export function hashesOf(roster: MemberTable): number[] {
-  const hashes: number[] = [];
-  roster.forEachHash((hash) => hashes.push(hash));
-  return hashes;
+/** The entries of a list, in the order of their slots. */
+interface Entries {
+  readonly slots: Int32Array;
+  readonly hashes: Uint32Array;
 }
 
-export function slotsWith(roster: MemberTable, hashes: readonly number[]): number[] {
-  const wanted = setOf(hashes);
-  const slots: number[] = [];
-  roster.forEachHash((hash, slot) => wanted.has(hash | 0) && slots.push(slot));
-  return slots;
+/** @param omitted slot of an entry to leave out */
+export function hashesOf(roster: MemberTable, omitted = -1): number[] {
+  const { hashes, slots } = entriesOf(roster);
+  const listed: number[] = [];
+  for (let i = 0; i < hashes.length; i++) if (slots[i] !== omitted) listed.push(hashes[i]!);
+  return listed;
+}
+
+export function slotsWith(roster: MemberTable, wanted: readonly number[]): number[] {
+  const scope = { bucketCount: FILTER_BUCKETS, buckets: wanted.map((one) => one % FILTER_BUCKETS) };
+  const { hashes, slots } = narrow(entriesOf(roster), scope);
+  const set = setOf(wanted);
+  const found: number[] = [];
+  for (let i = 0; i < hashes.length; i++) if (set.has(hashes[i]! | 0)) found.push(slots[i]!);
+  return found;
 }
 
 /**
  * Returns the slots of the entries that only this list has, and the hashes that only the other has.
  *
- * @param scope the buckets that `hashes` covers; by default, the whole list
+ * @param scope the buckets that `listed` covers; by default, the whole list
  */
 export function difference(
   roster: MemberTable,
-  hashes: readonly number[],
-  scope: Buckets = { bucketCount: 1, buckets: [0] },
+  listed: readonly number[],
+  scope?: Buckets,
 ): { ours: number[]; theirs: number[] } {
-  const theirs = setOf(hashes);
+  const { hashes, slots } = scope ? narrow(entriesOf(roster), scope) : entriesOf(roster);
+  const theirs = setOf(listed);
   const ours: number[] = [];
-  forEachIn(roster, scope, (hash, slot) => {
-    if (!theirs.delete(hash | 0)) ours.push(slot);
-  });
+  for (let i = 0; i < hashes.length; i++) if (!theirs.delete(hashes[i]! | 0)) ours.push(slots[i]!);
   return { ours, theirs: Array.from(theirs, (hash) => hash >>> 0) };
 }
 
@@ -40,13 +49,7 @@ export function bucketsOf(
   roster: MemberTable,
   count: number,
 ): { checksums: Uint32Array; sizes: Uint32Array } {
-  const [checksums, sizes] = [new Uint32Array(count), new Uint32Array(count)];
-  roster.forEachHash((hash) => {
-    const bucket = hash % count;
-    checksums[bucket]! += hash;
-    sizes[bucket]!++;
-  });
-  return { checksums, sizes };
+  return sumBuckets(entriesOf(roster), count);
 }
 
 /**
@@ -62,7 +65,8 @@ export function differingBuckets(
   first: number,
 ): Buckets & { hashes: number[] } {
   const bucketCount = theirs.length;
-  const { checksums, sizes } = bucketsOf(roster, bucketCount);
+  const entries = entriesOf(roster);
+  const { checksums, sizes } = sumBuckets(entries, bucketCount);
   const buckets: number[] = [];
   for (let i = 0; i < bucketCount; i++) {
     const bucket = (first + i) % bucketCount;
@@ -70,19 +74,53 @@ export function differingBuckets(
     room -= 1 + sizes[bucket]!;
     buckets.push(bucket);
   }
-  const hashes: number[] = [];
-  forEachIn(roster, { bucketCount, buckets }, (hash) => hashes.push(hash));
-  return { bucketCount, buckets, hashes };
+  const { hashes } = narrow(entries, { bucketCount, buckets });
+  return { bucketCount, buckets, hashes: Array.from(hashes) };
 }
 
-function forEachIn(
-  roster: MemberTable,
-  { bucketCount, buckets }: Buckets,
-  visit: (hash: number, slot: number) => void,
-): void {
+/** Reused by all calls, because new arrays would cost more than filling them. */
+let scratch: Entries = { slots: new Int32Array(0), hashes: new Uint32Array(0) };
+
+/** The next call overwrites the result. */
+function entriesOf(roster: MemberTable): Entries {
+  const { capacity, size } = roster;
+  if (scratch.slots.length < size)
+    scratch = { slots: new Int32Array(capacity), hashes: new Uint32Array(capacity) };
+  roster.copyHashes(scratch.slots, scratch.hashes);
+  return firstOf(scratch, size);
+}
+
+/** Keeps the entries in these buckets, in place. */
+function narrow(entries: Entries, { bucketCount, buckets }: Buckets): Entries {
+  const { hashes, slots } = entries;
   const isCovered = new Uint8Array(bucketCount);
   for (const bucket of buckets) isCovered[bucket] = 1;
-  roster.forEachHash((hash, slot) => isCovered[hash % bucketCount] === 1 && visit(hash, slot));
+  let count = 0;
+  for (let i = 0; i < hashes.length; i++) {
+    if (isCovered[bucketOf(hashes[i]!, bucketCount)] === 0) continue;
+    hashes[count] = hashes[i]!;
+    slots[count++] = slots[i]!;
+  }
+  return firstOf(entries, count);
+}
+
+function firstOf({ hashes, slots }: Entries, count: number): Entries {
+  return { slots: slots.subarray(0, count), hashes: hashes.subarray(0, count) };
+}
+
+function sumBuckets({ hashes }: Entries, count: number): ReturnType<typeof bucketsOf> {
+  const [checksums, sizes] = [new Uint32Array(count), new Uint32Array(count)];
+  for (let i = 0; i < hashes.length; i++) {
+    const bucket = bucketOf(hashes[i]!, count);
+    checksums[bucket]! += hashes[i]!;
+    sizes[bucket]!++;
+  }
+  return { checksums, sizes };
+}
+
+/** The shifts make V8 divide integers, which is several times faster. */
+function bucketOf(hash: number, count: number): number {
+  return ((hash >>> 0) % (count >>> 0)) >>> 0;
 }
 
 /** Holds the hashes as signed integers, which V8 doesn't have to allocate. */
@@ -91,3 +129,6 @@ function setOf(hashes: readonly number[]): Set<number> {
   for (const hash of hashes) set.add(hash | 0);
   return set;
 }
+
+/** A request is mostly for a few entries, so that their buckets rule out nearly all others. */
+const FILTER_BUCKETS = 1024;

@@ -3,6 +3,7 @@
  * that is still starting may lack the running members, and their state is dropped without them.
  */
 import { BoundedMap, coverageMark, type NodeId, type Peer } from '../../core/index.ts';
+import { hashesOf } from '../dissemination/digest.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { MemberList } from '../list/member-list.ts';
 import { DIGEST_HASHES_MAX } from '../wire/digest-codec.ts';
@@ -48,10 +49,7 @@ export class ReadyList {
     this.#listDueMs = env.now + config.probeTimeoutMs;
     this.#asked.setNewest(book.nodeIdOf(member), true);
     // Equal lists get no reply, so the member's own entry is left out.
-    const [hashes, omitted] = [[] as number[], roster.slotOfPeer(member)];
-    roster.forEachHash((hash, slot) => {
-      if (slot !== omitted && hashes.length < DIGEST_HASHES_MAX) hashes.push(hash);
-    });
+    const hashes = hashesOf(roster, roster.slotOfPeer(member)).slice(0, DIGEST_HASHES_MAX);
     env.sendReliably(member, { type: 'digest', hashes }, this.#list.nextSeq(), 'bulk');
   }
 

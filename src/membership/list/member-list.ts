@@ -178,6 +178,7 @@ export abstract class MemberList {
 
   /** Slots of the live members after (1) or before (−1) a member in the ring of names. */
   *ringNeighbors(direction: 1 | -1, start = this.selfSlot): Generator<number> {
+    if (this.roster.liveBesides(start) === 0) return; // The ring has the names of all views.
     let slot = start;
     while ((slot = this.interner.ring.neighborOf(slot, direction)) !== start) {
       if (this.roster.isLive(slot)) yield slot;

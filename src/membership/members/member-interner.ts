@@ -21,8 +21,12 @@ export class MemberInterner {
   /** Version 0 of each slot, in an array of its own because nearly all lookups are for it. */
   readonly #firstVersions: (MemberInfo | undefined)[] = [];
   readonly #otherVersions: (MemberInfo | undefined)[][] = [];
+  /** Hashes of the first {@link HASHED_VERSIONS} of each slot, so that digests read no objects. */
+  #hashes = new Int32Array(0);
   /** Number of views that use each version, by slot. */
   readonly #holderCounts: number[][] = [];
+  /** Further views that use version 0, counted by {@link retainFirst}. */
+  #addedHolders = new Int32Array(0);
   /** Recent updates by slot, because many views create equal ones. */
   readonly #recentUpdates: (MemberUpdate[] | undefined)[] = [];
   readonly #freeSlots: number[] = [];
@@ -50,14 +54,22 @@ export class MemberInterner {
 
   /** Like `slot(info.name)`, but faster for interned data. */
   slotOfInfo(info: MemberInfo): number {
-    return info.slot >= 0 && this.#names[info.slot] === info.name
-      ? info.slot
-      : this.slot(info.name);
+    const { slot } = info;
+    const isKnown =
+      slot >= 0 && (this.#firstVersions[slot] === info || this.#names[slot] === info.name);
+    return isKnown ? slot : this.slot(info.name);
   }
 
   /** Only for versions in use. */
   info(slot: number, version: number): MemberInfo | undefined {
     return version === 0 ? this.#firstVersions[slot] : this.#otherVersions[slot]?.[version - 1];
+  }
+
+  /** Like `info(slot, version).hash`, as a signed integer. */
+  hash(slot: number, version: number): number {
+    return version < HASHED_VERSIONS
+      ? this.#hashes[slot * HASHED_VERSIONS + version]!
+      : this.info(slot, version)!.hash | 0;
   }
 
   /**
@@ -81,8 +93,16 @@ export class MemberInterner {
     return slot * VERSIONS_PER_SLOT + version;
   }
 
+  /** Like `retain`, but only if this object is version 0 of its slot. Otherwise returns false. */
+  retainFirst(info: MemberInfo): boolean {
+    if (this.#firstVersions[info.slot] !== info) return false;
+    this.#addedHolders[info.slot]!++;
+    return true;
+  }
+
   /** Counts one view less. The last one frees the version, and the slot if it has no other. */
   release(slot: number, version: number): void {
+    if (version === 0 && this.#addedHolders[slot]! > 0) return void this.#addedHolders[slot]!--;
     const holders = this.#holderCounts[slot];
     const count = holders?.[version] ?? 0;
     if (holders === undefined || count === 0) return;
@@ -132,11 +152,7 @@ export class MemberInterner {
 
   #indexPeer(peer: Peer, slot: number): void {
     const index = slotOf(peer);
-    if (index >= this.#slotByPeer.length) {
-      const larger = new Int32Array(Math.max(index + 1, this.#slotByPeer.length * 2));
-      larger.set(this.#slotByPeer);
-      this.#slotByPeer = larger;
-    }
+    this.#slotByPeer = withRoomFor(index, this.#slotByPeer);
     const before = (this.#slotByPeer[index] ?? 0) - 1;
     if (before === slot) return;
     if (before < 0 || !this.#hasVersionWithPeer(peer, before)) {
@@ -174,6 +190,10 @@ export class MemberInterner {
   #setVersion(slot: number, version: number, info: MemberInfo | undefined): void {
     if (version === 0) this.#firstVersions[slot] = info;
     else (this.#otherVersions[slot] ??= [])[version - 1] = info;
+    if (info === undefined || version >= HASHED_VERSIONS) return;
+    const index = slot * HASHED_VERSIONS + version;
+    this.#hashes = withRoomFor(index, this.#hashes);
+    this.#hashes[index] = info.hash;
   }
 
   #assignSlot(name: string): number {
@@ -183,6 +203,7 @@ export class MemberInterner {
     this.#names[slot] = name;
     this.#firstVersions[slot] = undefined;
     this.#holderCounts[slot] = [];
+    this.#addedHolders = withRoomFor(slot, this.#addedHolders);
     return slot;
   }
 
@@ -200,6 +221,13 @@ export class MemberInterner {
   }
 }
 
+function withRoomFor(index: number, array: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
+  if (index < array.length) return array;
+  const larger = new Int32Array(Math.max(index + 1, array.length * 2));
+  larger.set(array);
+  return larger;
+}
+
 function equalUpdates(a: MemberUpdate, b: MemberUpdate): boolean {
   return (
     a.info === b.info &&
@@ -211,6 +239,9 @@ function equalUpdates(a: MemberUpdate, b: MemberUpdate): boolean {
 
 /** A view has 16 bits per member: 3 for the status and 13 for the version, where 0 means none. */
 export const VERSIONS_PER_SLOT = 8191;
+
+/** A change takes the version that isn't in use, so a member mostly alternates between two. */
+const HASHED_VERSIONS = 2;
 
 /** A suspicion usually has a few different sets of accusers. */
 const RECENT_UPDATES_MAX = 8;

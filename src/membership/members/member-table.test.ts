@@ -97,6 +97,39 @@ test('tables that share their entries change independently', async () => {
   );
 });
 
+test('addAlive does the same as set, for interned data and any other', async () => {
+  const steps = fc.array(step, { maxLength: 40 });
+  await fc.assert(
+    fc.property(steps, steps, (before, after) => {
+      const interner = new MemberInterner();
+      const [source, table] = [new MemberTable(interner), new MemberTable(interner)];
+      const model: Model = new Map();
+      for (const one of before) apply(source, new Map(), one);
+      for (const name of NAMES) {
+        const info = source.info(source.slot(name)) ?? infoOf(name);
+        table.addAlive(info);
+        model.set(name, { info, status: 'alive' });
+      }
+      for (const slot of source.slots()) source.delete(slot);
+      expectEqual(table, model);
+      for (const one of after) apply(table, model, one);
+      expectEqual(table, model);
+      expect(interner.size).toBe(model.size);
+    }),
+  );
+});
+
+test('the content hash tells apart lists with the same checksum', () => {
+  const hashes = [...STATUSES, undefined].flatMap((status) =>
+    [1, 2].map((peer) => {
+      const table = tableOf(2);
+      if (status !== undefined) table.set({ ...infoOf('other'), peer }, status);
+      return table.contentHash;
+    }),
+  );
+  expect(new Set(hashes).size).toBe(2 * STATUSES.length + 1);
+});
+
 function expectEqual(table: MemberTable, model: Model): void {
   const live = [...model.values()].filter(
     ({ status }) => status === 'alive' || status === 'suspect',
@@ -104,8 +137,16 @@ function expectEqual(table: MemberTable, model: Model): void {
   let sum = 0;
   for (const { info } of live) sum = (sum + info.hash) % 2 ** 32;
   expect([table.size, table.live, table.checksum]).toEqual([model.size, live.length, sum]);
+  const fresh = new MemberTable(new MemberInterner());
+  for (const { info, status } of model.values()) fresh.set(info, status);
+  expect(table.contentHash).toBe(fresh.contentHash);
   const slots = [...table.slots()];
   expect(slots).toHaveLength(model.size);
+  const copy = [new Int32Array(model.size), new Uint32Array(model.size)] as const;
+  table.copyHashes(...copy);
+  const hashOf = (slot: number): number =>
+    (table.info(slot)!.hash + STATUSES.indexOf(table.status(slot))) >>> 0;
+  expect(copy.map((array) => Array.from(array))).toEqual([slots, slots.map(hashOf)]);
   expect(new Set(slots.map((slot) => table.info(slot)?.name))).toEqual(new Set(model.keys()));
   for (const name of NAMES) {
     const slot = table.slot(name);

@@ -1,4 +1,5 @@
-import { assert, invariantBroken, type Peer, type Random, type Status } from '../../core/index.ts';
+import { assert, invariantBroken, mix32 } from '../../core/index.ts';
+import type { Peer, Random, Status } from '../../core/index.ts';
 import type { MemberInfo } from './member-info.ts';
 import { qualityOf } from './quality.ts';
 import { VERSIONS_PER_SLOT, type MemberInterner } from './member-interner.ts';
@@ -21,6 +22,7 @@ export class MemberTable {
   #size = 0;
   #live = 0;
   #checksum = 0;
+  #contentHash = 0;
   #version = 0;
   /** Invalidates a cached member. Code that stores member data elsewhere calls it too. */
   onChange: ((slot: number) => void) | undefined;
@@ -42,6 +44,11 @@ export class MemberTable {
   /** 32 bits, equal for equal sets of live (name, instance, incarnation). */
   get checksum(): number {
     return this.#checksum >>> 0;
+  }
+
+  /** Like {@link checksum}, but it also covers routes, statuses and tombstones. */
+  get contentHash(): number {
+    return this.#contentHash;
   }
 
   /** Number of changes so far. */
@@ -67,6 +74,11 @@ export class MemberTable {
   isLive(slot: number): boolean {
     const code = this.#read(slot) & STATUS_MASK;
     return code === ALIVE || code === SUSPECT;
+  }
+
+  /** Number of live members other than this one. */
+  liveBesides(slot: number): number {
+    return this.#live - (this.isLive(slot) ? 1 : 0);
   }
 
   isUnsound(slot: number): boolean {
@@ -117,10 +129,24 @@ export class MemberTable {
     }
     const version = slotAndVersion % VERSIONS_PER_SLOT;
     this.#write(slot, ((version + 1) << STATUS_BITS) | STATUS_CODES[status]);
-    if (this.isLive(slot)) {
-      this.#live++;
-      this.#checksum = (this.#checksum + info.hash) | 0;
-    }
+    this.#count(1, info.hash | 0, info.peer, STATUS_CODES[status]);
+    return slot;
+  }
+
+  /**
+   * Like `set(info, 'alive')` for an unknown member, but much faster for interned data. A
+   * simulation starts with N² of these.
+   */
+  addAlive(info: MemberInfo): number {
+    const { peer, slot } = info;
+    const isPlain = (this.#changes ?? this.#freed ?? this.onChange) === undefined;
+    const hasRoom = slot >= 0 && slot < this.#entries.length;
+    if (!isPlain || !hasRoom || !this.#interner.retainFirst(info)) return this.set(info, 'alive');
+    this.#version++;
+    this.#size++;
+    this.#entries[slot] = (1 << STATUS_BITS) | ALIVE;
+    this.#liveSlots = undefined;
+    this.#count(1, this.#interner.hash(slot, 0), peer, ALIVE);
     return slot;
   }
 
@@ -147,6 +173,7 @@ export class MemberTable {
     this.#size = source.#size;
     this.#live = source.#live;
     this.#checksum = source.#checksum;
+    this.#contentHash = source.#contentHash;
     this.#version++;
   }
 
@@ -173,13 +200,21 @@ export class MemberTable {
     return (this.#liveSlots ??= [...this.slots()].filter((slot) => this.isLive(slot)));
   }
 
-  /** Visits every entry with a hash of its version and status, as used in digests. */
-  forEachHash(visit: (hash: number, slot: number) => unknown): void {
-    for (let slot = 0; slot < this.#entries.length; slot++) {
-      const entry = this.#read(slot);
+  /**
+   * Writes the slot of every entry, and a hash of its version and status, as used in digests. Both
+   * arrays need room for {@link size} items.
+   */
+  copyHashes(slots: Int32Array, hashes: Uint32Array): void {
+    const interner = this.#interner;
+    const entries = this.#entries;
+    const isShared = this.#changes !== undefined;
+    const size = this.#size;
+    for (let slot = 0, count = 0; count < size; slot++) {
+      const entry = isShared ? this.#read(slot) : entries[slot]!;
       if (entry === 0) continue;
-      const { hash } = this.#interner.info(slot, (entry >>> STATUS_BITS) - 1)!;
-      visit((hash + (entry & STATUS_MASK) - ALIVE) >>> 0, slot);
+      const hash = interner.hash(slot, (entry >>> STATUS_BITS) - 1);
+      hashes[count] = hash + (entry & STATUS_MASK) - ALIVE;
+      slots[count++] = slot;
     }
   }
 
@@ -191,7 +226,7 @@ export class MemberTable {
    */
   pick(random: Random, self: number): number {
     const capacity = this.#entries.length;
-    const others = this.#live - (this.isLive(self) ? 1 : 0);
+    const others = this.liveBesides(self);
     if (others <= 0) return -1;
     let slot = 0;
     for (let i = 0; i < PICK_TRIES; i++) {
@@ -210,7 +245,7 @@ export class MemberTable {
   /** Picks `count` random live members, or all if there are fewer. Never `self` or `excluded`. */
   pickSome(count: number, random: Random, self: number, excluded = -1): number[] {
     const picked: number[] = [];
-    let others = this.#live - (this.isLive(self) ? 1 : 0);
+    let others = this.liveBesides(self);
     if (excluded !== self && this.isLive(excluded)) others--;
     const wanted = Math.min(count, others);
     for (let i = 0; i < wanted * 4 && picked.length < wanted; i++) {
@@ -229,7 +264,9 @@ export class MemberTable {
   }
 
   #read(slot: number): number {
-    return this.#changes?.get(slot) ?? this.#entries[slot] ?? 0;
+    // A read outside the array would make V8 compile a slower one for all callers.
+    if (slot < 0 || slot >= this.#entries.length) return 0;
+    return this.#changes?.get(slot) ?? this.#entries[slot]!;
   }
 
   #write(slot: number, entry: number): void {
@@ -247,13 +284,19 @@ export class MemberTable {
   /** Removes an entry from all counts. The caller overwrites it. */
   #releaseEntry(slot: number): void {
     const entry = this.#read(slot);
-    const code = entry & STATUS_MASK;
-    if (code === ALIVE || code === SUSPECT) {
-      this.#live--;
-      this.#checksum = (this.#checksum - (this.info(slot)?.hash ?? 0)) | 0;
-    }
+    const { hash, peer } = this.info(slot)!;
+    this.#count(-1, hash | 0, peer, entry & STATUS_MASK);
     const isShared = this.#changes?.has(slot) === false;
     if (!isShared) this.#interner.release(slot, (entry >>> STATUS_BITS) - 1);
+  }
+
+  /** Adds an entry to the sums (1), or subtracts it (−1). */
+  #count(sign: 1 | -1, hash: number, peer: Peer, code: number): void {
+    const content = mix32(hash ^ Math.imul((peer << STATUS_BITS) | code, 0x9e3779b1));
+    this.#contentHash = (this.#contentHash + Math.imul(sign, content)) | 0;
+    if (code !== ALIVE && code !== SUSPECT) return;
+    this.#live += sign;
+    this.#checksum = (this.#checksum + Math.imul(sign, hash)) | 0;
   }
 
   #grow(): void {

@@ -67,9 +67,10 @@ export class MembershipView extends MemberList implements FeatureView {
   /** Adds members as if received by push-pull, without a broadcast. */
   loadMembers(env: MembershipEnv, members: Iterable<MemberInfo>): void {
     for (const info of members) {
-      if (info.name === this.self.name || this.roster.slotOfInfo(info) >= 0) continue;
-      if (!env.keep(info.peer)) continue;
-      const slot = this.roster.set(info, 'alive');
+      if (this.roster.slotOfInfo(info) >= 0) continue;
+      // Once it has a slot, this node is known like any other member.
+      if ((this.selfSlot < 0 && info.name === this.self.name) || !env.keep(info.peer)) continue;
+      const slot = this.roster.addAlive(info);
       this.zones?.handleChange(env, slot);
     }
     this.broadcasts.clear();

@@ -84,11 +84,12 @@ export class OpenProbes {
     const { roster, selfSlot, zones } = this.#view;
     const { passes } = this.#order;
     const isInScope = zones?.probeScope(failed);
+    const isTarget = (slot: number): boolean =>
+      slot !== selfSlot && roster.isLive(slot) && isInScope?.(slot) !== false && accepts(slot);
     const next = this.#order.next(
       roster.capacity,
       env.random,
-      (slot) =>
-        slot !== selfSlot && roster.isLive(slot) && isInScope?.(slot) !== false && accepts(slot),
+      roster.liveBesides(selfSlot) === 0 ? undefined : isTarget,
       roster.sparseLiveSlots,
     );
     if (this.#order.passes !== passes) roster.startPass();

@@ -126,3 +126,12 @@ test('each slot follows each other one equally often', () => {
   // Expected: 900 times for each of the 90 pairs, standard deviation 30.
   for (const count of counts.values()) expect(Math.abs(count - 900)).toBeLessThan(160);
 });
+
+test('a pass that tries no slot leaves the same order as one that accepts none', () => {
+  const [tried, skipped] = [() => false, undefined].map((accepts) => {
+    const [order, random] = [new ProbeOrder(), new Xoshiro128(1)];
+    order.next(50, random, anyone);
+    return [order.next(60, random, accepts), order.passes, ...pass(order, 60, random)];
+  });
+  expect(skipped).toEqual(tried);
+});

@@ -32,16 +32,17 @@ export class ProbeOrder {
    * Returns the next slot that `accepts` accepts, or −1 if a whole pass finds none.
    *
    * @param capacity number of slots. A change takes effect with the next pass.
+   * @param accepts undefined if it would accept none, which saves trying each
    * @param candidates limits the next pass to these slots
    */
   next(
     capacity: number,
     random: Random,
-    accepts: (slot: number) => boolean,
+    accepts: ((slot: number) => boolean) | undefined,
     candidates?: readonly number[],
   ): number {
     for (let passes = 0; passes < 3; passes++) {
-      while (this.#position < this.#capacity) {
+      while (accepts !== undefined && this.#position < this.#capacity) {
         const index = this.#slotAt(this.#position++);
         const slot = this.#candidates?.[index] ?? index;
         if (accepts(slot)) return slot;
