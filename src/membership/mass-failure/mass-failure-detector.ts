@@ -129,10 +129,11 @@ export class MassFailureDetector implements MassFailure {
   #advanceDeadlines(env: MembershipEnv): void {
     const { suspicions } = this.#view;
     if (suspicions.size < 2 || suspicions.live > this.#liveMax * UNCHANGED_SHARE) return;
+    const { now } = env;
     for (const [slot, suspicion] of suspicions) {
-      const leftMs = suspicions.expiryMs(env.now, suspicion) - env.now;
-      const isMuchSooner = leftMs < (suspicion.deadlineMs - env.now) * SHORTENED_SHARE;
-      if (isMuchSooner && suspicion.deferredMs === 0)
+      if (suspicion.state === 'probed' || suspicion.deferredMs !== 0) continue;
+      const leftMs = suspicions.expiryMs(now, suspicion) - now;
+      if (leftMs < (suspicion.deadlineMs - now) * SHORTENED_SHARE)
         suspicions.advanceDeadline(env, slot, suspicion);
     }
   }

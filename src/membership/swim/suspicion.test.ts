@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { log10 } from '../../core/logarithm.ts';
 import type { Accusation, ProbeFailure } from '../members/accusation.ts';
 import { suspicionTimeoutMinMs, suspicionTimeoutMs, type SuspicionOptions } from './suspicion.ts';
 
@@ -113,4 +114,10 @@ test('the timeout stays within its limits, and another accuser never makes it lo
       },
     ),
   );
+});
+
+test('sizes that share a place in the cache get their own timeouts', () => {
+  const options = { intervalMs: 1, alpha: 1, beta: 1, confirmations: 0, refusal: false };
+  for (const live of [100, 116, 100, 100, 10_004, 116])
+    expect(suspicionTimeoutMs(options, live, [])).toBe(log10(live));
 });

@@ -22,6 +22,9 @@ export class Suspicion {
   deadlineMs = Infinity;
   /** `receivedCount` at the start, to tell if this node has been cut off since. */
   readonly receivedAtStart: number;
+  /** The timeout for this `update`, as last computed, and the cluster size that it holds for. */
+  timeoutMs = Infinity;
+  timeoutLive = -1;
   /** Time added to the deadline by deferring. */
   deferredMs = 0;
   /** Number of times that the final probe's ping was repeated. */
@@ -54,7 +57,7 @@ export interface SuspicionOptions {
 
 /** Returns Min in ms. */
 export function suspicionTimeoutMinMs(options: SuspicionOptions, live: number): number {
-  return options.alpha * Math.max(1, log10(Math.max(1, live))) * options.intervalMs;
+  return options.alpha * Math.max(1, log10Of(Math.max(1, live))) * options.intervalMs;
 }
 
 /**
@@ -81,7 +84,7 @@ export function suspicionTimeoutMs(
   const othersThanAccuserAndSuspect = live - 2;
   if (confirmations === 0 || confirmations > othersThanAccuserAndSuspect) return minMs;
   const confirmed = Math.max(0, accusers.length - 1);
-  const shrunkMs = maxMs - ((maxMs - minMs) * ln(confirmed + 1)) / ln(confirmations + 1);
+  const shrunkMs = maxMs - ((maxMs - minMs) * lnOf(confirmed + 1)) / lnOf(confirmations + 1);
   return Math.max(minMs, shrunkMs);
 }
 
@@ -91,6 +94,19 @@ export function hasConclusiveAccusers(accusers: readonly Accusation[], live: num
   for (const { met } of accusers) if (isConclusive(met)) conclusive++;
   // At least one, because a node that is leaving does not count itself.
   return conclusive >= Math.max(1, Math.min(CONCLUSIVE_ACCUSERS, live - 1));
+}
+
+/** An outage recomputes each timeout in every gossip round, from the same few numbers. */
+const [lnOf, log10Of] = [cached(ln), cached(log10)];
+
+/** Keeps recent results of a function, by the low bits of its argument. */
+function cached(compute: (n: number) => number): (n: number) => number {
+  const [keys, values] = [new Float64Array(16).fill(NaN), new Float64Array(16)];
+  return (n) => {
+    const index = n & (keys.length - 1);
+    if (keys[index] !== n) [keys[index], values[index]] = [n, compute(n)];
+    return values[index]!;
+  };
 }
 
 /** Three, because one or two accusers may have a broken path. */

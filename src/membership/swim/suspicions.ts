@@ -64,6 +64,7 @@ export class Suspicions extends Map<number, Suspicion> {
     suspicion.update = isComplete
       ? update
       : this.#view.interner.internUpdate(changedUpdate(before, { accusers }));
+    suspicion.timeoutLive = -1;
     const isSooner = this.advanceDeadline(env, slot, suspicion);
     // Replacing one accuser by another of equal weight is not worth a broadcast.
     return isSooner || accusers.length > before.accusers.length ? suspicion.update : undefined;
@@ -101,7 +102,7 @@ export class Suspicions extends Map<number, Suspicion> {
     const { lastQuestion: hasFinalProbe, probeIntervalMs, probeTimeoutMs } = config;
     const soonestMs = env.now + (hasFinalProbe ? probeTimeoutMs : 0);
     const durationMs = Math.min(
-      this.#durationMs(env.now, suspicion.update) + suspicion.deferredMs,
+      this.#durationMs(env.now, suspicion) + suspicion.deferredMs,
       suspicion.isReportedDead ? probeIntervalMs : Infinity,
     );
     const endMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);
@@ -150,8 +151,8 @@ export class Suspicions extends Map<number, Suspicion> {
   }
 
   /** When the suspicion times out, given its accusers and the current cluster size. */
-  expiryMs(now: number, { sinceMs, update }: Suspicion): number {
-    return sinceMs + this.#durationMs(now, update);
+  expiryMs(now: number, suspicion: Suspicion): number {
+    return suspicion.sinceMs + this.#durationMs(now, suspicion);
   }
 
   /** True if more accusers wouldn't shorten the suspicion. */
@@ -172,10 +173,17 @@ export class Suspicions extends Map<number, Suspicion> {
     return changedUpdate(update, { accusers });
   }
 
-  #durationMs(now: number, { accusers, info }: MemberUpdate): number {
+  /** An outage asks for every suspicion in each gossip round, and most haven't changed. */
+  #durationMs(now: number, suspicion: Suspicion): number {
+    const { live } = this;
     const isDoubted = this.#options.refusal && this.#view.crashes.distrustsRefusals(now);
-    const options = isDoubted ? { ...this.#options, refusal: false } : this.#options;
-    return suspicionTimeoutMs(options, this.live, accusers, qualityOf(info));
+    if (isDoubted || suspicion.timeoutLive !== live) {
+      const { accusers, info } = suspicion.update;
+      const options = isDoubted ? { ...this.#options, refusal: false } : this.#options;
+      suspicion.timeoutMs = suspicionTimeoutMs(options, live, accusers, qualityOf(info));
+      suspicion.timeoutLive = isDoubted ? -1 : live;
+    }
+    return suspicion.timeoutMs;
   }
 
   #setDeadline(env: MembershipEnv, slot: number, suspicion: Suspicion, atMs: number): void {
