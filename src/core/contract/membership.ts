@@ -51,8 +51,8 @@ export interface HeldEntry {
 /** A node's view of the cluster, including itself. All designs implement it. */
 export interface Membership {
   members(): Iterable<MemberView>;
-  /** Changes whenever `members()` does. Without it, checkers read the whole list. */
-  readonly membersVersion?: number;
+  /** 32-bit hash of everything in `members()`. Without it, checkers read each node's list. */
+  readonly membersHash?: number;
   /** Status of an instance in `members()`, if listed. Without it, callers search the list. */
   statusOfPeer?(peer: Peer): Status | undefined;
   /** Number of members with the status `alive`. Without it, callers count them. */

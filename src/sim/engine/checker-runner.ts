@@ -133,7 +133,7 @@ function observeNode<P extends Membership, E>(
     stopReason: node.isAlive ? undefined : node.stopReason,
     healthySinceMs: sinceStart(world, healthySince),
     downSinceMs: sinceStart(world, node.isAlive ? Infinity : node.instanceChangedAt),
-    members: () => lists.read(node.index, node.cluster, protocol),
+    members: () => lists.read(node.cluster, protocol),
     holdings: () => protocol.holdings?.() ?? [],
     forgettings: protocol.forgettings ?? 0,
     heldData: () => protocol.heldData?.() ?? [],

@@ -1,49 +1,38 @@
 import type { Membership, MemberView, Peer } from '../../core/index.ts';
 
-/** Limits memory. Equal lists that are read afterwards may not share an array. */
+/** Limits memory. Lists that are read afterwards share no entries with earlier ones. */
 const VIEWS_MAX = 1_000_000;
 
-interface ReadList {
-  readonly protocol: Membership;
-  readonly version: number;
-  /** Identifies the cluster and the content. */
-  readonly key: string;
-  readonly members: readonly MemberView[];
-}
-
 /**
- * Reads member lists for checkers, each only after it has changed. Nodes of one cluster with equal
- * lists share one array, so that checkers can check it once.
+ * Reads member lists for checkers. Nodes of one cluster with equal lists share one array, so that
+ * it is read and checked only once.
  */
 export class MemberLists {
-  /** The last list read from each node. */
-  readonly #latest = new Map<number, ReadList>();
-  #shared = new Map<string, readonly MemberView[]>();
+  /** Lists by cluster and content: those in use since the last release, and those before it. */
+  #current = new Map<string, readonly MemberView[]>();
+  #previous = new Map<string, readonly MemberView[]>();
   readonly #views = new Map<Peer, MemberView[]>();
   #viewCount = 0;
 
-  /** Releases lists that no node has any more. */
+  /** Releases the lists that nobody has read since the last call. */
   release(): void {
-    this.#shared = new Map(
-      Array.from(this.#latest.values(), ({ key, members }) => [key, members] as const),
-    );
+    this.#previous = this.#current;
+    this.#current = new Map();
   }
 
-  read(node: number, cluster: string, protocol: Membership): readonly MemberView[] {
-    const version = protocol.membersVersion;
-    if (version === undefined) return [...protocol.members()];
-    const before = this.#latest.get(node);
-    if (before?.protocol === protocol && before.version === version) return before.members;
-    const read = Array.from(protocol.members(), (member) => this.#intern(member));
-    const key = `${cluster} ${hashOf(read)}`;
-    const known = this.#shared.get(key);
-    const members = known !== undefined && isSameList(known, read) ? known : read;
-    this.#shared.set(key, members);
-    this.#latest.set(node, { protocol, version, key, members });
+  read(cluster: string, protocol: Membership): readonly MemberView[] {
+    const { membersHash } = protocol;
+    if (membersHash === undefined) return [...protocol.members()];
+    const key = `${cluster} ${protocol.checksum()} ${membersHash}`;
+    const members =
+      this.#current.get(key) ??
+      this.#previous.get(key) ??
+      Array.from(protocol.members(), (member) => this.#intern(member));
+    this.#current.set(key, members);
     return members;
   }
 
-  /** Returns one object for equal members, which saves memory and makes comparing fast. */
+  /** Returns one object for equal members, which saves memory. */
   #intern(member: MemberView): MemberView {
     if (this.#viewCount >= VIEWS_MAX) {
       this.#views.clear();
@@ -57,18 +46,6 @@ export class MemberLists {
     this.#viewCount++;
     return member;
   }
-}
-
-function hashOf(members: readonly MemberView[]): number {
-  let hash = members.length;
-  for (const { peer, start, counter, status } of members) {
-    hash = (Math.imul(hash, 31) + peer + start + counter * 7 + status.charCodeAt(0)) | 0;
-  }
-  return hash;
-}
-
-function isSameList(a: readonly MemberView[], b: readonly MemberView[]): boolean {
-  return a.length === b.length && a.every((member, i) => member === b[i]);
 }
 
 function isSameMember(a: MemberView, b: MemberView): boolean {

@@ -12,7 +12,7 @@ import { HASH_BYTES, contentHash, contentKey } from '../../../../features/state/
 import { isInline, type HeldValue, type Value } from '../../../../features/state/entries/value.ts';
 import { isLive, type Content, type NodeId } from '../../../../core/index.ts';
 import type { Entry } from '../../../../features/state/entries/entry.ts';
-import { membersFor } from '../../../../sim/checkers/checker.ts';
+import { healthyFor, isMember } from '../../../../sim/checkers/checker.ts';
 import type { Checker, Observed, ObservedNode, Report } from '../../../../sim/checkers/checker.ts';
 import { pureCrypto } from '../../../../sim/sha256.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
@@ -69,7 +69,10 @@ export class LargeValueAudit implements Checker {
     const quietMs =
       run.elapsedMs - Math.max(run.quietSinceMs ?? Infinity, this.#referencesChangedMs);
     if (quietMs < BOUND_MS) return;
-    const healthy = membersFor(run, BOUND_MS).filter(({ name }) => this.#snapshots.has(name));
+    const healthy = healthyFor(run, BOUND_MS).filter((node) => {
+      const snapshot = this.#snapshots.get(node.name);
+      return snapshot && (snapshot.shown.size > 0 || snapshot.bytes > 0) && isMember(node);
+    });
     this.#checkFetched(healthy, report);
     for (const node of healthy) {
       const sameMs = run.elapsedMs - this.#snapshots.get(node.name)!.grownMs;

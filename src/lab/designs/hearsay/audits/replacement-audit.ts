@@ -3,15 +3,17 @@
  * members that it meets list that one as dead, the dead one cannot take the name back. Another
  * running instance that no member lists as dead can.
  */
-import type { HostEvent, Peer } from '../../../../core/index.ts';
+import type { HostEvent, MemberView, Peer } from '../../../../core/index.ts';
 import type { HearsayEvent } from '../../../../cluster/protocol/features.ts';
-import { onceForEachList } from '../../../../sim/checkers/checker.ts';
-import type { Checker, Observed, Report } from '../../../../sim/checkers/checker.ts';
+import type { Checker, Observed, ObservedNode, Report } from '../../../../sim/checkers/checker.ts';
 import type { HearsaySimulationHost, HearsaySimulation } from '../hearsay-simulation.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
+type DeadMembersOf = (node: ObservedNode) => Iterable<Pick<MemberView, 'name' | 'peer'>>;
+
 export class ReplacementAudit implements Checker {
   readonly name = 'replacement';
+  readonly #deadMembersOf: DeadMembersOf;
   readonly #violations = new ViolationBuffer();
   /** Names of running nodes, and the instances that list them as dead. */
   #deadAt = new Map<string, Set<Peer>>();
@@ -21,6 +23,10 @@ export class ReplacementAudit implements Checker {
   #undoubted = new Map<string, Set<Peer>>();
   /** The last node that joined with each name, if it has replaced a dead one. */
   readonly #replacements = new Map<string, Peer>();
+
+  constructor(deadMembersOf: DeadMembersOf) {
+    this.#deadMembersOf = deadMembersOf;
+  }
 
   handleEvent(
     { name: node, protocol, self }: HearsaySimulationHost,
@@ -54,11 +60,9 @@ export class ReplacementAudit implements Checker {
     this.#undoubted = new Map();
     const dead = new Set<Peer>();
     const running = new Map(nodes.flatMap((node) => (node.isUp ? [[node.self, node]] : [])));
-    const deadMembersOf = onceForEachList((members) =>
-      members.filter(({ peer, status }) => status === 'dead' && running.has(peer)),
-    );
     for (const node of running.values()) {
-      for (const { name, peer } of deadMembersOf(node)) {
+      for (const { name, peer } of this.#deadMembersOf(node)) {
+        if (!running.has(peer)) continue;
         dead.add(peer);
         this.#deadAt.set(name, (this.#deadAt.get(name) ?? new Set()).add(node.self));
       }
@@ -71,7 +75,8 @@ export class ReplacementAudit implements Checker {
 }
 
 export function auditReplacements(simulation: HearsaySimulation): ReplacementAudit {
-  const audit = new ReplacementAudit();
+  // Tombstones are few, while reading the lists would cost N² after each change.
+  const audit = new ReplacementAudit(({ name }) => simulation.host(name).protocol.deadMembers());
   simulation.on((host, event) => audit.handleEvent(host, event));
   return audit;
 }

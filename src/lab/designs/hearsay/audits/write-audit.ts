@@ -41,6 +41,7 @@ export class WriteAudit implements Checker {
 
   observe(run: Observed, report: Report): void {
     this.#quietSinceMs = run.quietSinceMs ?? Infinity;
+    if (this.#lastWrites.size === 0) return;
     if (run.elapsedMs - this.#quietSinceMs < BOUND_MS || !this.#areClocksRight()) return;
     const members = membersFor(run, BOUND_MS);
     for (const [key, { atMs, content, isUndisturbed, self, writer }] of this.#lastWrites) {
