@@ -242,7 +242,7 @@ export function transmitLimit(lambda: number, live: number): number {
 /** With more, an update would get a turn in fewer than half of the rounds. */
 const BURST_PACKETS = 2;
 /** Gossip intervals between two push-pulls of a long burst. Each may cost a connection. */
-const BURST_INTERVALS = 1.5;
+const BURST_INTERVALS = 2;
 /** In an outage, many copies of a crash go to failed members. This makes up for half of them. */
 const OUTAGE_FACTOR = 2;
 /** A tenth of the interval: 20 ms by default. */

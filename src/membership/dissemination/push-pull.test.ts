@@ -249,9 +249,9 @@ test('if too many members join for gossip, push-pulls find them', () => {
   world.gossip('b', ...joined);
   for (const { info } of joined) world.responsive.add(info.name);
   world.run(1000);
-  expect(world.sentOf('sync')).toHaveLength(14);
+  expect(world.sentOf('sync')).toHaveLength(10);
   world.run(60_000);
-  expect(world.sentOf('sync')).toHaveLength(20); // Then at growing intervals, then no others.
+  expect(world.sentOf('sync')).toHaveLength(17); // Then at growing intervals, then no others.
   expect(
     new Set(world.sentOf('gossip').flatMap(({ message }) => message.updates)).size,
   ).toBeLessThan(joined.length);
