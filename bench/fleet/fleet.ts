@@ -80,7 +80,7 @@ async function* compare(options: BenchOptions, group: Group): AsyncIterable<Meas
   }
   const members = hasAgents
     ? `${size} agents`
-    : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes and the seed's own`;
+    : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes and a seed`;
   const on = `${members}, ${rounds} round${rounds === 1 ? '' : 's'}`;
   for (const row of ROWS) {
     const cells = columns.map((column) => [column.title, cellOf(row, column, schedule)]);

@@ -1,6 +1,8 @@
 /** Members of the last release among current ones, when all 201 change or start at once. */
 import { expect, test } from 'vitest';
+import type { HearsayEnv } from '../../src/cluster/protocol/features.ts';
 import type { hearsay } from '../../src/cluster/protocol/index.ts';
+import type { HearsayProtocol } from '../../src/cluster/protocol/protocol.ts';
 import { hearsayConfig } from '../../src/membership/contract/config.ts';
 import { addressOf, Simulation } from '../../src/sim/simulation.ts';
 import { mixedDesign } from './mixed-design.ts';
@@ -9,7 +11,7 @@ import { requireRelease } from './required-release.ts';
 const NAMES = Array.from({ length: 201 }, (_, i) => `n${i}`);
 const NETWORK = { latency: { type: 'uniform', minMs: 0.2, maxMs: 2 }, loss: 0.01 } as const;
 const [FIRST_TAGS, SECOND_TAGS] = [{ meta: 'a'.repeat(200) }, { meta: 'b'.repeat(200) }];
-const VALUE = { kind: 'bytes', bytes: new Uint8Array(60) };
+const VALUE = { kind: 'bytes', bytes: new Uint8Array(60) } as const;
 /** Several times what a burst needs, in simulated time. */
 const LIMIT_MS = 120_000;
 const STEP_MS = 100;
@@ -61,7 +63,9 @@ test('when all change a tag, a single old member keeps up', () => {
   expect(troubles).toEqual([]);
 });
 
-test.for([
+type Act = (node: HearsayProtocol, env: HearsayEnv) => void;
+
+test.for<{ what: string; act: Act }>([
   { what: 'change a tag', act: (node, env) => node.setTags(env, SECOND_TAGS) },
   { what: 'write', act: ({ data }, env) => data.set(env, 'skill', VALUE) },
 ])('when all $what, half of the members on the last release are no slower than all', ({ act }) => {

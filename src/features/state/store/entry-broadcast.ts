@@ -153,7 +153,7 @@ const BURST_ENTRIES_PER_MS = 0.04;
 const VOLUME_BYTES_PER_MS = 20;
 /** The bucket holds 40 kB, which even a slow link can send several times over. */
 const VOLUME_MS = 2000;
-/** Sync intervals for which a node counts as full. While others write, a sync confirms it sooner. */
+/** Sync intervals for which a node counts as full. Any sync before that renews it. */
 const FULL_INTERVALS = 2;
 /** A sync reads the whole table, so a large one takes more entries. */
 const ROWS_PER_BURST_ENTRY = 128;

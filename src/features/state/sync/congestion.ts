@@ -37,7 +37,7 @@ export class Congestion {
   }
 }
 
-/** A sync takes about four round trips. This node's own already carry entries in both directions. */
+/** A sync takes about four round trips. This node's own carry entries in both directions. */
 const ROUND_TRIPS = { own: 4, other: 16 };
 /** A longer wait comes from a pause or an outage. */
 const ROUND_TRIP_MS_MAX = 2000;

@@ -16,7 +16,9 @@ test('finds the same rows as a scan, through additions and removals', async () =
           const expected = [...rows.keys()].filter((each) => each.startsWith(text));
           expect(found.toSorted()).toEqual(expected.toSorted());
         } else if (known === undefined) {
-          index.add(rows.getOrInsert(text, { entry: { key: text }, change: 1 }));
+          const row = { entry: { key: text }, change: 1 };
+          rows.set(text, row);
+          index.add(row);
         } else {
           known.change = 0;
           rows.delete(text);
