@@ -33,8 +33,8 @@ export const englishFinding = {
     writingBytesPerSecond: 'the traffic of a writing node in bytes/s',
     staleMembers: 'the number of dead members in a list',
     missingMembers: 'the number of live members that a list lacks',
-    staleMembersPercent: 'the percentage of stale members',
-    missingMembersPercent: 'the percentage of missing members',
+    staleMembersPercent: 'the share of stale members',
+    missingMembersPercent: 'the share of missing members',
     error: 'the error in percent',
     push: 'the percentage of peers that get a block by push',
   } as Readonly<Record<string, string>>,
@@ -63,10 +63,11 @@ export const englishFinding = {
   /** Limits a sentence to some settings, if there are any. */
   at: (settings: string, text: string) =>
     settings ? `With ${settings}, ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text,
-  /** `sign` is 0 if the series don't share a clear direction. */
+  /** `sign` is 0 if the series don't share a clear direction. `span` may lack its end. */
   direction: (subject: string, sign: number, name: string, span: Texts, changes: Texts) =>
-    `As ${settingSubject(name)} goes from ${span.join(' to ')}, ` +
+    `As ${settingSubject(name)} ${span.length > 1 ? 'goes' : 'grows'} from ${span.join(' to ')}, ` +
     `${subject} ${['falls', 'changes', 'rises'][sign + 1]} ${listed(changes)}.`,
+  upTo: (settings: string, end: string) => `${settings}, up to ${end}`,
   change: (from: string, to: string, settings: string) =>
     `from ${from} to ${to}${settings && ` (${settings})`}`,
   /** Two places enclose a turn that the runs can't locate exactly. */
@@ -121,8 +122,8 @@ export const chineseFinding: typeof englishFinding = {
     writingBytesPerSecond: '写入时每个节点每秒的字节数',
     staleMembers: '每个列表中残留的已死成员数',
     missingMembers: '每个列表缺少的存活成员数',
-    staleMembersPercent: '残留成员的百分比',
-    missingMembersPercent: '缺失成员的百分比',
+    staleMembersPercent: '残留成员的比例',
+    missingMembersPercent: '缺失成员的比例',
     error: '误差（%）',
     push: '靠推送得到区块的节点百分比',
   },
@@ -142,8 +143,9 @@ export const chineseFinding: typeof englishFinding = {
   unknown: (subject) => `没有一次运行在时限内完成，因此无法得知${subject}。`,
   at: (settings, text) => (settings ? joinedSeconds(`${settings} 时，${text}`) : text),
   direction: (subject, sign, name, span, changes) =>
-    joinedSeconds(`${name}从 ${span.join(' 增加到 ')} 时，`) +
+    joinedSeconds(`${name}从 ${span.join(' 增加到 ')} ${span.length > 1 ? '' : '增加'}时，`) +
     joinedSeconds(`${subject}${['下降', '的变化', '上升'][sign + 1]}：${changes.join('，')}。`),
+  upTo: (settings, end) => `${settings}，直到${end}`,
   change: (from, to, settings) => `从 ${from} 到 ${to}${settings && `（${settings}）`}`,
   turn: (isPeak, places, subject = '它') =>
     `${subject}先${isPeak ? '升后降' : '降后升'}，转折点` +

@@ -301,3 +301,10 @@ test('each series has its own low, or none', () => {
     /slow, the .* falls until fanout 2, .* fast, it only falls/,
   );
 });
+
+test('series that reach different sizes each name their last one', () => {
+  const small = bySize(() => 9, { design: 'Serf' }).slice(0, 2);
+  expect(finding('rounds', [...bySize(twoPerDecade, { design: 'hearsay' }), ...small])).toMatch(
+    /2.0 to 6.0 \(hearsay, up to 1000 nodes\) and from 9.0 to 9.0 \(Serf, up to 100 nodes\)/,
+  );
+});

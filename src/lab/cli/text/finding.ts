@@ -160,18 +160,28 @@ function growthText(data: Data, series: readonly Series[], x: string): string | 
 function directionText(data: Data, series: readonly Series[], x: string): string | undefined {
   const { finding, parameters } = data.texts;
   const spans = series.map(({ points }) => [points[0]!.x, points.at(-1)!.x] as const);
-  if (series.length > NAMED_SERIES_MAX || new Set(spans.map(String)).size > 1) return undefined;
+  const [from, to] = spans[0]!;
+  const isComparable = spans.every(([first, last]) => first === from && last > from);
+  if (series.length > NAMED_SERIES_MAX || !isComparable) return undefined;
   const direction = sharedDirection(series.map(({ points }) => points));
   const isLevel = series.every(({ points }) => points[0]!.mean === points.at(-1)!.mean);
   if (direction === 0 && (series.length === 1 || isLevel)) return undefined;
-  const { changes, caveat } = changesOf(series, (mean) => valueText(data, mean), data.texts);
-  const span = spans[0]!.map((one) => settingText(one, data.units(x)));
+  const textOf = (mean: number): string => valueText(data, mean);
+  const { caveat } = changesOf(series, textOf, data.texts);
+  // Designs reach different sizes, and then each one names its own.
+  const hasOneEnd = spans.every(([, last]) => last === to);
+  const named = series.map(({ name, points }, i) => {
+    const end = settingsWithUnits({ [x]: spans[i]![1] }, data.units);
+    return { name: hasOneEnd ? name : finding.upTo(name, end), points };
+  });
+  const { changes } = changesOf(named, textOf, data.texts);
+  const span = (hasOneEnd ? [from, to] : [from]).map((one) => settingText(one, data.units(x)));
   const isFanout = x === (parameters['fanout'] ?? 'fanout') && direction === -1;
   const enough = (): number =>
     Math.max(...series.map(({ points }) => xAtShare(points, MOST_OF_THE_DROP)));
   return sentences([
     finding.direction(subjectOf(data), direction, data.units(x).title, span, changes),
-    isFanout && 2 * enough() <= spans[0]![1] ? finding.enoughFanout(enough()) : '',
+    isFanout && hasOneEnd && 2 * enough() <= to ? finding.enoughFanout(enough()) : '',
     caveat,
   ]);
 }
@@ -261,5 +271,6 @@ function valueText({ measure, needsMoreDigits, texts }: Data, value: number): st
   const { digits, key } = measure;
   if (digits !== ANY_SCALE && key.endsWith('Ms'))
     return texts.duration(value, needsMoreDigits ? 3 : 2);
-  return numberText(value, digits < 5 && !needsMoreDigits ? digits : ANY_SCALE)!;
+  const text = numberText(value, digits < 5 && !needsMoreDigits ? digits : ANY_SCALE)!;
+  return key.endsWith('Percent') ? text + texts.percent(0).slice(1) : text;
 }
