@@ -22,6 +22,7 @@ import { designOptions, scenarioSchemaFile } from './scenario-format.mjs';
 import { roleTable, troubleTable } from './security.mjs';
 import { startPicture } from './start-chart.mjs';
 import { suspicionOutput } from './suspicion.mjs';
+import { sweepHeadline, sweepPicture } from './sweep-questions.mjs';
 import { syncTable } from './sync.mjs';
 import {
   blocksPicture,
@@ -92,6 +93,11 @@ export const sections = {
     make: () => command('sim advise --nodes 50 --loss 0.02 --detect-within 5s'),
     slow: true,
   },
+  ...named(['churn', 'bandwidth'], 'predict-*', (name) => ({
+    make: () => sweepHeadline(name),
+    slow: true,
+    group: name,
+  })),
   demo: { make: demo, slow: true },
   complaints: { make: complaintTable },
   'headline-en': { make: () => headline('en') },
@@ -115,6 +121,11 @@ export const charts = {
     group: 'start',
   },
   'docs/charts/lost-machines.svg': { make: lostMachinesPicture },
+  ...named(['churn', 'bandwidth'], 'docs/charts/*.svg', (name) => ({
+    make: () => sweepPicture(name),
+    slow: true,
+    group: name,
+  })),
   'examples/monitoring/grafana.json': { make: grafanaDashboard },
   'docs/scenario.schema.json': { make: scenarioSchemaFile },
   ...ofSystems('', systemsPicture),

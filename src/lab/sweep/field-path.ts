@@ -70,7 +70,7 @@ function pathsIn(data: object): string[] {
 }
 
 function pathsOf(schema: z.core.$ZodType, value: unknown): string[][] {
-  const { def } = (schema as z.core.$ZodTypes)._zod;
+  const def = (schema as z.ZodType).def as z.core.$ZodTypes['_zod']['def'];
   const below = (key: string, inner: z.core.$ZodType): string[][] =>
     pathsOf(inner, (value as Data)?.[key]).map((path) => [key, ...path]);
   switch (def.type) {

@@ -20,7 +20,7 @@ function workplace() {
     process.exitCode = undefined;
     const words = line.split(' ').map((word) => (/\.(yaml|jsonl)$/.test(word) ? at(word) : word));
     const result = await hearsay('sim', ...words);
-    const code = result.code || Number(process.exitCode ?? 0);
+    const code = result.code || (process.exitCode ?? 0);
     return { ...result, code, computed: step.mock.calls.length };
   };
   return { at, sim, read: (name: string) => readFileSync(at(name), 'utf8') };
