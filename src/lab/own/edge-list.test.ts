@@ -63,6 +63,11 @@ test.for([
   expect(read(text)).toEqual({ edges: '0,1 1,2', warnings: [] });
 });
 
+test('columns can have any amount of padding', () => {
+  const gap = ' '.repeat(20_000);
+  expect(read(`a${gap}b\nb${gap}c`).edges).toBe('0,1 1,2');
+});
+
 test('64-bit ids are in ascending order', () => {
   expect(read(`${BIG[2]} ${BIG[0]}\n${BIG[0]} ${BIG[1]}`).edges).toBe('2,0 0,1');
 });

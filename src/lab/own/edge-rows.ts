@@ -21,10 +21,10 @@ const QUOTED = /(?<![^\s,;|、>-])"[^"]*(?:""[^"]*)*"(?![^\s,;|、<-])/g;
 const COMMENT = /^\s*(#(?!N\/A|[A-Z/0]+[!?])|%|\/\/)/;
 /** A name such as `#general`, `%1` or `//host`, or a comment without a space. */
 const MARKED = /^\s*(#|%|\/\/)[^\s#%]/;
-const RECORD = new RegExp(`[ \\t]*(?:#|%|//).*\\n|(?:${QUOTED.source}|[^\\n])*\\n`, 'g');
+const RECORD = new RegExp(`[ \\t]*(?:#|%|//).*\\n|(?:${QUOTED.source}|[^\\n"]+|")*\\n`, 'g');
 /** A comment ends a line only where it can't be part of a name. */
 const COMMENT_AFTER_NUMBERS = /^([n\d\s.,;|<>-]*\d;?)\s+(?:#|\/\/|% ).*/;
-const COMMENT_AFTER_WORDS = /^(\s*[^\s"]+\s+[^"]+?)\s+(?:#|\/\/|%)(?:\s.*)?$/;
+const COMMENT_AFTER_WORDS = /^(\s*[^\s"]+\s+[^\s"][^"]*?)\s(?:#|\/\/|%)(?:\s.*)?$/;
 const ATTRIBUTES = /[\s,]\{(?:['"].*)?\}\s*$/;
 /** What a Chinese input method types for digits, commas and spaces. */
 const FULL_WIDTH = /[\uff01-\uff5e\u3000]/g;
@@ -32,12 +32,10 @@ const FULL_WIDTH = /[\uff01-\uff5e\u3000]/g;
 const SPACES = /\s+/;
 /** The first one that most lines contain splits the file, so names may contain the later ones. */
 const SEPARATORS = [
-  / *\t */,
-  / *; */,
-  / *\| */,
-  / *, */,
-  / *、 */,
-  /\s*(?:<?-+>|--|\s[-–—]\s)\s*/,
+  ...['\t', ';', '[|]', ',', '、', '<?-+>|--|\\s[-–—]\\s'].map(
+    // The lookbehind keeps wide padding from taking quadratic time.
+    (separator) => new RegExp(`(?:(?<! ) +)?(?:${separator}) *`),
+  ),
   SPACES,
   /(?<=\d)[-–—]/,
 ].map((pattern) => ({
@@ -118,7 +116,7 @@ function cellsOf(line: string, main: Separator | undefined): string[] {
   const text =
     separator?.pattern === SPACES
       ? line.replace(COMMENT_AFTER_WORDS, '$1').trim()
-      : line.replaceAll(/^ +| +$/g, '');
+      : line.replaceAll(/^ +|(?<! ) +$/g, '');
   const delimited = separator
     ? text.replaceAll(separator.outsideQuotes, (_, quoted?: string) => quoted ?? UNIT_SEPARATOR)
     : text;
