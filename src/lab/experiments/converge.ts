@@ -12,7 +12,7 @@ import { dependsOnLatency } from '../studies/membership/model-range.ts';
 import { GOALS, isOwnGoal, type Goal } from '../own/goal.ts';
 import { plainTimeline } from '../own/own-scenarios.ts';
 import { bySetting, pick, type Experiment, type ExperimentHost } from '../runner/experiment.ts';
-import type { Lists, Results, Run } from '../runner/experiment.ts';
+import type { Ending, Lists, Results, Run } from '../runner/experiment.ts';
 import {
   checkFailed,
   choice,
@@ -115,7 +115,11 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
   run,
   ending(result) {
     const observedMs = observedMsOf(result);
-    return { ...(observedMs !== undefined && { observedMs }), finished: result.converged };
+    return {
+      ...(observedMs !== undefined && { observedMs }),
+      finished: result.converged,
+      ...(result.couldTimeOut && { isCutShort: true }),
+    };
   },
   samples: (result) => [{ ...result, ...ratesOf(result) }],
   cost,
@@ -288,7 +292,12 @@ function rowsOf({ given, runs, varied }: ConvergeResults): JsonRow[] {
   const times = varied.filter((name) => name in TIMES);
   const later = LATER_SETTINGS.filter((name) => name in given);
   return runs.map(({ result, settings }) => {
-    const { finished: _, observedMs: __, ...released } = result as JsonRow;
+    const {
+      finished: _,
+      isCutShort: __,
+      observedMs: ___,
+      ...released
+    } = result as JsonRow & Ending;
     const ending = { observedMs: observedMsOf(result) ?? null, finished: result.converged };
     const added = { ...ending, ...ratesOf(result), ...pick(settings, later) };
     const row = { ...released, ...pick(settings, times), ...added };

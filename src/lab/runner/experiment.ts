@@ -46,6 +46,8 @@ export interface Ending {
   readonly observedRounds?: number;
   /** False if the time limit came before what the run was waiting for. */
   readonly finished: boolean;
+  /** True if it stopped for a reason that a longer time limit doesn't change. */
+  readonly isCutShort?: boolean;
 }
 
 /** What a run cannot get from its setting. */

@@ -47,8 +47,11 @@ function checkEntries(
     const name = String(command);
     if (!commands.includes(name)) {
       const nearest = nearestName(name, commands);
-      const advice =
-        nearest === undefined ? `choose one of ${commands.join(', ')}` : `did you mean ${nearest}?`;
+      const choices =
+        commands.length > 0
+          ? `choose one of ${commands.join(', ')}`
+          : 'this protocol has no commands, so use a fault such as `type: crash`';
+      const advice = nearest === undefined ? choices : `did you mean ${nearest}?`;
       throw new FieldError([key, i, 'command'], `there is no command "${name}": ${advice}`);
     }
     const advice = argumentAdvice?.(name, argument as string | undefined);

@@ -67,7 +67,8 @@ export function unfinishedText(shown: Shown, hasDetails = false): string {
     name in view.experiment.parameters ? flag : [],
   );
   const count = texts.unfinished(late.length, runs.length, whereText(late, varied, lang));
-  return flags.length > 0 ? sentences([count, texts.remedy(flags)]) : count;
+  const canWait = late.some((run) => !view.experiment.ending!(run.result, run.settings).isCutShort);
+  return flags.length > 0 && canWait ? sentences([count, texts.remedy(flags)]) : count;
 }
 
 /** Empty for results of a release that didn't record it. */

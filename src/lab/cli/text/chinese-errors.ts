@@ -249,6 +249,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'unknown {0}: <1>': '无法识别 {0}：<1>',
   'there is no design {0}: <1>': '没有协议 {0}：<1>',
   'there is no command {0}: <1>': '没有命令 {0}：<1>',
+  'there is no command {0}: this protocol has no commands, so use a fault such as {1}':
+    '没有命令 {0}：此协议不支持任何命令，请改用故障，例如 {1}',
   'there is no node {0}: <1>': '没有节点 {0}：<1>',
   '{0} is not a file: use {1}': '没有 {0}：请用 {1}',
   'there is no {0}': '没有 {0}',
