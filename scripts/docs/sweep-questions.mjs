@@ -9,7 +9,7 @@ import { terminal } from './table.mjs';
 const SWEEPS = {
   churn: [
     'sim sweep examples/scenarios/churn.yaml --design hearsay,serf,heartbeat',
-    '--nodes 100,300,1000,3000,10000 --vary timeline.0.rate=30/min',
+    '--nodes 100,300,1000,10000 --vary timeline.0.rate=30/min',
     '--measure staleMembers --max-run-time 2min --runs 1',
   ],
   bandwidth: [
