@@ -27,10 +27,11 @@ export function withField(data: object, path: string, value: unknown): object {
   return withValue(data, path.split('.'), value) as object;
 }
 
-/** The paths that contain the last name of `path`, and then those with a similar spelling. */
+/** The paths that complete `path` or have its last name, then those with a similar spelling. */
 function nearestPaths(data: object, path: string): string[] {
   const known = pathsIn(data).filter((one) => !one.endsWith(ANY_OPTION));
-  const nearest = pathsWith(data, path.split('.').at(-1)!);
+  const longer = known.filter((one) => one.startsWith(path));
+  const nearest = longer.length > 0 ? longer : pathsWith(data, path.split('.').at(-1)!);
   while (nearest.length < SUGGESTIONS_MAX) {
     const left = known.filter((one) => !nearest.includes(one));
     const next = nearestName(path, left);
