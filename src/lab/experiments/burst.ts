@@ -64,7 +64,7 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
     falseFailuresPerNodeHour: ANY_SCALE,
   },
   run: (setting) => simulate(setting),
-  cost: (setting) => burstCost(completeBurst(setting)),
+  cost: burstCost,
   ending: ({ finished, observedMs }) => ({ observedMs, finished }),
   complete(setting) {
     const { crashAfter = 0, limit } = setting;

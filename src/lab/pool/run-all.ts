@@ -1,9 +1,10 @@
 /** Spreads independent runs over all cores. */
 import { setImmediate } from 'node:timers/promises';
 import type { Tinypool } from 'tinypool';
+import type { RunCost } from '../runner/run-cost.ts';
 import type { Work } from '../runner/work.ts';
 import { usableCores } from './cgroup.ts';
-import { fittingRuns } from './memory.ts';
+import { fittingRuns, limitGarbage } from './memory.ts';
 import { IS_COMPILED, openPool } from './open-pool.ts';
 
 /** The inputs from `start` to before `end`, and their predicted time. */
@@ -25,12 +26,7 @@ export interface PoolOptions<R> {
 /** @throws UsageError if a run does not fit into memory */
 export function usableWorkers<I, R>(work: Work<I, R>, wanted = usableCores()): number {
   const pooled = work.inputs.filter((input) => isPooled(work, input));
-  const peak = { ms: 0, bytes: 0, heapBytes: 0 };
-  for (const { bytes, heapBytes = bytes } of work.inputs.map(work.cost)) {
-    peak.bytes = Math.max(peak.bytes, bytes);
-    peak.heapBytes = Math.max(peak.heapBytes, heapBytes);
-  }
-  const fitting = fittingRuns(peak, pooled.length < work.inputs.length);
+  const fitting = fittingRuns(largestOf(work), pooled.length < work.inputs.length);
   return Math.min(wanted, work.workersMax ?? wanted, fitting, pooled.length || 1);
 }
 
@@ -41,6 +37,7 @@ export async function runAll<I, R>(
 ): Promise<R[]> {
   const { onStart, signal } = options;
   const workers = usableWorkers(work, options.workers);
+  limitGarbage(largestOf(work));
   const batches = batchesOf(work);
   const isLong = batches.reduce((sum, { ms }) => sum + ms, 0) > LOCAL_MS;
   const startMs = performance.now();
@@ -75,6 +72,18 @@ export async function runAll<I, R>(
 
 async function runHere<I, R>({ isolate, run }: PoolWork<I, R>, inputs: readonly I[]): Promise<R[]> {
   return isolate ? Promise.all(inputs.map((input) => isolate(() => run(input)))) : inputs.map(run);
+}
+
+/** The run that needs the most memory, with the largest heap of any run. */
+function largestOf<I, R>(work: Work<I, R>): RunCost {
+  let largest: RunCost = { ms: 0, bytes: 0 };
+  let heapBytes = 0;
+  for (const input of work.inputs) {
+    const cost = work.cost(input);
+    if (cost.bytes > largest.bytes) largest = cost;
+    heapBytes = Math.max(heapBytes, cost.heapBytes ?? cost.bytes);
+  }
+  return { ...largest, heapBytes };
 }
 
 function batchesOf<I, R>(work: Work<I, R>): Batch[] {

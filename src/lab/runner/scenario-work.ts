@@ -1,4 +1,3 @@
-import { drawScenario } from '../../sim/scenario/draw-scenario.ts';
 import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
 import { scenarioCost } from './run-cost.ts';
@@ -13,7 +12,7 @@ export function scenarioWork(
   return {
     inputs,
     run: (scenario) => measureScenario(scenario, designs),
-    cost: (scenario) => scenarioCost(drawScenario(scenario), designs?.[scenario.design]),
+    cost: (scenario) => scenarioCost(scenario, designs?.[scenario.design]),
     worker: 'scenarios',
     isLocal: ({ design }) => !(design in SCENARIO_DESIGNS),
   };

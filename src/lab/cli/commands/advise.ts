@@ -114,9 +114,9 @@ async function answer(flags: AdviseFlags): Promise<Answer> {
     bytesPerSecond: flags.bytesPerSecond ?? defaults.bytesPerSecond,
     seed: flags.seed,
   };
-  const { bytes, ms } = detectCost({ design, nodes: options.nodes }, RUN_SECONDS);
-  const workers = Math.min(flags.workers, fittingRuns({ bytes, ms }, false));
-  announceTime(flags.lang, (ms * ADVICE_RUNS) / workers, workers);
+  const cost = detectCost({ design, nodes: options.nodes }, RUN_SECONDS);
+  const workers = Math.min(flags.workers, fittingRuns(cost, false));
+  announceTime(flags.lang, (cost.ms * ADVICE_RUNS) / workers, workers);
   const advice = await adviseInPool(options, knob, workers, flags.lang);
   const texts = SIM_TEXTS[flags.lang];
   const text = adviceText(advice, options, knob, texts);

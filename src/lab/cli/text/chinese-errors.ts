@@ -152,7 +152,11 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} has no member lists': '{0} 的节点没有成员列表',
   '{0} settings with {1} seeds exceed the limit of {2} runs':
     '{0} 组设置乘 {1} 个随机种子，超过了 {2} 次运行',
-  'this run needs {0} of memory, but the limit is {1}: reduce its size or set {2}':
+  'this run needs {0} of memory, but the limit is {1}: use at most {2} nodes, or set {3}':
+    '这次运行需要 {0} 内存，但上限为 {1}：请把节点减到 {2} 个以内，或设置 {3}',
+  'this run needs {0} of memory, but the limit is {1}: use {2} or at most {3} nodes, or set {4}':
+    '这次运行需要 {0} 内存，但上限为 {1}：请使用 {2}，或把节点减到 {3} 个以内，或设置 {4}',
+  'this run needs {0} of memory, but the limit is {1}: reduce its size, or set {2}':
     '这次运行需要 {0} 内存，但上限为 {1}：请缩小规模，或设置 {2}',
   'expected a number of megabytes, such as {0}': '请给出以 MB 为单位的整数，例如 {0}',
   'this run needs {0} of memory, but Node.js only allows {1}: set {2}':

@@ -58,6 +58,10 @@ const COUNTS: Readonly<Record<ChangeName, { readonly share: number; readonly spa
   churn: { share: 1 / 10, spared: SEEDS },
 };
 
+export function countMaxOf(change: ChangeName, nodes: number): number {
+  return nodes - COUNTS[change].spared;
+}
+
 /**
  * Fills in what depends on the change, and drops what doesn't apply to it.
  *
@@ -65,7 +69,7 @@ const COUNTS: Readonly<Record<ChangeName, { readonly share: number; readonly spa
  */
 export function completeBurst(setting: BurstSetting): BurstSetting & { readonly count: number } {
   const { change, crash, design, nodes, tombstones } = setting;
-  const countMax = nodes - COUNTS[change].spared;
+  const countMax = countMaxOf(change, nodes);
   const { count = Math.min(countMax, Math.ceil(nodes * COUNTS[change].share)) } = setting;
   if (count > countMax)
     refuse(`count: expected 1 to ${countMax} for ${change} with ${nodes} nodes`);
