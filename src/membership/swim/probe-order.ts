@@ -42,10 +42,11 @@ export class ProbeOrder {
     candidates?: readonly number[],
   ): number {
     for (let passes = 0; passes < 3; passes++) {
-      while (accepts !== undefined && this.#position < this.#capacity) {
+      if (accepts === undefined) this.#position = this.#capacity;
+      while (this.#position < this.#capacity) {
         const index = this.#slotAt(this.#position++);
         const slot = this.#candidates?.[index] ?? index;
-        if (accepts(slot)) return slot;
+        if (accepts?.(slot) === true) return slot;
       }
       this.#candidates = candidates;
       this.#startPass(candidates?.length ?? capacity, random);
