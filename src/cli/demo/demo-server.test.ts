@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { Command } from 'commander';
 import { expect, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { EventStream } from '../../features/kit/event-stream.ts';
-import { registerPlayground } from '../../lab/cli/commands/playground.ts';
+import { PLAYGROUND_PORT } from '../../lab/cli/commands/playground-server.ts';
 import type { DemoControls } from './demo-controls.ts';
 import { openDemoServer } from './demo-server.ts';
 
@@ -41,9 +40,7 @@ test('only its token reads or controls the demo', async (context) => {
 });
 
 test('the demo leaves the port of the lesson links to the playground', async (context) => {
-  const program = new Command();
-  registerPlayground(program);
-  const playground = `http://127.0.0.1:${program.commands[0]!.getOptionValue('port')}`;
+  const playground = `http://127.0.0.1:${PLAYGROUND_PORT}`;
   const subjects = readFileSync(new URL('../../../docs/lab/subjects.md', import.meta.url), 'utf8');
   expect(new Set(subjects.match(/http:[^#\s]+(?=\/#v1)/g))).toEqual(new Set([playground]));
   const server = await openDemoServer({} as DemoControls, TOKEN);

@@ -11,7 +11,7 @@ import { drawToken, userToken } from '../../../live/user-credentials.ts';
 import type { OwnRoutes } from '../own/playground-routes.ts';
 
 /** Links that people keep need the same port again. */
-const PORT = 7980;
+export const PLAYGROUND_PORT = 7980;
 /** The ports for users' files: above those of common servers, and below the ephemeral range. */
 const FILE_PORTS = { first: 20_000, count: 5000 };
 
@@ -40,7 +40,7 @@ export async function servePlayground(
     HttpServer.open({ host: '127.0.0.1', port: at, hosts: [] }, respond);
   const server = await (own && port === undefined
     ? listen(portFor(own.file)).catch(async () => listen(0))
-    : listen(port ?? PORT));
+    : listen(port ?? PLAYGROUND_PORT));
   const url = `${server.url}/${own ? `#token=${token}` : ''}`;
   process.stdout.write(`The playground is at ${url} (press Ctrl-C to stop).\n`);
   if (isOpened) openBrowser(url);

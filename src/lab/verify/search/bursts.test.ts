@@ -15,7 +15,7 @@ test('burst scenarios survive being saved, and contain every kind of change', ()
   }
   expect([...kinds].sort().join(' ')).toBe(
     'crash delete evict heal leave map-delete map-set partition pause power-off ' +
-      'restart resume set update',
+      'restart resume set sync update',
   );
 });
 
