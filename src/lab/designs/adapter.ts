@@ -18,6 +18,8 @@ export interface DesignAdapter<C, M, E, S, P extends ListingProtocol<M, E>> {
   readonly design: Design<C, M, E, S, P>;
   /** Start of the name of each node. Default: `node-`. */
   readonly prefix?: string;
+  /** True if seeds are only a fallback for gossip, so nodes that start converged keep them. */
+  readonly keepsSeeds?: boolean;
   config(name: string, seeds: readonly Address[], tuning: Tuning): C;
   /**
    * Adds the nodes `known` to the member lists of `hosts`. All of them have started.
@@ -64,7 +66,7 @@ export interface Tuning {
 /** `ownEntry` returns a node's entry in the form that `loadMembers` takes. */
 export function designAdapter<C, M, E, S, P extends MemberProtocol<M, E>>(
   design: Design<C, M, E, S, P>,
-  parts: Pick<DesignAdapter<C, M, E, S, P>, 'config' | 'rounds'> & {
+  parts: Pick<DesignAdapter<C, M, E, S, P>, 'config' | 'keepsSeeds' | 'rounds'> & {
     ownEntry(protocol: P): EntryOf<P>;
   },
 ): DesignAdapter<C, M, E, S, P> {
@@ -91,7 +93,7 @@ export function modelScenarios<C, M, E, S, P extends MemberProtocol<M, E>>(
     { leave: (protocol, env) => protocol.leave(env), ...commands },
     undefined,
     {
-      withoutJoin: (joining) => ({ ...joining, seeds: [] }),
+      withoutJoin: (joining) => (adapter.keepsSeeds ? joining : { ...joining, seeds: [] }),
       introduce: (hosts) => adapter.introduce(hosts),
     },
   );

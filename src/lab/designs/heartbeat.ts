@@ -7,6 +7,7 @@ export const heartbeatAdapter = designAdapter(heartbeat, {
     const { fanout = HEARTBEAT_DEFAULTS.fanout, mode = HEARTBEAT_DEFAULTS.mode } = tuning;
     return heartbeatConfig({ name, seeds, fanout, mode, ...tuning.heartbeat });
   },
+  keepsSeeds: true,
   ownEntry: (protocol) => protocol.ownEntry,
   rounds: (protocol) => protocol.rounds,
 });
