@@ -78,7 +78,11 @@ export const englishFinding = {
         `and then ${isPeak ? 'falls' : 'rises'}`,
     ),
   noTurn: (sign: number, subject = 'it') =>
-    sentence(`${subject} ${['only falls', 'shows no clear trend', 'only rises'][sign + 1]}`),
+    sentence(
+      sign === 0
+        ? `${subject} shows no clear trend`
+        : `${subject} ${sign < 0 ? 'falls' : 'rises'}, with no clear turn`,
+    ),
   enoughFanout: (fanout: number) => `A fanout of ${fanout} already gives most of that drop.`,
   unclear: (settings: Texts, isAll: boolean) =>
     `${isAll ? 'Any' : `With ${settings.join(' or ')}, any`} change could be noise.`,
@@ -151,7 +155,7 @@ export const chineseFinding: typeof englishFinding = {
     `${subject}先${isPeak ? '升后降' : '降后升'}，转折点` +
     (places.length > 1 ? `在${places.join(' 与')} 之间。` : `为${places[0]}。`),
   noTurn: (sign, subject = '它') =>
-    `${subject}${['只降不升', '没有明显趋势', '只升不降'][sign + 1]}。`,
+    `${subject}${['总体下降，没有明确的拐点', '没有明显趋势', '总体上升，没有明确的拐点'][sign + 1]}。`,
   enoughFanout: (fanout) => `扇出为 ${fanout} 时已达到大部分降幅。`,
   unclear: (settings, isAll) =>
     `${isAll ? '这些' : `其中 ${settings.join('、')} 的`}变化可能只是随机波动。`,

@@ -298,7 +298,7 @@ test('a low between settings that could be equal is not pinned to one of them', 
 test('each series has its own low, or none', () => {
   const rows = [...byFanout([9, 3, 7], { link: 'slow' }), ...byFanout([9, 3, 1], { link: 'fast' })];
   expect(finding('rounds', rows)).toMatch(
-    /slow, the .* falls until fanout 2, .* fast, it only falls/,
+    /slow, the .* falls until fanout 2, .* fast, it falls, with no clear turn/,
   );
 });
 
