@@ -34,8 +34,9 @@ export class PrefixIndex<R extends Row> {
   rowsWith(prefix: string): R[] {
     this.#scanned += this.#unsorted.length;
     if (this.#scanned > MERGE_COST * this.size) this.#merge();
-    const rows = this.#unsorted.filter(({ entry }) => entry.key.startsWith(prefix));
-    for (let i = this.#firstFrom(prefix); this.#sorted[i]?.entry.key.startsWith(prefix); i++)
+    const matches = (row: R | undefined): boolean => row?.entry.key.startsWith(prefix) === true;
+    const rows = this.#unsorted.filter(matches);
+    for (let i = this.#firstFrom(prefix); matches(this.#sorted[i]); i++)
       rows.push(this.#sorted[i]!);
     return rows.filter(isPresent);
   }
