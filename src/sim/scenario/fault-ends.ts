@@ -50,3 +50,32 @@ export function endOf(fault: ScenarioFault, forMs: number, network: NetworkModel
     ...('name' in fault && { name: fault.name }),
   } as ScenarioFault;
 }
+
+/**
+ * Keeps an end from cancelling another fault on the same node, or on the whole network, that is
+ * still in force. A setting returns to that fault's value, and a stopped node stays stopped.
+ *
+ * @param ends the fault that each end of `endOf` belongs to
+ */
+export function withoutEarlyEnds(
+  faults: readonly ScenarioFault[],
+  ends: ReadonlyMap<ScenarioFault, ScenarioFault>,
+): ScenarioFault[] {
+  const replaced = new Map<ScenarioFault, ScenarioFault[]>();
+  const bySubject = Map.groupBy(ends, ([{ type, ...end }]) =>
+    JSON.stringify([type, 'node' in end && end.node, 'name' in end && end.name]),
+  );
+  for (const pairs of bySubject.values()) {
+    const waiting = pairs.toSorted(([, a], [, b]) => a.atMs - b.atMs).reverse();
+    /** The latest one is on top. */
+    const begun: typeof pairs = [];
+    for (const [end] of pairs.toSorted(([a], [b]) => a.atMs - b.atMs)) {
+      while ((waiting.at(-1)?.[1].atMs ?? Infinity) < end.atMs) begun.push(waiting.pop()!);
+      while ((begun.at(-1)?.[0].atMs ?? Infinity) <= end.atMs) begun.pop();
+      const lasting = begun.at(-1)?.[1];
+      if (lasting)
+        replaced.set(end, lasting.type === end.type ? [{ ...lasting, atMs: end.atMs }] : []);
+    }
+  }
+  return faults.flatMap((fault) => replaced.get(fault) ?? fault);
+}

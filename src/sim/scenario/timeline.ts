@@ -1,6 +1,6 @@
 /** Expands the timeline of a scenario file: one fault for each node and each repetition. */
 import { Xoshiro128 } from '../../core/index.ts';
-import { endOf, isCut, isLasting } from './fault-ends.ts';
+import { endOf, isCut, isLasting, withoutEarlyEnds } from './fault-ends.ts';
 import { FieldError, type FieldPath } from './field-error.ts';
 import { isShare, NodeNames, sharePicker, type PickShare } from './node-names.ts';
 import { RunningNodes } from './running-nodes.ts';
@@ -54,14 +54,23 @@ export function expandTimeline(
     return startsOf(entry).map((atMs) => ({ atMs, i, select, faults: [] as ScenarioFault[] }));
   });
   count = 0;
+  const ends = new Map<ScenarioFault, ScenarioFault>();
   // In order of time, because a share is drawn from the nodes that earlier faults leave running.
   for (const repetition of repetitions.toSorted((a, b) => a.atMs - b.atMs)) {
     const { atMs, i, select } = repetition;
-    repetition.faults = faultsOf({ ...entries[i]!, ...select(atMs), atMs }, i, scenario);
+    const { forMs, type } = entries[i]!;
+    const starts = faultsOf({ ...entries[i]!, ...select(atMs), atMs }, i);
+    const timed = forMs !== undefined && isLasting(type) ? starts : [];
+    const ending = timed.map((start) => endOf(start, forMs!, scenario.network));
+    for (const [at, end] of ending.entries()) ends.set(end, starts[at]!);
+    repetition.faults = [...starts, ...ending];
     checkCount((count += repetition.faults.length), [...path, i]);
     for (const fault of repetition.faults) running.add(fault);
   }
-  return repetitions.flatMap(({ faults }) => faults);
+  return withoutEarlyEnds(
+    repetitions.flatMap(({ faults }) => faults),
+    ends,
+  );
 }
 
 /** The time of each repetition of an entry. */
@@ -89,11 +98,10 @@ function checkCount(count: number, path: FieldPath): void {
     throw new FieldError([...path, 'times'], `use at most ${FAULTS_MAX} faults in total`);
 }
 
-/** The faults of one repetition, whose nodes are selected. */
+/** The faults of one repetition, whose nodes are selected, without their ends. */
 function faultsOf(
   { atMs, stepMs = 0, everyMs: _every, times: _times, node, ...rest }: TimelineEntry,
   index: number,
-  { network }: Pick<Scenario, 'network'>,
 ): ScenarioFault[] {
   const targets = (node as string[] | undefined)?.map((name) => ({ node: name })) ?? [{}];
   const timed = (fault: object): ScenarioFault[] =>
@@ -103,8 +111,7 @@ function faultsOf(
   const { forMs, ...fault } = rest;
   if (forMs === undefined || !isLasting(rest['type'])) return timed(rest);
   // A heal without a name would end the other cuts too.
-  const starts = timed(isCut(rest['type']) ? { name: `#${index + 1}`, ...fault } : fault);
-  return [...starts, ...starts.map((start) => endOf(start, forMs, network))];
+  return timed(isCut(rest['type']) ? { name: `#${index + 1}`, ...fault } : fault);
 }
 
 interface Candidates {
