@@ -27,6 +27,12 @@ export function withField(data: object, path: string, value: unknown): object {
   return withValue(data, path.split('.'), value) as object;
 }
 
+/** True if the scenario has another single value at this path. */
+export function isOverridden(data: object, path: string, value: unknown): boolean {
+  const found = path.split('.').reduce<unknown>((inner, key) => (inner as Data)?.[key], data);
+  return found !== undefined && typeof found !== 'object' && found !== value;
+}
+
 /** The paths that complete `path` or have its last name, then those with a similar spelling. */
 function nearestPaths(data: object, path: string): string[] {
   const known = pathsIn(data).filter((one) => !one.endsWith(ANY_OPTION));

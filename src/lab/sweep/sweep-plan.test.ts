@@ -95,3 +95,14 @@ test('a path counts the commands that are left out', () => {
   const { runs } = planSweep({ data: { ...data, timeline }, parameters, seeds: [1] });
   expect(runs[1]!.scenario.faults).toMatchObject([{ type: 'crash', atMs: 7 }]);
 });
+
+test.for([
+  ['network.loss', 'loss', [0, 0.3], 0.1],
+  ['config.probeIntervalMs', 'probeIntervalMs', [1000, 2000], 3000],
+] as const)('%s cannot be varied while %s overrides it', ([path, name, values, value]) => {
+  const parameters = [
+    { name: path, values },
+    { name, values: [value] },
+  ];
+  expect(() => planSweep({ data: { nodes: 3 }, parameters, seeds: [1] })).toThrow(path);
+});

@@ -9,7 +9,7 @@ import { systemKey } from '../designs/system-names.ts';
 import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 import type { OwnDesign } from '../own/own-design.ts';
 import { FieldError } from '../../sim/scenario/field-error.ts';
-import { entryAt, isFieldPath, pathsWith, withField } from './field-path.ts';
+import { entryAt, isFieldPath, isOverridden, pathsWith, withField } from './field-path.ts';
 import { parseFieldValue, parseSweepValue } from './sweep-value.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Cell, Row } from '../../core/table.ts';
@@ -82,7 +82,12 @@ export function planSweep({
   checkSize(Object.values(valuesByName), seeds.length);
   const runs = combinations<Record<string, SweepValue>>(valuesByName).flatMap((settings) => {
     // Paths count the entries of the file, so commands are left out afterwards.
-    const changed = apply(data, Object.fromEntries(Object.entries(settings).flatMap(separate)));
+    const fields = Object.entries(settings).flatMap(separate);
+    const changed = apply(data, Object.fromEntries(fields));
+    for (const [name, value] of fields) {
+      if (isFieldPath(name) && !own?.readsOption(name) && isOverridden(changed, name, value))
+        refuse(`another flag already sets ${name}`);
+    }
     const scenario = scenarioOf(withCommonCommands(changed, designs, known).data, settings, known);
     return seeds.map((seed) => ({ settings, scenario: { ...scenario, seed } }));
   });

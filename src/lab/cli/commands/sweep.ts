@@ -139,7 +139,9 @@ export function planSweepOf(
   const { runs = 5, seed } = command.opts<PlanFlags>();
   const seeds = seedsOf(seed, runs);
   const own = ownDesign();
-  const names = parameters.flatMap(({ name }) => name.replaceAll('set.', '').split('+'));
+  const names = parameters.flatMap(({ name }) =>
+    name.replaceAll(/\b(set|config)\./g, '').split('+'),
+  );
   const fixed =
     names
       .filter((name) => !(OWN_SETTINGS.includes(name) && command.getOptionValue(name)))
