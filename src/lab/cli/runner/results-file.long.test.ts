@@ -132,3 +132,14 @@ test('an earlier release is named in every format, and never mixed with another'
     expect(await sim(line)).toMatchObject({ code: 2, error: expect.stringContaining('0.6.0') });
   expect(read('other.jsonl')).toBe(oldFile('0.6.0', 1));
 });
+
+test('a sweep stops instead of overwriting what another process has saved', async () => {
+  const { at, read, sim } = workplace();
+  await sim('sweep a.yaml --nodes 6 --runs 2 --out other.jsonl');
+  vi.mocked(Progress.prototype.step).mockImplementationOnce(() =>
+    writeFileSync(at('all.jsonl'), read('other.jsonl')),
+  );
+  const { code, error } = await sim(`${SWEEP} --workers 1 --out all.jsonl`);
+  expect([code, read('all.jsonl')]).toEqual([2, read('other.jsonl')]);
+  expect(error).toContain('another process');
+});

@@ -70,6 +70,20 @@ export function appendRuns(path: string, head: SavedHead, runs: readonly SavedRu
   appendFileSync(path, runs.map(({ id, row }) => lineOf({ ...row, id }, head)).join(''));
 }
 
+/** Returns a function that performs a write, unless another process has changed the file. */
+export function soleWriter(path: string): (write: () => void) => void {
+  const stateOf = (): string => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    return stats?.isFile() ? `${stats.ino} ${stats.size}` : '';
+  };
+  let known = stateOf();
+  return (write) => {
+    if (stateOf() !== known) refuse(`another process writes to ${path}: give each its own file`);
+    write();
+    known = stateOf();
+  };
+}
+
 /** @throws UsageError that names the line that `--out` didn't write that way */
 export async function readResults(path: string): Promise<SavedFile> {
   const lines = await loadLines(path);
@@ -94,6 +108,10 @@ export async function readResults(path: string): Promise<SavedFile> {
     } else if (section.head.version === 1 ? isRow(value, section.head) : sum === hashOf(value)) {
       const { id, ...row } = value as SavedRun['row'] & Pick<SavedRun, 'id'>;
       section.runs.push({ id, row, place });
+    } else if (line.includes(HEAD_START, 1)) {
+      refuse(
+        `${place}: a cut-off line runs into another file: delete the text before ${HEAD_START}`,
+      );
     } else {
       refuse(`${place}: this line was edited or damaged: restore it, or delete it`);
     }

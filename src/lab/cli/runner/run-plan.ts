@@ -11,8 +11,9 @@ import { addOutputFlags, type OutputFlags } from './result-files.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 import { measureRuns } from './measure-runs.ts';
 import { checkRelease } from './merge-results.ts';
-import { appendRuns, FORMAT, otherRuns, readResults, warnIfMisnamed } from './results-file.ts';
-import { writeResults, type PlanHead, type ResultRow, type SavedRun } from './results-file.ts';
+import { appendRuns, FORMAT, otherRuns, readResults, soleWriter } from './results-file.ts';
+import { warnIfMisnamed, writeResults } from './results-file.ts';
+import type { PlanHead, ResultRow, SavedRun } from './results-file.ts';
 import { hashOf } from './run-id.ts';
 import { parseShard, splitByCost, type Shard } from './shard.ts';
 
@@ -62,6 +63,7 @@ export async function runPlan<I, R, T extends ResultRow>(
 ): Promise<T[]> {
   const { lang, out, shard, ...flags } = command.opts<PlanFlags>();
   const { cost, inputs } = plan.work;
+  const write = out === undefined ? undefined : soleWriter(out);
   const saved = await savedRuns(command);
   const ids = out === undefined ? [] : plan.ids();
   const others = otherRuns(saved, ids);
@@ -79,12 +81,11 @@ export async function runPlan<I, R, T extends ResultRow>(
   if (others.length > 0) writeError(texts.unused(others.length, done.size));
   const head = { ...THIS_RELEASE, plan: hashOf([plan.head, ids]), ...plan.head, shards };
   const withId = (row: T): SavedRun => ({ id: ids[row.run], row });
-  const save = (): void => {
-    if (out !== undefined) writeResults(out, head, [...others, ...rows.map(withId)]);
-  };
+  const save = (): void =>
+    write?.(() => writeResults(out!, head, [...others, ...rows.map(withId)]));
   const onResult = (result: R, index: number): void => {
     rows.push(plan.rowOf(result, missing[index]!));
-    if (out !== undefined) appendRuns(out, head, [withId(rows.at(-1)!)]);
+    write?.(() => appendRuns(out!, head, [withId(rows.at(-1)!)]));
   };
   const interruption = new AbortController();
   const { signal } = interruption;

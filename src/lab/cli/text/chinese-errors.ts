@@ -255,6 +255,10 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'there is no command {0}: <1>': '没有命令 {0}：<1>',
   'there is no command {0}: this protocol has no commands, so use a fault such as {1}':
     '没有命令 {0}：此协议不支持任何命令，请改用故障，例如 {1}',
+  'another process writes to {0}: give each its own file':
+    '另一个进程正在写入 {0}：请为每个进程使用单独的文件',
+  'a cut-off line runs into another file: delete the text before {0}':
+    '被截断的行与另一个文件连在了一起：请删除 {0} 之前的文本',
   'there is no node {0}: <1>': '没有节点 {0}：<1>',
   '{0} is not a file: use {1}': '没有 {0}：请用 {1}',
   'there is no {0}': '没有 {0}',
