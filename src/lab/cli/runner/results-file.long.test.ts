@@ -136,7 +136,7 @@ test('an earlier release is named in every format, and never mixed with another'
 test('a sweep stops instead of overwriting what another process has saved', async () => {
   const { at, read, sim } = workplace();
   await sim('sweep a.yaml --nodes 6 --runs 2 --out other.jsonl');
-  vi.mocked(Progress.prototype.step).mockImplementationOnce(() =>
+  vi.spyOn(Progress.prototype, 'step').mockImplementationOnce(() =>
     writeFileSync(at('all.jsonl'), read('other.jsonl')),
   );
   const { code, error } = await sim(`${SWEEP} --workers 1 --out all.jsonl`);
