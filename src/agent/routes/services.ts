@@ -9,7 +9,7 @@ import { flag } from '../api/fields.ts';
 import { route } from '../api/route.ts';
 import { errorResponse } from '../api/send-error.ts';
 import { sendEvents } from '../api/send-events.ts';
-import { knownInstances, viewDoubt } from '../services/view-limits.ts';
+import { hasServer, knownInstances, viewDoubt } from '../services/view-limits.ts';
 
 export const serviceRoutes = [
   route('GET', '/v1/services', {
@@ -43,7 +43,7 @@ export const serviceRoutes = [
         .all()
         .filter(({ service }) => query.service === '' || service === query.service);
       const targets = knownInstances(cluster, listed)
-        .filter(({ isHealthy }) => isHealthy || query.all)
+        .filter((instance) => (instance.isHealthy || query.all) && hasServer(cluster, instance))
         .map((instance) => ({ targets: [instance.address], labels: labelsOf(instance) }));
       const doubt = targets.length === 0 ? viewDoubt(cluster) : undefined;
       if (doubt === undefined) return targets;

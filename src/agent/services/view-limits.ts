@@ -1,5 +1,6 @@
 /** What an agent can tell a proxy about services, although it may be the one that is cut off. */
 import type { Cluster } from '../../cluster/cluster.ts';
+import { withoutStream } from '../../core/index.ts';
 import { SERVICE_PREFIX, type ServiceInstance } from '../../features/services/instance.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
 import { hasLostMembers, isIsolated, mayBeCutOff } from '../membership/cut-off.ts';
@@ -34,6 +35,11 @@ export function knownInstances(cluster: Cluster, listed: ServiceInstance[]): Ser
   const own = listed.filter(isOwn);
   const knowsMembers = hasLostMembers(cluster) || live.isOnlySeed;
   return knowsMembers && !own.some(({ service }) => mayRunElsewhere(cluster, service)) ? own : [];
+}
+
+/** False for a served skill or an offer with port 0, which is listed with its member's address. */
+export function hasServer(cluster: Cluster, { address, member }: ServiceInstance): boolean {
+  return address !== withoutStream(cluster.members.get(member)?.address ?? '');
 }
 
 /** A dead member's state stays readable, including the services that it offered. */
