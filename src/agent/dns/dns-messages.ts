@@ -40,15 +40,21 @@ export function respond(
   const refusal = refusalOf(query);
   if (refusal !== undefined) return dns.encode(responseTo(query, refusal));
   const { name, type } = query.question!;
-  const { rcode, answers = [], additionals = [] } = lookUp(name, type);
+  const { rcode, answers = [], additionals = [], authorities = [] } = lookUp(name, type);
   const response = responseTo(query, rcode);
-  const fitting = recordsWithin(bytesMax - dns.encodingLength(response), answers, additionals);
+  const room = bytesMax - dns.encodingLength(response);
+  const fitting = recordsWithin(room, answers, additionals);
   return dns.encode({
     ...response,
     flags: response.flags | (fitting.length < answers.length ? dns.TRUNCATED_RESPONSE : 0),
     answers: rotated(fitting.slice(0, answers.length)),
+    authorities: recordsWithin(room, authorities), // Only a response without answers has any.
     additionals: [...fitting.slice(answers.length), ...response.additionals],
   });
+}
+
+export function isTruncated(response: Buffer): boolean {
+  return (response.readUInt16BE(2) & dns.TRUNCATED_RESPONSE) !== 0;
 }
 
 /** Returns a response that only asks the client to use TCP. It's no larger than the query. */

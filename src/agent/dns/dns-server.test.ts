@@ -63,7 +63,10 @@ test.for([
   [WEB, 'AAAA', 'NOERROR', 0],
   [WEB, 'TXT', 'NOERROR', 0],
   ['service.hearsay', 'A', 'NOERROR', 0],
-  ['hearsay', 'SOA', 'NOERROR', 0],
+  ['hearsay', 'SOA', 'NOERROR', 1],
+  ['_web._tcp.hearsay', 'SRV', 'NOERROR', 1],
+  ['_tcp.hearsay', 'A', 'NOERROR', 0],
+  [WEB, 'ANY' as RecordType, 'NOERROR', 1],
   ['db.service.hearsay', 'A', 'NXDOMAIN', 0],
   ['x.web.service.hearsay', 'A', 'NXDOMAIN', 0],
   ['sick.service.hearsay', 'A', 'NXDOMAIN', 0],
@@ -79,6 +82,8 @@ test.for([
   const response = await ask(name, type);
   expect(response).toMatchObject({ id: 7, rcode, flag_ra: false, questions: [{ name, type }] });
   expect(response.answers!.map((each) => each.name)).toEqual(Array(count).fill(name));
+  const soa = { name: 'hearsay', type: 'SOA', ttl: 0, data: { minimum: 0 } };
+  expect(response.authorities).toMatchObject(count === 0 && rcode !== 'REFUSED' ? [soa] : []);
 });
 
 test('an address target exists only while it has an instance', async () => {
@@ -131,6 +136,24 @@ test('100 instances arrive over TCP, and as many as fit over UDP', async () => {
   expect(new Set(lists.map(([first]) => first)).size).toBeGreaterThan(5);
   // A proxy would keep replacing its servers if the subset changed.
   expect(new Set(lists.flat()).size).toBe(lists[0]!.length);
+});
+
+test('a client that never retries a truncated answer over TCP causes one warning', async () => {
+  const warn = vi.fn<(text: string) => void>();
+  const { ask, resolver, services } = await start({ logger: { ...SILENT, warn } });
+  for (let i = 0; i < 100; i++) services.offer('web', { port: 80, host: `10.0.0.${i}` });
+  for (let i = 0; i < 20; i++) await resolver.resolveSrv(WEB);
+  expect(warn).not.toHaveBeenCalled();
+  for (let i = 0; i < 30; i++) await ask(WEB, 'SRV');
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('tcp@')]]);
+});
+
+test('Prometheus gets no target for an instance without a server', async () => {
+  const { agent, services } = await start();
+  services.serve('summarize', () => 1);
+  services.offer('web', { port: 80 });
+  const response = await fetch(`${agent.url}/v1/prometheus/targets?all`);
+  expect(await response.json()).toMatchObject([{ targets: ['127.0.0.1:80'] }]);
 });
 
 test("an agent that hasn't joined says that it doesn't know", async () => {

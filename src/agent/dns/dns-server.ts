@@ -1,14 +1,18 @@
 /** Answers DNS queries about services, over UDP and TCP. It never forwards or recurses. */
 import type { RemoteInfo } from 'node:dgram';
+import type { Socket } from 'node:net';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
-import { HearsayError, isLoopback, ReportLimit } from '../../core/index.ts';
+import { BoundedMap, HearsayError, isLoopback, ReportLimit } from '../../core/index.ts';
 import { printable } from '../../core/printable.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
+import { isWildcard } from '../../live/net/interface-address.ts';
 import { closeSockets, openSockets, type Sockets } from '../../live/net/sockets.ts';
 import type { AgentInfo } from '../client/agent-info.ts';
 import { listenError } from '../options/listen-address.ts';
-import { readQuery, redirectToTcp, respond, udpBytesMaxOf, type Query } from './dns-messages.ts';
+import { hasServer } from '../services/view-limits.ts';
+import { isTruncated, readQuery, redirectToTcp, respond } from './dns-messages.ts';
+import { udpBytesMaxOf, type Query } from './dns-messages.ts';
 import { isLabel, type DnsSettings } from './dns-options.ts';
 import { ServiceZone, type Lookup } from './service-zone.ts';
 import { TCP_BYTES_MAX, TcpClients } from './tcp-clients.ts';
@@ -23,12 +27,16 @@ interface DnsParts {
 export class DnsServer {
   readonly #sockets: Sockets;
   readonly #domain: string;
+  readonly #cluster: Cluster;
   readonly #logger: Logger;
   readonly #zone: ServiceZone;
   readonly #tcp = new TcpClients((message) => this.#handleTcp(message));
   readonly #limits = new UdpLimits();
   readonly #limitWarnings = new ReportLimit(WARNING_MS);
   readonly #domainWarnings = new ReportLimit();
+  readonly #truncationWarnings = new ReportLimit(WARNING_MS);
+  /** Truncated answers that each client has got since its last connection. */
+  readonly #truncated = new BoundedMap<string, number>(TRUNCATED_CLIENTS_MAX);
   /** Services with a warning about their name. */
   readonly #misnamed = new Set<string>();
   readonly #counts = { answered: 0, malformed: 0, rateLimited: 0 };
@@ -44,17 +52,27 @@ export class DnsServer {
     });
     if (!isLoopback(host))
       parts.logger.warn('anyone on the network can look up services, because DNS has no tokens');
+    // Node.js can't tell which address a datagram was sent to, or choose the source of a reply.
+    if (isWildcard(host)) {
+      parts.logger.warn(
+        `DNS replies on ${host} come from this machine's primary address, so UDP clients that ` +
+          'ask another one discard them: listen on the address that they use',
+      );
+    }
     return new DnsServer(sockets, domain, parts);
   }
 
   private constructor(sockets: Sockets, domain: string, parts: DnsParts) {
     this.#sockets = sockets;
     this.#domain = domain;
+    this.#cluster = parts.cluster;
     this.#logger = parts.logger;
     this.#zone = new ServiceZone(parts.cluster, domain);
     // Their errors concern single packets and connections.
     sockets.udp[0]!.on('error', () => {}).on('message', (...args) => this.#handleUdp(...args));
-    sockets.tcp[0]!.on('error', () => {}).on('connection', (socket) => this.#tcp.accept(socket));
+    sockets.tcp[0]!.on('error', () => {}).on('connection', (socket) =>
+      this.#handleConnection(socket),
+    );
     parts.cluster.services.on('service-healthy', ({ instance }) => this.#checkName(instance));
   }
 
@@ -71,7 +89,26 @@ export class DnsServer {
     const query = this.#read(message);
     // Only a forged packet has port 0, and sending to it would throw.
     const response = query && port !== 0 && this.#udpResponse(query, address);
-    if (response) this.#sockets.udp[0]!.send(response, port, address);
+    if (!response) return;
+    this.#sockets.udp[0]!.send(response, port, address);
+    if (isTruncated(response)) this.#noteTruncation(address);
+  }
+
+  #handleConnection(socket: Socket): void {
+    this.#truncated.delete(socket.remoteAddress ?? '');
+    this.#tcp.accept(socket);
+  }
+
+  /** HAProxy never retries over TCP, and silently uses the servers that fit. */
+  #noteTruncation(ip: string): void {
+    const count = (this.#truncated.get(ip) ?? 0) + 1;
+    this.#truncated.setNewest(ip, count);
+    if (count !== TRUNCATED_ANSWERS_MAX || this.#truncationWarnings.add(performance.now()) === 0)
+      return;
+    this.#logger.warn(
+      `${ip} keeps getting truncated DNS answers without retrying over TCP, so it may miss ` +
+        'servers: in HAProxy, use `nameserver agent tcp@ADDRESS`, and raise accepted_payload_size',
+    );
   }
 
   #udpResponse(query: Query, ip: string): Buffer | undefined {
@@ -122,7 +159,8 @@ export class DnsServer {
 
   #checkName(instance: ServiceInstance): void {
     const { service } = instance;
-    if (isLabel(service) || this.#misnamed.has(service) || !this.#zone.hasServer(instance)) return;
+    if (isLabel(service) || this.#misnamed.has(service) || !hasServer(this.#cluster, instance))
+      return;
     if (this.#misnamed.size >= NAME_WARNINGS_MAX) return;
     this.#misnamed.add(service);
     this.#logger.warn(
@@ -135,5 +173,9 @@ export class DnsServer {
 /** HAProxy's limit. macOS can't send much more in one datagram. */
 const LOCAL_UDP_BYTES_MAX = 8192;
 const WARNING_MS = 3_600_000;
+/** Enough for parallel lookups that have yet to open their connections. */
+const TRUNCATED_ANSWERS_MAX = 10;
+/** Bounds the memory that forged addresses can take. */
+const TRUNCATED_CLIENTS_MAX = 256;
 /** A program that generates names would otherwise fill the log. */
 const NAME_WARNINGS_MAX = 10;

@@ -6,21 +6,25 @@
  * | --------------------------- | ----------------------------------------------- |
  * | `NAME.service.DOMAIN`       | A, AAAA and SRV                                 |
  * | `_NAME._tcp.service.DOMAIN` | the same, in the form that HAProxy needs for SRV |
+ * | `_NAME._tcp.DOMAIN`         | the same                                        |
  * | `7f000001.addr.DOMAIN`      | A or AAAA, for the target of an SRV record      |
  */
 import type { Answer, StringAnswer } from 'dns-packet';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { parseIp } from '../../core/bytes/address.ts';
-import { formatAddress, ipOf, withoutStream } from '../../core/index.ts';
+import { formatAddress, ipOf } from '../../core/index.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
-import { knownInstances, viewDoubt } from '../services/view-limits.ts';
+import { hasServer, knownInstances, viewDoubt } from '../services/view-limits.ts';
 import { isLabel } from './dns-options.ts';
+import { srvWeights } from './srv-weights.ts';
 
 export interface Lookup {
   readonly rcode: 'NOERROR' | 'SERVFAIL' | 'NXDOMAIN' | 'REFUSED';
   readonly answers?: readonly Answer[];
   /** Addresses of the SRV targets. */
   readonly additionals?: readonly Answer[];
+  /** The SOA record of an answer without records. */
+  readonly authorities?: readonly Answer[];
 }
 
 /** Where an SRV record points. */
@@ -48,21 +52,23 @@ export class ServiceZone {
 
   /** The records repeat `name` as it was asked, because some resolvers randomize its case. */
   lookUp(name: string, type: string): Lookup {
+    const lookup = this.#find(name, type);
+    const isNegative = ['NOERROR', 'NXDOMAIN'].includes(lookup.rcode) && !lookup.answers?.length;
+    return isNegative ? { ...lookup, authorities: [soaOf(this.#domain)] } : lookup;
+  }
+
+  #find(name: string, type: string): Lookup {
     // `toLowerCase` alone would also map the Kelvin sign to k.
     const lowerCase = name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
     if (!`.${lowerCase}`.endsWith(`.${this.#domain}`)) return { rcode: 'REFUSED' };
     const relative = lowerCase.slice(0, -this.#domain.length);
+    if (relative === '' && (type === 'SOA' || type === 'ANY'))
+      return { rcode: 'NOERROR', answers: [{ ...soaOf(this.#domain), name }] };
     if (PARENT_NAME.test(relative)) return { rcode: 'NOERROR' };
     if (ADDRESS_NAME.test(relative)) return this.#lookUpAddress(name, type, lowerCase);
     const [, plain, prefixed] = SERVICE_NAME.exec(relative) ?? [];
     const service = plain ?? prefixed ?? '';
     return isLabel(service) ? this.#lookUpService(name, type, service) : { rcode: 'NXDOMAIN' };
-  }
-
-  /** False if the instance takes no connections, so that its absence from DNS is no surprise. */
-  hasServer({ address, member }: ServiceInstance): boolean {
-    // An offer with port 0 is listed with its member's own address.
-    return address !== withoutStream(this.#cluster.members.get(member)?.address ?? '');
   }
 
   #lookUpService(name: string, type: string, service: string): Lookup {
@@ -72,9 +78,9 @@ export class ServiceZone {
     const instances = [...listed.splice(Math.floor(this.#start * listed.length)), ...listed];
     const addresses = [...this.#addressesOf(instances).values()];
     if (type !== 'SRV') return { rcode: 'NOERROR', answers: renamed(addresses, name, type) };
-    const heaviest = instances.reduce((most, { weight }) => Math.max(most, weight), 0);
-    const answers = instances.map((each): Answer => {
-      const weight = Math.ceil((each.weight / heaviest) * WEIGHT_MAX);
+    const weights = srvWeights(instances.map(({ weight }) => weight));
+    const answers = instances.map((each, i): Answer => {
+      const weight = weights[i]!;
       const data = { priority: 1, weight, port: each.port, target: this.#targetOf(each)!.name };
       return { name, type, data };
     });
@@ -108,7 +114,8 @@ export class ServiceZone {
     let target = this.#targets.get(instance);
     if (target === undefined) {
       const { host, isHealthy, service, weight } = instance;
-      const isListed = isHealthy && weight > 0 && isLabel(service) && this.hasServer(instance);
+      const isListed =
+        isHealthy && weight > 0 && isLabel(service) && hasServer(this.#cluster, instance);
       this.#targets.set(instance, (target = isListed ? targetOf(host, this.#domain) : null));
     }
     return target;
@@ -123,16 +130,23 @@ function targetOf(host: string, domain: string): Target | null {
   return { name, record: { name, type: bytes.length === 4 ? 'A' : 'AAAA', data } };
 }
 
+/** Its `minimum` of 0 keeps resolvers from caching a negative answer (RFC 2308). */
+function soaOf(domain: string): Answer {
+  const times = { refresh: 3600, retry: 600, expire: 86_400, minimum: 0 };
+  const data = { mname: domain, rname: `hostmaster.${domain}`, serial: 1, ...times };
+  return { name: domain, type: 'SOA', data };
+}
+
 /** Without records of this type, the answer is an empty NOERROR, which nginx requires. */
 function renamed(records: readonly StringAnswer[], name: string, type: string): Answer[] {
-  return records.filter((record) => record.type === type).map((record) => ({ ...record, name }));
+  return records
+    .filter((record) => record.type === type || type === 'ANY')
+    .map((record) => ({ ...record, name }));
 }
 
 /** These have no records but must exist, because resolvers ask for each level (RFC 9156). */
-const PARENT_NAME = /^(?:addr\.|(?:_tcp\.)?service\.)?$/;
+const PARENT_NAME = /^(?:addr\.|(?:_tcp\.)?(?:service\.)?)$/;
 const ADDRESS_NAME = /^(?:[\da-f]{8}|[\da-f]{32})\.addr\.$/;
-const SERVICE_NAME = /^(?:([^.]+)|_([^.]+)\._tcp)\.service\.$/;
+const SERVICE_NAME = /^(?:([^.]+)\.service|_([^.]+)\._tcp(?:\.service)?)\.$/;
 /** An offer's host may have empty or long labels, which DNS can't encode. */
 const HOST_NAME = /^(?:[\w-]{1,63}(?:\.|$))+$/;
-/** The largest SRV weight. HAProxy reads only the upper byte, so small ones would all be equal. */
-const WEIGHT_MAX = 65_535;
