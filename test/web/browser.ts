@@ -42,6 +42,9 @@ export class TestBrowser {
 /** A test that needs longer hangs, because a busy machine is slower by a factor of ten at most. */
 const WAIT_MS_MAX = 120_000;
 
+/** Options of `expect.poll` for a state that the page computes or paints later. */
+export const PATIENT = { timeout: 60_000 };
+
 export interface PageOptions {
   readonly locale?: string;
   readonly colorScheme?: 'light' | 'dark';

@@ -2,14 +2,13 @@ import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { gapBetween, LABEL_HEIGHT, squareAt } from '../../web/playground/label-places.ts';
 import { placeNamed } from '../../web/shared/node-layout.ts';
-import { accessibilityProblems, TestBrowser } from './browser.ts';
+import { accessibilityProblems, PATIENT, TestBrowser } from './browser.ts';
 import { playgroundOpener } from './playground-page.ts';
 
 const browser = new TestBrowser();
 const open = playgroundOpener(browser);
 
 const PAUSED = { reducedMotion: 'reduce' } as const;
-const PATIENT = { timeout: 60_000 };
 const NEWS = '#v1&preset=textbook&latency=200&loss=0';
 const MEMBERS = '#v1&question=members&latency=200';
 
@@ -40,6 +39,15 @@ async function watchTexts(page: Page): Promise<void> {
   await page.addInitScript(WATCH_TEXTS);
   await page.reload();
   await expect.poll(async () => textsOn(page), PATIENT).not.toEqual([]);
+  await sized(page);
+}
+
+/** Waits for the first picture to fit its place. Until then, it's drawn at a default size. */
+async function sized(page: Page): Promise<void> {
+  await page.waitForFunction(`{
+    const { width, height, parentElement } = document.querySelector('[role=application]');
+    width === parentElement.clientWidth && height === parentElement.clientHeight;
+  }`);
 }
 
 async function textsOn(page: Page, canvas = '.overlay'): Promise<Text[]> {
@@ -54,7 +62,9 @@ test('a press on a moving packet pauses and shows it', async (context) => {
   const card = page.locator('.packet-card');
   await card.waitFor();
   const content = await card.textContent();
-  const { x, y } = (await textsOn(page)).find(({ text }) => text === 'push x=42 v2')!;
+  const label = async () => (await textsOn(page)).find(({ text }) => text === 'push x=42 v2');
+  await expect.poll(label, PATIENT).toBeDefined();
+  const { x, y } = (await label())!;
   await page.getByRole('application').hover({ position: { x, y } });
   await page.mouse.down();
   await page.locator('.play-bar .main').dispatchEvent('click');
@@ -62,7 +72,9 @@ test('a press on a moving packet pauses and shows it', async (context) => {
   await page.mouse.up();
   await card.getByRole('row', { name: 'x 42 2' }).waitFor();
   expect(await card.textContent()).toBe(content);
-  expect(await page.locator('.play-bar .main').textContent()).toBe('Play');
+  await expect
+    .poll(async () => page.locator('.play-bar .main').textContent(), PATIENT)
+    .toBe('Play');
   expect(await accessibilityProblems(page)).toEqual([]);
 
   await page.locator('.play-bar .time').press('End');
@@ -131,7 +143,7 @@ test('a picture that is saved before the first frame has the nodes', async (cont
   await page.getByText('Share this run').click();
   await page.getByRole('button', { name: 'Image (PNG)' }).click();
   await Promise.all([page.waitForEvent('download'), page.evaluate('release()')]);
-  expect(await page.evaluate('drawn')).toBeGreaterThan(1000);
+  await expect.poll(async () => page.evaluate('drawn'), PATIENT).toBeGreaterThan(1000);
 });
 
 test.for([
@@ -154,8 +166,10 @@ test.for([
       const endMs = Math.min(3000, Number(await time.getAttribute('max')));
       await time.fill(String(Math.floor((endMs * step) / 13)));
       await page.evaluate('new Promise(requestAnimationFrame)');
-      const texts = await textsOn(page);
-      expect(texts.filter(({ text }) => /^n\d/.test(text))).toHaveLength(12);
+      let texts: Text[] = [];
+      const names = async () =>
+        (texts = await textsOn(page)).filter(({ text }) => /^n\d/.test(text));
+      await expect.poll(names, PATIENT).toHaveLength(12);
       expect(
         texts.filter((a) =>
           texts.some(
@@ -174,10 +188,12 @@ test('the legend has only states that occur, and the axis whole nodes', async (c
   const page = await open(context, `${MEMBERS}&nodes=5&loss=0&do=crash:4@5000`, PAUSED);
   await watchTexts(page);
   const legend = page.locator('.legend li');
-  expect(await legend.locator('b').allTextContents()).toEqual(['5']);
+  await expect.poll(async () => legend.locator('b').allTextContents(), PATIENT).toEqual(['5']);
   await page.locator('.play-bar .time').fill('30000');
   await legend.filter({ hasText: 'aware of the failure4' }).waitFor();
-  expect(await legend.allTextContents()).toEqual(['down1', 'aware of the failure4']);
+  await expect
+    .poll(async () => legend.allTextContents(), PATIENT)
+    .toEqual(['down1', 'aware of the failure4']);
   const axis = async () =>
     (await textsOn(page, '.uplot canvas'))
       .filter(({ align }) => align === 'right')
@@ -189,7 +205,8 @@ test('the legend has only states that occur, and the axis whole nodes', async (c
 test('a lesson shows its broken link, its writes, and the words of Redis', async (context) => {
   const page = await open(context, '#v1&lesson=failures&step=link', PAUSED);
   await watchTexts(page);
-  expect((await textsOn(page)).map(({ text }) => text)).toContain('✕ broken link');
+  const texts = async () => (await textsOn(page)).map(({ text }) => text);
+  await expect.poll(texts, PATIENT).toContain('✕ broken link');
   await page.evaluate(`location.hash = '#v1&lesson=partition'`);
   await page.getByText('Event log').click();
   await page.getByText('33.00 s: n0 writes C').waitFor();
@@ -205,7 +222,9 @@ test('a packet to a node without power does not arrive', async (context) => {
   const page = await open(context, `${MEMBERS}&nodes=2&loss=0&do=power-off:1@1`, PAUSED);
   await watchTexts(page);
   await page.locator('.next-packet').click();
-  expect(await page.locator('.packet-card').textContent()).toContain('n1 is down and never gets');
+  await expect
+    .poll(async () => page.locator('.packet-card').textContent(), PATIENT)
+    .toContain('n1 is down and never gets');
 });
 
 test.for([
@@ -288,12 +307,16 @@ test.for([
 
 test('in dark mode, the nodes that a rumor missed stand out', async (context) => {
   const page = await open(context, '#v1&lesson=rumors', PHONE);
-  await page.locator('.legend', { hasText: 'not reached199' }).first().waitFor();
+  // Each run has its own worker, so the second picture can be ready before the first.
+  const first = page.locator('.drawing').first();
+  await first.locator('.legend', { hasText: 'not reached199' }).waitFor();
+  await sized(page);
   // Nearly all nodes are still hollow, so many bright pixels can only come from their rings.
-  const bright = await page.evaluate<number>(`{
+  const bright = async () =>
+    page.evaluate<number>(`{
     const canvas = document.querySelector('[role=application]');
     const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
     data.filter((green, i) => i % 4 === 1 && green > 128).length;
   }`);
-  expect(bright).toBeGreaterThan(199 * 10);
+  await expect.poll(bright, PATIENT).toBeGreaterThan(199 * 10);
 });
