@@ -1,5 +1,5 @@
-// All generated sections and charts of the documentation, by name. Slow ones take minutes or show
-// times of real processes. Only `npm run docs -- --all` updates them.
+// All generated sections and charts of the documentation, by name. Slow ones take minutes, show
+// times of real processes, or change with any commit. Only `npm run docs -- --all` updates them.
 import { agentOptions, httpRoutes } from './agent.mjs';
 import { BENCH_TABLES } from './benchmarks.mjs';
 import { command, demo, firstApp, guideOutput } from './command-output.mjs';
@@ -20,6 +20,7 @@ import { recipe, RECIPES } from './recipes.mjs';
 import { scenarioFields, scenarioNetworkFields, scenarioNodeFields } from './scenario-format.mjs';
 import { designOptions, scenarioSchemaFile } from './scenario-format.mjs';
 import { roleTable, troubleTable } from './security.mjs';
+import { sourceLineTable } from './source-lines.mjs';
 import { startPicture } from './start-chart.mjs';
 import { suspicionOutput } from './suspicion.mjs';
 import { sweepHeadline, sweepPicture } from './sweep-questions.mjs';
@@ -75,6 +76,7 @@ export const sections = {
   'scenario-node-fields': { make: scenarioNodeFields },
   ...named(Object.keys(RECIPES), 'recipe-*', (name) => ({ make: () => recipe(name) })),
 
+  'source-lines': { make: sourceLineTable, slow: true },
   'sync-table': { make: syncTable },
   systems: { make: systemsTable, slow: true },
   'systems-reality': { make: realityTable },
