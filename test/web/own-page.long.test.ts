@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { root } from '../support/ensure-built.ts';
 import { firstLine, Program } from '../support/program.ts';
-import { accessibilityProblems, TestBrowser } from './browser.ts';
+import { accessibilityProblems, PATIENT, TestBrowser } from './browser.ts';
 
 const program = new Program();
 const browser = new TestBrowser();
@@ -24,15 +24,21 @@ test('the page shows packets and tables, takes a fault, and follows the file', a
   save(example('replicas.mjs'));
   const page = await open(context);
   await page.getByRole('button', { name: 'Next packet' }).click();
-  expect(await page.locator('.packet-card code').textContent()).toContain('"type":"digest"');
+  await expect
+    .poll(async () => page.locator('.packet-card code').textContent(), PATIENT)
+    .toContain('"type":"digest"');
   await page.getByRole('slider').fill('9000');
-  expect(await page.getByRole('cell').allTextContents()).toEqual(Array(5).fill('"A"'));
+  await expect
+    .poll(async () => page.getByRole('cell').allTextContents(), PATIENT)
+    .toEqual(Array(5).fill('"A"'));
   expect(await accessibilityProblems(page)).toEqual([]);
   await page.getByRole('button', { name: 'Crash n0' }).click();
   await page.getByRole('row', { name: 'n0 stopped' }).waitFor();
 
   save('\nexport default (');
-  expect(await page.getByRole('alert').textContent()).toContain('agent.mjs:2: SyntaxError');
+  await expect
+    .poll(async () => page.getByRole('alert').textContent(), PATIENT)
+    .toContain('agent.mjs:2: SyntaxError');
   save('export default (node) => (node.log("<b>text</b>"), { receive() {} })');
   await page.getByText('<b>text</b>').waitFor();
   await page.goto(`${page.url()}#v1`);
@@ -51,12 +57,9 @@ test('a finding of the search is told, and a cure is seen', async (context) => {
   const { out } = program.run(['sim', 'search', '--design', 'agent.mjs'], { cwd });
   const page = await open(context, .../--run \S+/.exec(out)![0].split(' '));
   await page.getByRole('button', { name: /^In the end/ }).click();
-  expect(await page.getByRole('cell').allTextContents()).toEqual([
-    'alive',
-    'dead',
-    'dead',
-    'alive',
-  ]);
+  await expect
+    .poll(async () => page.getByRole('cell').allTextContents(), PATIENT)
+    .toEqual(['alive', 'dead', 'dead', 'alive']);
   await page.getByText('The built-in check assumes that members()').waitFor();
   save(example('heartbeat.mjs'));
   await page.getByText(/No violation.*Checked: members\(\) ends up/).waitFor();
@@ -70,10 +73,16 @@ test('states and measures follow the time, and a failed check is marked', async 
   await page.getByRole('button', { name: /check\(\) failed.*too late/ }).waitFor();
   await page.getByRole('button', { name: 'Check failed' }).click();
   await page.getByRole('heading', { name: '<b>decay</b> 0.01 log scale' }).waitFor();
-  expect(await page.locator('.measures samp').allTextContents()).toEqual(['0.01', '-2', '0']);
-  expect(await page.getByRole('columnheader').allTextContents()).toEqual(['node', '<i>id</i>']);
-  expect(await page.getByRole('cell').count()).toBe(16);
-  expect(await page.getByLabel('Nodes', { exact: true }).inputValue()).toBe('16');
+  await expect
+    .poll(async () => page.locator('.measures samp').allTextContents(), PATIENT)
+    .toEqual(['0.01', '-2', '0']);
+  await expect
+    .poll(async () => page.getByRole('columnheader').allTextContents(), PATIENT)
+    .toEqual(['node', '<i>id</i>']);
+  await expect.poll(async () => page.getByRole('cell').count(), PATIENT).toBe(16);
+  await expect
+    .poll(async () => page.getByLabel('Nodes', { exact: true }).inputValue(), PATIENT)
+    .toBe('16');
   expect((await page.locator('.node-field path').getAttribute('d'))!.match(/L/g)).toHaveLength(24);
   expect(await accessibilityProblems(page)).toEqual([]);
 });
@@ -137,7 +146,9 @@ test('settings and faults outlive an error, a reload and a restart', async (cont
     await page.getByRole('alert').waitFor({ state: 'detached' });
     await page.getByRole('button', { name: /n0 wrote x=A/ }).waitFor();
     await page.getByRole('button', { name: /n0 crashed/ }).waitFor();
-    expect(await page.getByLabel('Nodes', { exact: true }).inputValue()).toBe('7');
+    await expect
+      .poll(async () => page.getByLabel('Nodes', { exact: true }).inputValue(), PATIENT)
+      .toBe('7');
   };
   await page.getByRole('button', { name: 'Crash n0' }).click();
   await expectKept();

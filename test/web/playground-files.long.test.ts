@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { TestBrowser } from './browser.ts';
+import { PATIENT, TestBrowser } from './browser.ts';
 import { Program } from '../support/program.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
 
@@ -32,13 +32,15 @@ test('the page opens with lessons, whose command prints their answer', async (co
   await page.locator('.knob [aria-current=true]', { hasText: 'crash' }).waitFor();
   await page.getByRole('button', { name: 'Start' }).click();
   await page.locator('.story p:not(.quiet)').waitFor();
-  expect(await page.locator('.time').inputValue()).toBe('8000');
+  await expect.poll(async () => page.locator('.time').inputValue(), PATIENT).toBe('8000');
   await page.locator('.moments button').last().click();
   expect(await page.locator('.finding').count()).toBe(0);
   await page.getByRole('button', { name: 'Show the answer' }).click();
   const command = page.locator('.finding code', { hasText: 'crash' });
   const { out } = program.run((await command.innerText()).split(' ').slice(2));
-  expect(await page.locator('.finding > [role=status]').textContent()).toBe(out.trim());
+  await expect
+    .poll(async () => page.locator('.finding > [role=status]').textContent(), PATIENT)
+    .toBe(out.trim());
 });
 
 test('the keyboard plays, steps and selects', async (context) => {
@@ -50,9 +52,11 @@ test('the keyboard plays, steps and selects', async (context) => {
     await page.getByRole('button', { name: 'Forward one round' }).press('Enter');
     return time.textContent();
   };
-  await expect.poll(step, { timeout: 10_000, interval: 500 }).toMatch(/[02468]0 s$/);
+  await expect.poll(step, { ...PATIENT, interval: 500 }).toMatch(/[02468]0 s$/);
   await page.getByRole('application').press('ArrowRight');
   await page.getByText(/^n0: /).first().waitFor();
   await page.getByRole('application').press('ArrowRight');
-  expect(await page.getByLabel('Node', { exact: true }).inputValue()).not.toBe('0');
+  await expect
+    .poll(async () => page.getByLabel('Node', { exact: true }).inputValue(), PATIENT)
+    .not.toBe('0');
 });

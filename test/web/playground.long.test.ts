@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { LESSONS } from '../../src/lab/playground/lessons/lessons.ts';
-import { accessibilityProblems, TestBrowser } from './browser.ts';
+import { accessibilityProblems, PATIENT, TestBrowser } from './browser.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
 
 const browser = new TestBrowser();
@@ -23,9 +23,9 @@ test('the free experiment opens with the question and its answer', async (contex
   await page.getByLabel('Number of agents').fill('50');
   await page.getByText(/^All 50 nodes get the update in/).waitFor();
   await page.getByLabel('Number of agents').fill('0');
-  expect(await page.getByRole('alert').allTextContents()).toContain(
-    'Enter a number from 2 to 50,000.',
-  );
+  await expect
+    .poll(async () => page.getByRole('alert').allTextContents(), PATIENT)
+    .toContain('Enter a number from 2 to 50,000.');
   expect(await accessibilityProblems(page)).toEqual([]);
   await page.getByRole('application').focus();
   await page.getByText('Enter a number from 2 to 50,000.').waitFor({ state: 'detached' });
@@ -41,7 +41,7 @@ test('a number counts when people have typed it', async (context) => {
   expect(await nodes.getAttribute('aria-valuetext')).toMatch(/^1000\b/);
   await field.fill('200');
   await field.press('Enter');
-  expect(await nodes.getAttribute('aria-valuetext')).toMatch(/^200\b/);
+  await expect.poll(async () => nodes.getAttribute('aria-valuetext'), PATIENT).toMatch(/^200\b/);
 });
 
 test('sliders move by keyboard', async (context) => {
@@ -51,7 +51,9 @@ test('sliders move by keyboard', async (context) => {
     const slider = page.getByRole('slider', { name, exact: true });
     const before = await slider.inputValue();
     await slider.press('ArrowRight');
-    expect(Number(await slider.inputValue())).toBe(Number(before) + 1);
+    await expect
+      .poll(async () => Number(await slider.inputValue()), PATIENT)
+      .toBe(Number(before) + 1);
   }
 });
 
@@ -77,12 +79,14 @@ test('faults keep the focus, and one at a time can be removed', async (context) 
   await page.getByLabel('Node', { exact: true }).fill('3');
   await page.getByRole('button', { name: 'Crash' }).press('Enter');
   await page.locator('button[aria-disabled=true]', { hasText: 'Crash' }).waitFor();
-  expect(await focus.textContent()).toBe('Crash');
+  await expect.poll(async () => focus.textContent(), PATIENT).toBe('Crash');
   await page.getByRole('button', { name: 'Restart' }).press('Enter');
   await page.getByRole('button', { name: 'Remove: n3 crashes' }).press('Enter');
-  expect(await focus.getAttribute('aria-label')).toBe('Remove: n3 restarts');
+  await expect
+    .poll(async () => focus.getAttribute('aria-label'), PATIENT)
+    .toBe('Remove: n3 restarts');
   await focus.press('Enter');
-  expect(await focus.textContent()).toMatch(/Play|Pause/);
+  await expect.poll(async () => focus.textContent(), PATIENT).toMatch(/Play|Pause/);
 });
 
 test('the address follows what people do, and gives the same run', async (context) => {
@@ -126,7 +130,7 @@ test('two systems run under the same faults', async (context) => {
   await page.getByText(/^hearsay: converged in \d\.\d s$/).waitFor();
   await page.getByText(/^Cassandra: converged in \d+\.\d s$/).waitFor();
   await page.getByText(/^Cassandra: All 60 nodes get the update in/).waitFor();
-  expect(await page.getByText('n3 crashes').count()).toBe(1);
+  await expect.poll(async () => page.getByText('n3 crashes').count(), PATIENT).toBe(1);
   await page.getByText('Share this run').click();
   const download = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Scenario file (Cassandra)' }).click();
@@ -176,7 +180,7 @@ test.for([
 ])('the bad link %s is explained above the lessons', async ([link, problem], context) => {
   const page = await open(context, link);
   await page.getByText(problem!).waitFor();
-  expect(await page.getByRole('listitem').count()).toBe(8);
+  await expect.poll(async () => page.getByRole('listitem').count(), PATIENT).toBe(8);
 });
 
 test('neither a packet nor the play bar hides what a lesson shows', async (context) => {
@@ -238,7 +242,7 @@ test('a slow question shows progress, and a new one replaces it', async (context
   await page.getByText(/The first run is at \d+\.\d s/).waitFor();
   await page.getByLabel('Number of agents').fill('10');
   await page.getByRole('button', { name: 'Copy as comment' }).waitFor();
-  expect(await page.getByText('The first run is at').count()).toBe(0);
+  await expect.poll(async () => page.getByText('The first run is at').count(), PATIENT).toBe(0);
 });
 
 test('a comment names both answers, and says that they ignore added faults', async (context) => {
@@ -271,7 +275,9 @@ test('a run opens before its fault, and its files have the whole run', async (co
     /^seconds,hearsay,consul\n0,0,0\n.*\n65,19,19\n$/s,
   );
   expect((await saved('Image (PNG)')).toString('latin1', 1, 4)).toBe('PNG');
-  expect(await page.locator('.play-bar output').textContent()).toBe('4.00 s');
+  await expect
+    .poll(async () => page.locator('.play-bar output').textContent(), PATIENT)
+    .toBe('4.00 s');
 });
 
 test('a small cluster has a member table and a log, with the controls in view', async (context) => {

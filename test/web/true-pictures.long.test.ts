@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { TestBrowser } from './browser.ts';
+import { PATIENT, TestBrowser } from './browser.ts';
 import { hashInNode, playgroundOpener } from './playground-page.ts';
 
 const browser = new TestBrowser();
@@ -38,7 +38,9 @@ test('the legend counts a suspected node once', async (context) => {
   const page = await open(context, '#v1&lesson=failures&step=refutation', PAUSED);
   await page.locator('.moments button').nth(2).click();
   await page.getByText('running, but suspected').waitFor();
-  expect(await page.locator('.legend b').allTextContents()).toEqual(['5', '1']);
+  await expect
+    .poll(async () => page.locator('.legend b').allTextContents(), PATIENT)
+    .toEqual(['5', '1']);
 });
 
 test.for([
@@ -58,8 +60,10 @@ test('a rumor that died out has missed the nodes of the legend', async (context)
   await page.getByText("This run hasn't converged yet.").waitFor();
   await showEnd(page);
   const text = await page.getByText('This run ended without converging').textContent();
-  const missed = await page.locator('.legend b').first().textContent();
-  expect(text).toContain(`missed ${missed} of 200`);
+  const [, missed] = /missed (\d+) of 200/.exec(text!)!;
+  await expect
+    .poll(async () => page.locator('.legend b').first().textContent(), PATIENT)
+    .toBe(missed);
 });
 
 test('a comparison has two hashes, two files, and the partition in its image', async (context) => {
@@ -67,7 +71,7 @@ test('a comparison has two hashes, two files, and the partition in its image', a
   const page = await open(context, `#v1&rival=cassandra${rest}`, PAUSED);
   await showEnd(page);
   await expect
-    .poll(async () => page.getByTestId('trace-hash').allTextContents())
+    .poll(async () => page.getByTestId('trace-hash').allTextContents(), PATIENT)
     .toEqual([hashInNode(`#v1${rest}`), hashInNode(`#v1&preset=cassandra${rest}`)]);
   for (const [title, name] of [
     ['hearsay', 'hearsay-scenario-hearsay.json'],
