@@ -16,20 +16,28 @@ export function tagChoices(items: readonly { readonly tags: Tags }[], chosen: Ta
       counts.set(key, values.set(value, (values.get(value) ?? 0) + 1));
     }
   }
-  const others = [...counts]
-    .filter(([, values]) => !isIdentifier(values))
-    .flatMap(([key, values]) => Array.from(values, ([value, count]) => ({ key, value, count })))
-    .filter(({ count }) => count < items.length)
-    .sort((a, b) => b.count - a.count);
+  const byKey = Array.from(counts, ([key, values]) =>
+    Array.from(values, ([value, count]) => ({ key, value, count })).filter(
+      ({ count }) => count < items.length,
+    ),
+  );
+  const others = byKey
+    .filter((choices) => !isUnique(choices))
+    .flat()
+    .sort((a, b) => b.count - a.count)
+    .slice(0, CHOICES_MAX);
+  // The roles of a small cluster can be unique too. A few out of a hundred IDs would help nobody.
+  for (const choices of byKey.filter(isUnique).sort((a, b) => a.length - b.length))
+    if (others.length + choices.length <= CHOICES_MAX) others.push(...choices);
   return [
     ...Object.entries(chosen).map(([key, value]) => ({ key, value, count: items.length })),
-    ...others.slice(0, CHOICES_MAX),
+    ...others,
   ].sort((a, b) => a.key.localeCompare(b.key) || a.value.localeCompare(b.value));
 }
 
-/** True if several items have the tag, but no two share a value. */
-function isIdentifier(counts: ReadonlyMap<string, number>): boolean {
-  return counts.size > 2 && [...counts.values()].every((count) => count === 1);
+/** True if no two items share a value of the tag. */
+function isUnique(choices: readonly TagChoice[]): boolean {
+  return choices.every(({ count }) => count === 1);
 }
 
 /** Two lines on a desktop. */

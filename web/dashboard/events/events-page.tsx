@@ -2,7 +2,8 @@ import { useComputed, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
-import { showData, showsData } from '../agent/live-cluster.ts';
+import { members, showData, showsData } from '../agent/live-cluster.ts';
+import { matchesSearch } from '../search.ts';
 import { SearchField } from '../search-field.tsx';
 import { lines, type EventLine } from './event-line.ts';
 import { EventList } from './event-list.tsx';
@@ -11,7 +12,7 @@ const TEXTS = {
   en: {
     title: 'Live events',
     search: 'Search',
-    hint: 'Member or keyword',
+    hint: 'Member, keyword or tag=value',
     data: 'State and map changes',
     pause: 'Pause',
     resume: 'Resume',
@@ -24,7 +25,7 @@ const TEXTS = {
   zh: {
     title: '实时事件',
     search: '搜索',
-    hint: '成员或词语',
+    hint: '成员、词语或 标签=值',
     data: '状态数据和映射的更改',
     pause: '暂停',
     resume: '继续',
@@ -41,11 +42,9 @@ export function EventsPage(): JSX.Element {
   /** Lines at the time of the pause. */
   const paused = useSignal<readonly EventLine[] | undefined>(undefined);
   const found = useComputed(() => {
-    const words = search.value.toLowerCase().split(/\s+/).filter(Boolean);
     const all = paused.value ?? lines.value;
     return all.toReversed().filter(({ name = '', text }) => {
-      const searched = `${name} ${text}`.toLowerCase();
-      return words.every((word) => searched.includes(word));
+      return matchesSearch(search.value, `${name} ${text}`, members.value.get(name)?.tags);
     });
   });
   const waiting = lines.value.length - (paused.value?.length ?? 0);

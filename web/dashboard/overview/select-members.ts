@@ -2,6 +2,7 @@
 import type { ListedMember } from '../../../src/agent/client/messages.ts';
 import { byUrgency, shownSince, shownStatus } from '../../../src/agent/client/shown-status.ts';
 import type { MembersByName } from '../agent/member-changes.ts';
+import { matchesSearch } from '../search.ts';
 import type { Status } from '../status.ts';
 import { hasTags, type Tags } from '../../../src/membership/members/member-info.ts';
 import { tagValue, type GroupFilter } from './member-groups.ts';
@@ -27,16 +28,13 @@ export function selectMembers(
   selection: Selection,
   failures: ReadonlyMap<string, number> = new Map(),
 ): ListedMember[] {
-  const words = selection.search.toLowerCase().split(/\s+/).filter(Boolean);
-  const { group, statuses, sort, isDescending } = selection;
+  const { group, search, statuses, sort, isDescending } = selection;
   const values = new Set(group?.values);
   const found = [...all.values()].filter((member) => {
     if (statuses.size > 0 && !statuses.has(shownStatus(member))) return false;
     if (group !== undefined && !values.has(tagValue(member, group.key))) return false;
-    return (
-      hasTags(member.tags, selection.tags) &&
-      words.every((word) => searchText(member).includes(word))
-    );
+    const { address, name, tags } = member;
+    return hasTags(tags, selection.tags) && matchesSearch(search, `${name} ${address}`, tags);
   });
   // Members with equal values stay in the order of their names.
   if (sort !== 'name') found.sort(ORDERS[sort]);
@@ -49,10 +47,6 @@ export function tagsText(tags: ListedMember['tags']): string {
   return Object.entries(tags)
     .map(([key, value]) => `${key}=${value}`)
     .join(' ');
-}
-
-function searchText({ name, address, tags }: ListedMember): string {
-  return `${name} ${address} ${tagsText(tags)}`.toLowerCase();
 }
 
 /** Lets current failures come before those that were replaced long ago. */

@@ -11,6 +11,7 @@ import { useSummary } from '../agent/use-summary.ts';
 import { LevelMark } from '../level-mark.tsx';
 import { Problem } from '../problem.tsx';
 import { hasTags, type Tags } from '../../../src/membership/members/member-info.ts';
+import { matchesSearch } from '../search.ts';
 import { SearchField } from '../search-field.tsx';
 import { isLive } from '../../../src/membership/api/member.ts';
 import { TagFilter } from '../tag-filter.tsx';
@@ -25,7 +26,8 @@ const TEXTS = {
       'config file.',
     lost: (count: string) => `${count} on dead members, not listed`,
     search: 'Search services',
-    hint: 'Service or member',
+    hint: 'Service, member or tag=value',
+    noMatch: 'No matching services. Try removing a search term or filter.',
     more: (count: number) => `${count} more are hidden. Search to narrow the list.`,
   },
   zh: {
@@ -33,7 +35,8 @@ const TEXTS = {
     none: '没有成员提供服务。请使用 cluster.services.offer，或配置文件中的 services。',
     lost: (count: string) => `${count} 个实例因成员故障而丢失`,
     search: '搜索服务',
-    hint: '服务或成员',
+    hint: '服务、成员或 标签=值',
+    noMatch: '没有符合条件的服务。请去掉一个词或筛选条件。',
     more: (count: number) => `另有 ${count} 个：请搜索。`,
   },
 };
@@ -56,15 +59,15 @@ export function ServicesPage(): JSX.Element {
   const all = status?.servicesOmitted ? withOmitted(counted, instances) : counted;
   const chosen = useSignal<Tags>({});
   const search = useSignal('');
-  const wanted = search.value.trim().toLowerCase();
   const shown = instances.filter(
-    ({ member, service, tags }) =>
-      hasTags(tags, chosen.value) && `${service} ${member}`.toLowerCase().includes(wanted),
+    ({ address, member, service, tags }) =>
+      hasTags(tags, chosen.value) &&
+      matchesSearch(search.value, `${service} ${member} ${address}`, tags),
   );
   const byName = Map.groupBy(shown, ({ service }) => service);
   const hasTagFilter = Object.keys(chosen.value).length > 0;
   const services = all.filter(
-    ({ name }) => byName.has(name) || (!hasTagFilter && name.toLowerCase().includes(wanted)),
+    ({ name }) => byName.has(name) || (!hasTagFilter && matchesSearch(search.value, name)),
   );
   return (
     <main tabIndex={-1} class={isStale ? 'services stale' : 'services'}>
@@ -82,6 +85,9 @@ export function ServicesPage(): JSX.Element {
           />
         )}
         <TagFilter items={shown} chosen={chosen.value} onChange={(tags) => (chosen.value = tags)} />
+        {all.length > 0 && listed.value !== undefined && services.length === 0 && (
+          <p class="quiet">{texts.noMatch}</p>
+        )}
       </section>
       {services.slice(0, SERVICES_MAX).map((service) => (
         <section key={service.name} class="panel">
