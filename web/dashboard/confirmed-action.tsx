@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { textsOf } from '../shared/language.ts';
+import { ActionButton } from './action-button.tsx';
 import { useAction } from './agent/use-action.ts';
 import { Problem } from './problem.tsx';
 
@@ -36,7 +37,7 @@ export function ConfirmedAction(props: ConfirmedActionProps): JSX.Element {
         }}
       >
         {children}
-        <button class={isDangerous ? 'danger' : undefined}>{label}</button>
+        <ActionButton class={isDangerous ? 'danger' : undefined}>{label}</ActionButton>
       </form>
       <dialog ref={dialog} aria-label={label}>
         <form onSubmit={action.run}>
@@ -45,9 +46,9 @@ export function ConfirmedAction(props: ConfirmedActionProps): JSX.Element {
           </p>
           <Problem error={action.problem} />
           <div class="row">
-            <button class={isDangerous ? 'main danger' : 'main'} disabled={action.isRunning}>
+            <ActionButton class={isDangerous ? 'main danger' : 'main'} disabled={action.isRunning}>
               {label}
-            </button>
+            </ActionButton>
             <button type="button" autofocus={isDangerous} onClick={() => dialog.current?.close()}>
               {textsOf(TEXTS).cancel}
             </button>
