@@ -41,7 +41,7 @@ const CHINESE: Readonly<Partial<Record<ErrorCode, string>>> = {
   DATA_DIR_UNUSABLE: '无法读写数据目录。请检查磁盘和权限。',
   NO_SUCH_KEY: '这个键没有值。',
   KEY_UNUSABLE: '键必须是 1 到 256 字节的文本。',
-  VALUE_UNUSABLE: '值必须是 JSON 或字节。',
+  VALUE_UNUSABLE: '值不是有效的 JSON，或其中的数字会失真。请修正它；文本请用双引号括起来。',
   VALUE_TOO_LARGE: '值超出大小限制。',
   DATA_FULL: '状态、共享映射或写入队列已满。',
   QUERY_TOO_LARGE: '查询或其回答超出大小限制。',

@@ -1,15 +1,14 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { parseValue } from '../../../src/agent/client/parse-value.ts';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, client, connection } from '../agent/live-cluster.ts';
-import { useAction } from '../agent/use-action.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { EntryTable } from '../member/entry-table.tsx';
-import { Problem } from '../problem.tsx';
+import { matchesSearch } from '../search.ts';
 import { SearchField } from '../search-field.tsx';
+import { ValueForm } from '../value-form.tsx';
 import { followMap, type Entries } from './follow-map.ts';
 
 const TEXTS = {
@@ -22,7 +21,6 @@ const TEXTS = {
     noMatch: 'No matching keys.',
     more: (count: string) => `${count} more keys are hidden. Search to narrow the list.`,
     key: 'Key',
-    value: 'Value (string or JSON)',
     write: 'Write',
     delete: 'Delete',
     deleteAsk: (key: string) => `The key ${key} will be deleted for all members.`,
@@ -36,7 +34,6 @@ const TEXTS = {
     noMatch: '没有符合条件的键。',
     more: (count: string) => `另有 ${count} 个键未显示。请搜索某个键。`,
     key: '键',
-    value: '值：文本或 JSON',
     write: '写入',
     delete: '删除',
     deleteAsk: (key: string) => `将为所有成员删除键 ${key}。`,
@@ -55,15 +52,20 @@ export function MapPage(): JSX.Element {
     return () => stop.abort();
   }, [isLive]);
   const all = [...(entries.value?.values() ?? [])];
-  const word = search.value.toLowerCase();
-  const found = all.filter(({ key }) => key.toLowerCase().includes(word));
+  const found = all.filter(({ key }) => matchesSearch(search.value, key));
   const mayWrite = access.value.role !== 'read';
   return (
     <main tabIndex={-1}>
       <section class="panel map">
         <h2>{texts.title}</h2>
         <p class="quiet">{texts.about}</p>
-        {mayWrite && <WriteForm />}
+        {mayWrite && (
+          <ValueForm
+            nameLabel={texts.key}
+            buttonLabel={texts.write}
+            send={async (key, value) => client.set('map', key, value)}
+          />
+        )}
         <div class="row">
           <SearchField
             label={texts.search}
@@ -87,35 +89,6 @@ export function MapPage(): JSX.Element {
         </p>
       </section>
     </main>
-  );
-}
-
-function WriteForm(): JSX.Element {
-  const texts = textsOf(TEXTS);
-  const [key, value] = [useSignal(''), useSignal('')];
-  const write = useAction(async () => {
-    await client.set('map', key.value, parseValue(value.value));
-    key.value = value.value = '';
-  });
-  const fields = [
-    { label: texts.key, text: key },
-    { label: texts.value, text: value },
-  ];
-  return (
-    <form class="row" onSubmit={write.run}>
-      {fields.map(({ label, text }) => (
-        <label key={label}>
-          {label}{' '}
-          <input
-            required={text === key}
-            value={text.value}
-            onInput={(event) => (text.value = event.currentTarget.value)}
-          />
-        </label>
-      ))}
-      <button disabled={write.isRunning}>{texts.write}</button>
-      <Problem error={write.problem} />
-    </form>
   );
 }
 

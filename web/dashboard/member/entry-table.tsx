@@ -61,7 +61,9 @@ function EntryValue({ entry: { base64, value } }: { entry: ListedEntry }): JSX.E
   }
   if (value === undefined) return <span class="quiet">{texts.missing}</span>;
   const text = JSON.stringify(value, undefined, 1);
-  if (text.length <= SHORT) return <code>{text}</code>;
+  // Keeps the spaces inside strings, so that a copy is the same value.
+  if (text.length <= SHORT)
+    return <code style={{ whiteSpace: 'pre-wrap' }}>{text.replaceAll(/\n */g, ' ')}</code>;
   return (
     <details>
       <summary>

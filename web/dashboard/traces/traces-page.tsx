@@ -1,11 +1,13 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { HearsayError, type ErrorCode } from '../../../src/core/index.ts';
+import type { Json } from '../../../src/features/kit/content.ts';
 import { textsOf } from '../../shared/language.ts';
 import { access, client, info } from '../agent/live-cluster.ts';
-import { useAction } from '../agent/use-action.ts';
 import { useAnswer } from '../agent/use-answer.ts';
 import { Problem } from '../problem.tsx';
 import { traceHref } from '../route.ts';
+import { ValueForm } from '../value-form.tsx';
 import { TraceTree } from './trace-tree.tsx';
 
 const TEXTS = {
@@ -13,20 +15,20 @@ const TEXTS = {
     title: 'Traced events',
     about: 'A trace shows the path an event took to each member.',
     none: 'None yet. To publish one: hearsay event TOPIC VALUE --trace',
-    forgotten: 'This agent no longer has that event. Select or publish another one.',
-    publish: 'Publish a test event',
+    missing: 'This agent has no trace of that event. It keeps only recent ones.',
+    publish: 'Publish',
     topic: 'Topic',
-    test: 'test',
+    real: "An event that you publish here reaches the topic's real subscribers and hooks.",
     by: (origin: string, seq: number) => `event ${seq} from ${origin}`,
   },
   zh: {
     title: '被追踪的事件',
     about: '被追踪的事件会显示它经由哪条路径到达每个成员。',
     none: '还没有。发布一个：hearsay event 主题 值 --trace',
-    forgotten: '本代理已不再知道这个事件。请选择或发布另一个。',
-    publish: '发布测试事件',
+    missing: '本代理没有这个事件的追踪记录。它只保留最近的记录。',
+    publish: '发布',
     topic: '主题',
-    test: '测试',
+    real: '在这里发布的事件会送达该主题真实的订阅者和钩子。',
     by: (origin: string, seq: number) => `${origin} 的第 ${seq} 个事件`,
   },
 };
@@ -45,20 +47,22 @@ export function TracesPage({ origin, seq }: TracesPageProps): JSX.Element {
     [info.value, published.value],
   );
   const chosen = origin === undefined ? traced[0] : { origin, seq };
-  const trace = useAnswer(async () => {
-    return chosen === undefined
-      ? undefined
-      : client.trace({ origin: chosen.origin, seq: chosen.seq });
-  }, [chosen?.origin, chosen?.seq]);
-  const isKnown = traced.some(
-    (event) => event.origin === chosen?.origin && event.seq === chosen.seq,
-  );
+  const publish = async (topic: string, value: Json): Promise<void> => {
+    await client.publish(topic, { value, trace: true });
+    location.hash = '#/traces';
+    published.value++;
+  };
   return (
     <main tabIndex={-1} class="traces">
       <section class="panel">
         <h2>{texts.title}</h2>
         <p class="quiet">{traced.length === 0 ? texts.none : texts.about}</p>
-        {access.value.role !== 'read' && <PublishForm onPublished={() => published.value++} />}
+        {access.value.role !== 'read' && (
+          <>
+            <p class="quiet">{texts.real}</p>
+            <ValueForm nameLabel={texts.topic} buttonLabel={texts.publish} send={publish} />
+          </>
+        )}
         <ul class="plain">
           {traced.map((event) => (
             <li key={`${event.nodeId} ${event.seq}`}>
@@ -76,37 +80,26 @@ export function TracesPage({ origin, seq }: TracesPageProps): JSX.Element {
         </ul>
       </section>
       <div>
-        {isKnown || trace.problem === undefined ? (
-          <Problem error={trace.problem ?? problem} />
-        ) : (
-          <p class="panel">{texts.forgotten}</p>
+        <Problem error={problem} />
+        {chosen && (
+          <ChosenTrace
+            key={`${chosen.seq} ${chosen.origin}`}
+            origin={chosen.origin}
+            seq={chosen.seq}
+          />
         )}
-        {trace.value !== undefined && <TraceTree trace={trace.value} />}
       </div>
     </main>
   );
 }
 
-function PublishForm({ onPublished }: { onPublished: () => void }): JSX.Element {
-  const texts = textsOf(TEXTS);
-  const topic = useSignal(texts.test);
-  const publish = useAction(async () => {
-    await client.publish(topic.value, { value: 'from the dashboard', trace: true });
-    location.hash = '#/traces';
-    onPublished();
-  });
-  return (
-    <form class="row" onSubmit={publish.run}>
-      <label>
-        {texts.topic}{' '}
-        <input
-          value={topic.value}
-          onInput={(event) => (topic.value = event.currentTarget.value)}
-          required
-        />
-      </label>
-      <button disabled={publish.isRunning}>{texts.publish}</button>
-      <Problem error={publish.problem} />
-    </form>
-  );
+/** Needs a `key`, so that it never shows the previous event's tree or error. */
+function ChosenTrace({ origin, seq }: { origin: string; seq: number | undefined }): JSX.Element {
+  const { problem, value } = useAnswer(async () => client.trace({ origin, seq }), []);
+  if (problem instanceof HearsayError && MISSING.has(problem.code))
+    return <p class="panel">{textsOf(TEXTS).missing}</p>;
+  return value === undefined ? <Problem error={problem} /> : <TraceTree trace={value} />;
 }
+
+/** A mistyped link causes BAD_OPTION. */
+const MISSING: ReadonlySet<ErrorCode> = new Set(['NO_SUCH_TRACE', 'BAD_OPTION']);
