@@ -6,6 +6,7 @@ import { PageHeader } from '../shared/page-header.tsx';
 import { access, connection, events, hasToken, info } from './agent/live-cluster.ts';
 import type { Connection } from './agent/live-cluster.ts';
 import './dashboard.css';
+import { DemoPanel } from './demo/demo-panel.tsx';
 import { eventText } from './events/event-texts.ts';
 import { EventsPage } from './events/events-page.tsx';
 import { LocksPage } from './locks/locks-page.tsx';
@@ -67,6 +68,11 @@ export function App(): JSX.Element {
         {noticeText(value)}
       </p>
       <Announcement />
+      {access.value.isDemo === true && info.value === undefined && value.state === 'lost' && (
+        <main>
+          <DemoPanel />
+        </main>
+      )}
       {value.state === 'refused' ? (
         <SignIn problem={value.problem} />
       ) : (

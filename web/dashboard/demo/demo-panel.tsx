@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { HearsayError, type ErrorCode } from '../../../src/core/index.ts';
 import { textsOf } from '../../shared/language.ts';
 import { tokenHeaders } from '../../shared/token.ts';
+import { ActionButton } from '../action-button.tsx';
 import { members } from '../agent/live-cluster.ts';
 import { useAction } from '../agent/use-action.ts';
 import { useAnswer } from '../agent/use-answer.ts';
@@ -12,6 +13,7 @@ const TEXTS = {
   en: {
     title: 'Demo',
     about: 'These processes run on this machine. Break something and see how the cluster reacts.',
+    stopped: 'All processes are stopped. Restart one to continue.',
     kill: (name: string) => `Kill ${name}`,
     restart: (name: string) => `Restart ${name}`,
     partition: 'Split the network',
@@ -21,6 +23,7 @@ const TEXTS = {
   zh: {
     title: '演示',
     about: '这些进程都在本机运行。试试看集群会发生什么。',
+    stopped: '所有进程都已停止。请重启一个以继续。',
     kill: (name: string) => `杀死 ${name}`,
     restart: (name: string) => `重启 ${name}`,
     partition: '把网络切成两半',
@@ -42,11 +45,13 @@ export function DemoPanel(): JSX.Element {
   const { value } = useAnswer(async () => askDemo(), [actions.value, members.value]);
   const { nodes = [], separated = [] } = value ?? {};
   const isCut = separated.length > 0;
+  const isStopped = value?.nodes.every(({ state }) => state === 'down');
+  const about = isCut ? texts.sides(separated.join(', ')) : texts.about;
   const onDone = (): void => void actions.value++;
   return (
     <section class="panel demo">
       <h2>{texts.title}</h2>
-      <p class="quiet">{isCut ? texts.sides(separated.join(', ')) : texts.about}</p>
+      <p class="quiet">{isStopped ? texts.stopped : about}</p>
       <div class="row">
         {nodes.map(({ name, state }) => (
           <DemoButton
@@ -80,22 +85,25 @@ function DemoButton(props: {
     onDone();
   });
   return (
-    <>
-      <button
+    <form onSubmit={action.run}>
+      <ActionButton
         class={['restart', 'heal'].includes(command.action) ? 'main' : undefined}
         disabled={disabled || action.isRunning}
-        onClick={action.run}
       >
         {label}
-      </button>
+      </ActionButton>
       <Problem error={action.problem} />
-    </>
+    </form>
   );
 }
 
 async function askDemo(command?: object): Promise<DemoAnswer> {
   const post = command && { method: 'POST', body: JSON.stringify(command) };
-  const response = await fetch('./v1/demo', { ...post, headers: tokenHeaders });
+  const response = await fetch('./v1/demo', { ...post, headers: tokenHeaders }).catch(
+    (cause: unknown) => {
+      throw new HearsayError('NO_AGENT', 'the demo has ended: run `hearsay demo` again', { cause });
+    },
+  );
   const answer = (await response.json()) as DemoAnswer & { code: ErrorCode; detail: string };
   if (!response.ok) throw new HearsayError(answer.code, answer.detail);
   return answer;
