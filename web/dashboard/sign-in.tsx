@@ -1,7 +1,8 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { hasTokenCharacters } from '../../src/agent/client/agent-connection.ts';
 import { textsOf } from '../shared/language.ts';
-import { signIn } from '../shared/token.ts';
+import { signIn, token as storedToken } from '../shared/token.ts';
 import { Problem } from './problem.tsx';
 
 const TEXTS = {
@@ -11,12 +12,14 @@ const TEXTS = {
       'Open the link that hearsay printed when it started, or enter a token from its token file.',
     token: 'Token',
     enter: 'Sign in',
+    characters: 'This token contains a character that no token has. Copy it again, in full.',
   },
   zh: {
     title: '登录',
     about: '请打开 hearsay 启动时输出的链接，或输入其令牌文件中的令牌。',
     token: '令牌',
     enter: '登录',
+    characters: '这个令牌含有令牌中不会出现的字符。请重新完整地复制。',
   },
 };
 
@@ -34,7 +37,13 @@ export function SignIn({ problem }: { problem: Error | undefined }): JSX.Element
       >
         <h2>{texts.title}</h2>
         <p>{texts.about}</p>
-        <Problem error={problem} />
+        {hasTokenCharacters(storedToken ?? '') ? (
+          <Problem error={problem} />
+        ) : (
+          <p role="alert" class="problem">
+            {texts.characters}
+          </p>
+        )}
         <div class="row">
           <label>
             {texts.token}{' '}
