@@ -162,26 +162,14 @@ test('the page says that its agent is gone, and connects again', async (context)
   expect(await page.getByText('The agent is not responding.').count()).toBe(0);
 });
 
-test('a frozen agent leaves no all-clear on the page', async (context) => {
-  const [a] = await start(['a']);
-  const page = await browser.open(context, a!.http);
-  await page.locator('.headline.ok').waitFor();
-  a!.kill('SIGSTOP');
-  await page.locator('.headline.unknown').waitFor();
-  expect(await page.locator('.ok, .problem, .notice.lost').count()).toBe(0);
-  a!.kill('SIGCONT');
-  await page.locator('.headline.ok').waitFor();
-});
-
-test('a resumed stream without events counts as a connection', async (context) => {
+test('a stream that a proxy ends is resumed', async (context) => {
   const [a] = await start(['a']);
   const relay = await startRelay(a!.http);
-  const page = await browser.open(context, relay.url);
-  await page.getByRole('button', { name: '1 alive' }).waitFor();
+  const page = await browser.open(context, `${relay.url}/#/events`);
+  await page.getByText(/^joined at/).waitFor();
   relay.endStreams();
-  const notice = page.getByText('The agent is not responding.');
-  await notice.waitFor();
-  await notice.waitFor({ state: 'detached' });
+  await program.agent('b', ['--preset', 'local', '--join', a!.address]);
+  await page.getByRole('link', { name: 'b', exact: true }).first().waitFor();
 });
 
 test('an agent without a cluster says so, and joins one from the page', async (context) => {

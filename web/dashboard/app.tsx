@@ -1,9 +1,10 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { timeText } from '../shared/format.ts';
 import { textsOf } from '../shared/language.ts';
 import { shownStatus } from '../../src/agent/client/shown-status.ts';
 import { PageHeader } from '../shared/page-header.tsx';
-import { access, connection, events, hasToken, info } from './agent/live-cluster.ts';
+import { access, connection, events, hasToken, info, staleSince } from './agent/live-cluster.ts';
 import type { Connection } from './agent/live-cluster.ts';
 import './dashboard.css';
 import { DemoPanel } from './demo/demo-panel.tsx';
@@ -35,8 +36,9 @@ const TEXTS = {
     playground: 'Playground',
     connecting: 'Connecting to the agent…',
     joining: 'This agent is not in a cluster yet. You can add seeds under Settings.',
-    ended: (what: string) => `This agent ${what}. Showing its last known state.`,
-    lost: 'The agent is not responding. Showing its last known state while reconnecting.',
+    ended: (what: string) => `This agent ${what}.`,
+    lost: 'The agent is not responding. Reconnecting…',
+    stale: (time: string) => ` This page is out of date: it shows the state at ${time}.`,
   },
   zh: {
     overview: '概览',
@@ -50,22 +52,27 @@ const TEXTS = {
     playground: '模拟',
     connecting: '正在连接代理……',
     joining: '本代理还没有加入集群。可以在设置中添加种子节点。',
-    ended: (what: string) => `本代理${what}。页面显示它最后的报告。`,
-    lost: '代理没有回应。页面会继续尝试，在此之前显示它最后的报告。',
+    ended: (what: string) => `本代理${what}。`,
+    lost: '代理没有回应，正在重新连接……',
+    stale: (time: string) => `本页已过时，显示的是 ${time} 的状态。`,
   },
 };
 
 export function App(): JSX.Element {
   const name = info.value?.isGuest ? info.value.cluster : info.value?.name;
   const { value } = connection;
+  const since = staleSince.value;
   useEffect(() => void (document.title = printable(name ?? 'hearsay')), [name]);
   return (
     <>
       <PageHeader title={name === undefined ? 'hearsay' : `hearsay: ${name}`}>
         {info.value !== undefined && <Navigation />}
       </PageHeader>
-      <p role="status" class={`notice ${value.state}`}>
+      <p role="status" class={since === undefined ? 'notice' : 'notice stale'}>
         {noticeText(value)}
+        {since !== undefined && info.value !== undefined && (
+          <strong>{textsOf(TEXTS).stale(timeText(since))}</strong>
+        )}
       </p>
       <Announcement />
       {access.value.isDemo === true && info.value === undefined && value.state === 'lost' && (

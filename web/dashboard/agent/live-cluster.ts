@@ -1,5 +1,5 @@
 /** The cluster as the agent sees it, kept up to date by its events. */
-import { batch, signal } from '@preact/signals';
+import { batch, computed, signal } from '@preact/signals';
 import { HearsayClient } from '../../../src/agent/client/hearsay-client.ts';
 import type { AgentEvent, Access } from '../../../src/agent/client/messages.ts';
 import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
@@ -8,24 +8,47 @@ import type { HearsayError } from '../../../src/core/index.ts';
 import type { NamedHistoryEntry } from '../../../src/cluster/events/history-entry.ts';
 import { textsOf } from '../../shared/language.ts';
 import { token } from '../../shared/token.ts';
+import { Heartbeat } from './heartbeat.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';
 import { addSample, hasChart } from './samples.ts';
 
 export type Connection =
   | { readonly state: 'connecting' | 'live' }
-  /** The agent is not in a cluster, or does not answer. The page tries again. */
-  | { readonly state: 'joining' | 'lost' }
+  /** The agent is not in a cluster. */
+  | { readonly state: 'joining' }
+  /** The agent last answered at this time, in ms since 1970. The page keeps trying. */
+  | { readonly state: 'lost'; readonly at: number }
   /** The agent has said that it ends. */
-  | { readonly state: 'ended'; readonly event: ClosedEvent }
+  | { readonly state: 'ended'; readonly at: number; readonly event: ClosedEvent }
   /** The agent requires a token, or has refused it. */
   | { readonly state: 'refused'; readonly problem?: Error };
 
 type ClosedEvent = Extract<AgentEvent, { readonly type: 'closed' }>;
 
 export const hasToken = token !== undefined;
-export const client = new HearsayClient({ token });
+export const heartbeat = new Heartbeat();
+export const client = new HearsayClient({
+  token,
+  async fetch(url, options) {
+    const response = await fetch(url, options);
+    if (response.ok) heartbeat.handleAnswer();
+    return response;
+  },
+});
+/** For the heartbeat, which must not wait forever on a connection that the network has dropped. */
+const impatientClient = new HearsayClient({
+  token,
+  fetch: async (url, options) =>
+    fetch(url, { ...options, signal: AbortSignal.timeout(CHECK_MS_MAX) }),
+});
 export const connection = signal<Connection>({ state: 'connecting' });
+/** The time of the last known state, in ms since 1970; undefined while the page is current. */
+export const staleSince = computed(() =>
+  'at' in connection.value ? connection.value.at : undefined,
+);
+/** Counts how often the page has stopped being stale. */
+export const recoveries = signal(0);
 /** The program that runs the demo adds `isDemo`. */
 export const access = signal<Access & { readonly isDemo?: boolean }>({
   role: 'none',
@@ -49,6 +72,11 @@ export function ownName(): string {
   return isGuest ? textsOf({ en: 'this dashboard', zh: '本仪表板' }) : name;
 }
 
+/** The time that ages count up to. It stands still while the page is stale. */
+export function shownNow(): number {
+  return staleSince.value ?? Date.now();
+}
+
 /** Connects again, with or without changes of the state and the map. */
 export function showData(isShown: boolean): void {
   showsData.value = isShown;
@@ -57,75 +85,88 @@ export function showData(isShown: boolean): void {
 
 /** Follows the agent until the page is closed, and connects again after each interruption. */
 export async function followAgent(): Promise<void> {
-  setInterval(() => void refresh(), REFRESH_MS);
-  const first = setInterval(() => (hasChart() ? clearInterval(first) : void refresh()), FIRST_MS);
-  while (connection.value.state !== 'refused') {
-    try {
-      await connect();
-    } catch (error) {
-      const problem = error as HearsayError;
-      connection.value =
-        problem.code === 'NO_ACCESS' ? { state: 'refused', problem } : { state: 'lost' };
-    }
-    if (!stream.signal.aborted) await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-  }
+  heartbeat.start(checkAgent, (at) => {
+    if (staleSince.value === undefined) connection.value = { state: 'lost', at };
+  });
+  await heartbeat.next();
+  await heartbeat.repeat(followEvents);
 }
 
-/** Resolves if the agent gives no events now. */
-async function connect(): Promise<void> {
-  stream = new AbortController();
-  access.value = await client.access();
-  if (access.value.role === 'none') {
-    connection.value = { state: 'refused' };
-    return;
-  }
-  const report = await client.info();
-  setInfo(report);
-  if (report.phase === 'running') {
+async function followEvents(): Promise<void> {
+  while (info.value?.phase === 'running') {
+    stream = new AbortController();
     const options = { data: showsData.value, signal: stream.signal };
     for await (const event of client.liveEvents(options)) receive(event);
-  } else {
-    connection.value = { state: 'joining' };
   }
 }
 
-/** Reads what events do not report: counters, and from time to time the round trips. */
-async function refresh(): Promise<void> {
+/** Reads what events don't report: the token's role, the counters and the round trips. */
+async function checkAgent(): Promise<void> {
+  await readAccess();
+  const report = await impatientClient.info();
   const { state } = connection.value;
-  if (state !== 'live' && state !== 'lost') return;
-  try {
-    const report = await client.info();
-    setInfo(report);
-    // A calm cluster sends no event that would show that the connection is back.
-    if (report.phase === 'running') connection.value = { state: 'live' };
-    if (document.hidden) return; // A hidden tab only collects samples for the charts.
-    if (Date.now() - membersReadAt > members.value.size * MS_PER_MEMBER) await readMembers();
-  } catch {
-    // The stream of events reports a lost connection.
+  const isDue = !hasChart() || Math.abs(Date.now() - infoReadAt) > REFRESH_MS;
+  if (isDue || state !== 'live') setInfo(report);
+  if (report.phase !== 'running') {
+    // An agent that leaves ends its stream with the reason.
+    if (report.phase !== 'joining' && (state === 'live' || state === 'ended')) return;
+    if (state !== 'joining') members.value = new Map();
+    setCurrent('joining');
+  } else if (state === 'live') {
+    // A hidden tab only collects samples for the charts.
+    if (!isDue || document.hidden) return;
+    if (Date.now() - membersReadAt > members.value.size * MS_PER_MEMBER)
+      readMembers(client).catch(() => {}); // The next refresh tries again.
+  } else if (state !== 'connecting') {
+    // A stream that resumes has no snapshot, and a calm cluster has no events.
+    await readMembers(impatientClient);
+    setCurrent('live');
   }
 }
 
-async function readMembers(): Promise<void> {
+/** Rejects, and stops following the agent, if it wants another token. */
+async function readAccess(): Promise<void> {
+  const refuse = (problem?: Error): never => {
+    heartbeat.stop();
+    connection.value = { state: 'refused', ...(problem && { problem }) };
+    throw new Error('the agent refuses this page');
+  };
+  const granted = await impatientClient.access().catch((error: HearsayError) => {
+    if (error.code === 'NO_ACCESS') refuse(error);
+    throw error;
+  });
+  if (JSON.stringify(granted) !== JSON.stringify(access.value)) access.value = granted;
+  if (granted.role === 'none') refuse();
+}
+
+function setCurrent(state: 'live' | 'joining'): void {
+  if (connection.value.state === state || connection.value.state === 'refused') return;
+  heartbeat.handleAnswer();
+  batch(() => {
+    if (staleSince.value !== undefined) recoveries.value++;
+    connection.value = { state };
+  });
+}
+
+async function readMembers(from: HearsayClient): Promise<void> {
   membersReadAt = Date.now();
   const first = eventCount;
-  const listed = await client.members(true);
+  const listed = await from.members(true);
   flush();
   // These events can be newer than the answer.
   const newer = events.value.filter(({ id }) => id > first);
   members.value = applyEvents(membersByName(listed), newer);
 }
 
+let infoReadAt = 0;
 let membersReadAt = 0;
 const waiting: ArrivedEvent[] = [];
 let eventCount = 0;
 
 function receive(event: AgentEvent | Disconnected): void {
-  if (event.type === 'disconnected') {
-    if (connection.value.state !== 'ended') connection.value = { state: 'lost' };
-    return;
-  }
-  if (event.type === 'closed') connection.value = { state: 'ended', event };
-  else if (connection.value.state !== 'live') connection.value = { state: 'live' };
+  // The stream reconnects by itself, and the heartbeat tells whether the agent is gone.
+  if (event.type === 'disconnected') return;
+  if (event.type === 'closed') connection.value = { state: 'ended', at: Date.now(), event };
   if (event.type === 'snapshot') {
     membersReadAt = Date.now();
     flush();
@@ -133,6 +174,7 @@ function receive(event: AgentEvent | Disconnected): void {
       setInfo(event.info);
       members.value = membersByName(event.members);
       events.value = []; // They are in the history now.
+      setCurrent('live');
     });
     void readHistory();
     return;
@@ -152,11 +194,12 @@ async function readHistory(): Promise<void> {
   try {
     history.value = await client.history();
   } catch {
-    // The stream of events reports a lost connection.
+    // The heartbeat reports a lost connection.
   }
 }
 
 function setInfo(report: AgentInfo): void {
+  infoReadAt = Date.now();
   info.value = report;
   addSample(report, (hasChart() ? REFRESH_MS : FIRST_MS) / 2);
 }
@@ -171,9 +214,11 @@ function flush(): void {
   });
 }
 
-const RETRY_MS = 1000;
-const REFRESH_MS = 5000;
-/** Interval of the first samples, so that the charts begin soon. */
+/** Enough to download the members of a large cluster. */
+const CHECK_MS_MAX = 10_000;
+/** Every fifth beat. Pages repeat their requests whenever `info` changes. */
+const REFRESH_MS = 4500;
+/** The first samples are taken at every beat, so that the charts begin soon. */
 const FIRST_MS = 1000;
 /** A long list costs the agent more, so it is read less often: 1,000 members every 20 s. */
 const MS_PER_MEMBER = 20;

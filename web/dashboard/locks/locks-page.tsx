@@ -3,7 +3,7 @@ import { LOCKS_SHOWN, reasonBeside, shownLocks } from '../../../src/agent/client
 import type { ListedLock, LockReport } from '../../../src/agent/client/messages.ts';
 import { durationText, numberText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
-import { client } from '../agent/live-cluster.ts';
+import { client, shownNow } from '../agent/live-cluster.ts';
 import { usePolledAnswer } from '../agent/use-answer.ts';
 import { EnglishDetail } from '../english-detail.tsx';
 import { Problem } from '../problem.tsx';
@@ -17,6 +17,7 @@ const TEXTS = {
     idle: 'Locks have not been used yet.',
     blocked: "Locks can't be granted right now.",
     ready: 'Locks can be granted.',
+    unknown: "It's unknown whether locks can be granted.",
     referee: 'A referee (an external arbiter) decides which member grants locks.',
     leader: 'Leader',
     voters: 'Voters',
@@ -41,6 +42,7 @@ const TEXTS = {
     idle: '还没有使用过锁。',
     blocked: '目前无法授予任何锁。',
     ready: '可以授予锁。',
+    unknown: '不知道目前能否授予锁。',
     referee: '由外部仲裁者决定谁来授予锁。',
     leader: '领导者',
     voters: '投票者',
@@ -63,11 +65,11 @@ const TEXTS = {
 
 export function LocksPage(): JSX.Element {
   const texts = textsOf(TEXTS);
-  const { value: report, problem } = usePolledAnswer(async () => client.locks());
+  const { value: report, isStale, problem } = usePolledAnswer(async () => client.locks());
   return (
     <main tabIndex={-1} class="locks">
       <Problem error={problem} />
-      {report !== undefined && <StatePanel report={report} />}
+      {report !== undefined && <StatePanel report={report} isStale={isStale} />}
       {report !== undefined && report.blockers.length > 0 && <BlockerPanel report={report} />}
       {report?.locks && (
         <section class="panel">
@@ -83,10 +85,11 @@ export function LocksPage(): JSX.Element {
   );
 }
 
-function StatePanel({ report }: { report: LockReport }): JSX.Element {
+function StatePanel({ report, isStale }: { report: LockReport; isStale: boolean }): JSX.Element {
   const texts = textsOf(TEXTS);
-  const { blockers, leader, state, voters } = report;
-  const why = reasonBeside(blockers, report.why);
+  const { blockers, leader, voters } = report;
+  const state = isStale ? 'unknown' : report.state;
+  const why = isStale ? undefined : reasonBeside(blockers, report.why);
   return (
     <section class="panel">
       <h2>{texts.title}</h2>
@@ -169,7 +172,7 @@ function LockTable({ locks }: { locks: readonly ListedLock[] }): JSX.Element {
               <td>
                 <Members names={[holder]} />
               </td>
-              <td>{token === 0 ? texts.reserved : <HeldSince since={since} now={Date.now()} />}</td>
+              <td>{token === 0 ? texts.reserved : <HeldSince since={since} now={shownNow()} />}</td>
               <td class="token">
                 <code>{token}</code>
               </td>

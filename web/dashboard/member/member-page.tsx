@@ -11,7 +11,7 @@ import {
 } from '../../../src/features/services/instance.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
-import { access, client, info, members, ownName } from '../agent/live-cluster.ts';
+import { access, client, info, members, ownName, shownNow } from '../agent/live-cluster.ts';
 import { useAnswer, usePolledAnswer } from '../agent/use-answer.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { historyText } from '../events/event-texts.ts';
@@ -54,18 +54,12 @@ function KnownMember({ name }: { name: string }): JSX.Element {
     );
   const { member, history, recordedBy, entries, instances } = value;
   const explanation = { ...textsOf(EXPLANATIONS), time: timeText };
-  const why = explainSuspicion({ ...value, views }, Date.now(), explanation);
+  const why = explainSuspicion({ ...value, views }, shownNow(), explanation);
   return (
     <main tabIndex={-1} class="member">
       <Title member={member} />
       <Panel title={texts.timeline}>
-        <StatusTimeline
-          self={ownName()}
-          recordedBy={recordedBy}
-          history={history}
-          views={views}
-          now={Date.now()}
-        />
+        <StatusTimeline self={ownName()} recordedBy={recordedBy} history={history} views={views} />
         <ul class="why">
           {why.map((sentence) => (
             <li key={sentence}>{sentence}</li>
@@ -130,7 +124,7 @@ function Title({ member }: { member: MemberDetails['member'] }): JSX.Element {
       </h2>
       {shownStatus(member) === 'unsound' && <StatusLabel status="unsound" />}
       <StatusLabel status={status} />
-      {since !== null && <span class="quiet">{texts.since(durationText(Date.now() - since))}</span>}
+      {since !== null && <span class="quiet">{texts.since(durationText(shownNow() - since))}</span>}
       {access.value.role === 'admin' && canBeEvicted(member) && (
         <ConfirmedAction
           isDangerous

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import type { HistoryEntry, RecordedView } from '../../../src/cluster/events/history-entry.ts';
 import { durationText, timeText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
+import { shownNow, staleSince } from '../agent/live-cluster.ts';
 import { statusText } from '../status-mark.tsx';
 import { accuserSpans, spansOf, statusSpans, type StatusSpan } from './status-spans.ts';
 import { STATUSES } from '../status.ts';
@@ -35,15 +36,16 @@ export function StatusTimeline(props: {
   recordedBy: string | undefined;
   history: readonly HistoryEntry[];
   views: readonly RecordedView[];
-  now: number;
 }): JSX.Element | null {
-  const { self, recordedBy, history, now } = props;
+  const { self, recordedBy, history } = props;
+  const now = shownNow();
+  const isStale = staleSince.value !== undefined;
   const views = props.views.filter((view) => view.from !== recordedBy);
   const texts = textsOf(TEXTS);
   const own = statusSpans(history, now);
   const starts = views.map(({ changes }) => changes[0]?.at ?? now);
   const from = Math.max(Math.min(own[0]?.from ?? now, ...starts), now - WINDOW_MS);
-  if (from === now) return null;
+  if (from >= now) return null;
   const known = new Set([recordedBy ?? self, ...views.map((view) => view.from)]);
   const others = accuserSpans(history, now).filter(({ accuser, spans }) => {
     return !known.has(accuser) && spans.some(({ to }) => to > from);
@@ -83,8 +85,8 @@ export function StatusTimeline(props: {
       ))}
       <span />
       <span class="timeline-ends quiet">
-        <span>{texts.ago(durationText(now - from))}</span>
-        <span>{texts.now}</span>
+        <span>{isStale ? timeText(from) : texts.ago(durationText(now - from))}</span>
+        <span>{isStale ? timeText(now) : texts.now}</span>
       </span>
       <Legend spans={spans.filter(({ to }) => to > from)} />
     </div>

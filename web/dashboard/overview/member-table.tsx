@@ -5,6 +5,7 @@ import type { ListedMember } from '../../../src/agent/client/messages.ts';
 import { shownSince, shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { durationText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
+import { shownNow } from '../agent/live-cluster.ts';
 import { memberHref } from '../route.ts';
 import { StatusLabel } from '../status-mark.tsx';
 import { COLUMNS, tagsText, type Column } from './select-members.ts';
@@ -87,7 +88,7 @@ function useNow(): number {
     const timer = setInterval(() => setTicks((ticks) => ticks + 1), 1000);
     return () => clearInterval(timer);
   }, []);
-  return Date.now();
+  return shownNow();
 }
 
 function TableHead(props: Omit<MemberTableProps, 'members'>): JSX.Element {

@@ -72,7 +72,7 @@ export function OverviewPage(): JSX.Element {
   // Keeps its identity between polls, so that the table isn't sorted again each time.
   const failures = useMemo(() => new Map(counts), [JSON.stringify(counts)]);
   return (
-    <main tabIndex={-1} class={summary.isStale ? 'overview stale' : 'overview'}>
+    <main tabIndex={-1} class="overview">
       {access.value.isDemo === true && <DemoPanel />}
       <Headline lockProblem={lockProblem(locks)} summary={summary} />
       <HealthCards locks={locks} summary={summary} />

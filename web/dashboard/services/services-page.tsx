@@ -70,7 +70,7 @@ export function ServicesPage(): JSX.Element {
     ({ name }) => byName.has(name) || (!hasTagFilter && matchesSearch(search.value, name)),
   );
   return (
-    <main tabIndex={-1} class={isStale ? 'services stale' : 'services'}>
+    <main tabIndex={-1} class="services">
       <Problem error={problem ?? listed.problem} />
       <section class="panel">
         <Heading title={texts.title} services={all} isStale={isStale} />
