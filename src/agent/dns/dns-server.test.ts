@@ -1,10 +1,11 @@
 /** What DNS clients see of the services of real agents. */
 import { Resolver } from 'node:dns/promises';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import type { RecordType } from 'dns-packet';
 import { expect, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
-import { askUdp, queryFor } from '../../../test/agent/dns-client.ts';
+import { askUdp, connectTcp, framed, queryFor } from '../../../test/agent/dns-client.ts';
 import { silentAddress } from '../../../test/support/silent-address.ts';
 import { SILENT } from '../../core/logger.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
@@ -146,6 +147,20 @@ test('a client that never retries a truncated answer over TCP causes one warning
   expect(warn).not.toHaveBeenCalled();
   for (let i = 0; i < 30; i++) await ask(WEB, 'SRV');
   expect(warn.mock.calls).toEqual([[expect.stringContaining('tcp@')]]);
+});
+
+test('retries on one open connection, as nginx makes them, cause no warning', async () => {
+  const warn = vi.fn<(text: string) => void>();
+  const { ask, server, services } = await start({ logger: { ...SILENT, warn } });
+  for (let i = 0; i < 24; i++) services.offer('web', { port: 80, host: `10.0.0.${i}` });
+  const socket = await connectTcp(server);
+  for (let i = 0; i < 20; i++) {
+    await ask(WEB, 'SRV');
+    socket.write(framed(queryFor(WEB, 'SRV')));
+    await once(socket, 'data');
+  }
+  socket.destroy();
+  expect(warn).not.toHaveBeenCalled();
 });
 
 test('Prometheus gets no target for an instance without a server', async () => {

@@ -1,6 +1,5 @@
 /** Answers DNS queries about services, over UDP and TCP. It never forwards or recurses. */
 import type { RemoteInfo } from 'node:dgram';
-import type { Socket } from 'node:net';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { BoundedMap, HearsayError, isLoopback, ReportLimit } from '../../core/index.ts';
@@ -30,12 +29,12 @@ export class DnsServer {
   readonly #cluster: Cluster;
   readonly #logger: Logger;
   readonly #zone: ServiceZone;
-  readonly #tcp = new TcpClients((message) => this.#handleTcp(message));
+  readonly #tcp = new TcpClients((message, ip) => this.#handleTcp(message, ip));
   readonly #limits = new UdpLimits();
   readonly #limitWarnings = new ReportLimit(WARNING_MS);
   readonly #domainWarnings = new ReportLimit();
   readonly #truncationWarnings = new ReportLimit(WARNING_MS);
-  /** Truncated answers that each client has got since its last connection. */
+  /** Truncated answers that each client has got since its last query over TCP. */
   readonly #truncated = new BoundedMap<string, number>(TRUNCATED_CLIENTS_MAX);
   /** Services with a warning about their name. */
   readonly #misnamed = new Set<string>();
@@ -70,9 +69,7 @@ export class DnsServer {
     this.#zone = new ServiceZone(parts.cluster, domain);
     // Their errors concern single packets and connections.
     sockets.udp[0]!.on('error', () => {}).on('message', (...args) => this.#handleUdp(...args));
-    sockets.tcp[0]!.on('error', () => {}).on('connection', (socket) =>
-      this.#handleConnection(socket),
-    );
+    sockets.tcp[0]!.on('error', () => {}).on('connection', (socket) => this.#tcp.accept(socket));
     parts.cluster.services.on('service-healthy', ({ instance }) => this.#checkName(instance));
   }
 
@@ -92,11 +89,6 @@ export class DnsServer {
     if (!response) return;
     this.#sockets.udp[0]!.send(response, port, address);
     if (isTruncated(response)) this.#noteTruncation(address);
-  }
-
-  #handleConnection(socket: Socket): void {
-    this.#truncated.delete(socket.remoteAddress ?? '');
-    this.#tcp.accept(socket);
   }
 
   /** HAProxy never retries over TCP, and silently uses the servers that fit. */
@@ -128,7 +120,8 @@ export class DnsServer {
     return decision === 'redirect' ? redirectToTcp(query) : undefined;
   }
 
-  #handleTcp(message: Buffer): Buffer | undefined {
+  #handleTcp(message: Buffer, ip: string): Buffer | undefined {
+    this.#truncated.delete(ip);
     const query = this.#read(message);
     return query && this.#respond(query, TCP_BYTES_MAX);
   }

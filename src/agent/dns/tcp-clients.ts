@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { QUERY_BYTES_MAX } from './dns-messages.ts';
 
 /** Returns the response, or undefined to close the connection. */
-type Respond = (message: Buffer) => Buffer | undefined;
+type Respond = (message: Buffer, ip: string) => Buffer | undefined;
 
 export class TcpClients {
   readonly #respond: Respond;
@@ -38,7 +38,7 @@ export class TcpClients {
   /** One response at a time, so that a client that doesn't read takes little memory. */
   async #serve(socket: Socket, deadline: NodeJS.Timeout): Promise<void> {
     for await (const message of messagesOf(socket)) {
-      const response = this.#respond(message);
+      const response = this.#respond(message, socket.remoteAddress ?? '');
       if (response === undefined || socket.destroyed) return;
       const length = Buffer.of(response.length >> 8, response.length & 0xff);
       await new Promise((resolve) => socket.write(Buffer.concat([length, response]), resolve));
