@@ -126,7 +126,9 @@ test('the demo goes on after a double click, and after all nodes are killed', as
   const [link, url, token] = /(http:\S+)\/#token=(\S+)/.exec(await firstLine(demo))!;
   // The first action ends the demo's script, which would kill a node itself.
   const headers = { authorization: `Bearer ${token}` };
-  await fetch(`${url}/v1/demo`, { method: 'POST', headers, body: '{"action":"heal"}' });
+  const post = async (command: object) =>
+    fetch(`${url}/v1/demo`, { method: 'POST', headers, body: JSON.stringify(command) });
+  await post({ action: 'heal' });
   const page = await browser.open(context, link);
   page.removeAllListeners('console'); // Chromium reports each refused request.
   const button = (name: string) => page.getByRole('button', { name });
@@ -141,5 +143,7 @@ test('the demo goes on after a double click, and after all nodes are killed', as
     await button(`Restart ${name}`).click();
     await member(page, RegExp(`^${name} alive`)).waitFor();
   }
+  for (const node of names) await post({ action: 'kill', node }); // As from another tab.
+  await page.getByText('All processes are stopped').waitFor();
   await page.close();
 });

@@ -1,10 +1,10 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
+import { useEffect } from 'preact/hooks';
 import { HearsayError, type ErrorCode } from '../../../src/core/index.ts';
 import { textsOf } from '../../shared/language.ts';
 import { tokenHeaders } from '../../shared/token.ts';
 import { ActionButton } from '../action-button.tsx';
-import { members } from '../agent/live-cluster.ts';
 import { useAction } from '../agent/use-action.ts';
 import { useAnswer } from '../agent/use-answer.ts';
 import { Problem } from '../problem.tsx';
@@ -41,13 +41,18 @@ interface DemoAnswer {
 /** Kills, restarts and separates the nodes of the demo. */
 export function DemoPanel(): JSX.Element {
   const texts = textsOf(TEXTS);
-  const actions = useSignal(0);
-  const { value } = useAnswer(async () => askDemo(), [actions.value, members.value]);
+  const round = useSignal(0);
+  const refresh = (): void => void round.value++;
+  const { value } = useAnswer(async () => askDemo(), [round.value]);
+  // Polls even while no agent answers, because another tab can kill or restart the last node.
+  useEffect(() => {
+    const timer = value && setTimeout(refresh, REFRESH_MS);
+    return () => clearTimeout(timer);
+  }, [value]);
   const { nodes = [], separated = [] } = value ?? {};
   const isCut = separated.length > 0;
   const isStopped = value?.nodes.every(({ state }) => state === 'down');
   const about = isCut ? texts.sides(separated.join(', ')) : texts.about;
-  const onDone = (): void => void actions.value++;
   return (
     <section class="panel demo">
       <h2>{texts.title}</h2>
@@ -59,13 +64,13 @@ export function DemoPanel(): JSX.Element {
             label={state === 'up' ? texts.kill(name) : texts.restart(name)}
             command={{ action: state === 'up' ? 'kill' : 'restart', node: name }}
             disabled={state === 'starting'}
-            onDone={onDone}
+            onDone={refresh}
           />
         ))}
         <DemoButton
           label={isCut ? texts.heal : texts.partition}
           command={{ action: isCut ? 'heal' : 'partition' }}
-          onDone={onDone}
+          onDone={refresh}
         />
       </div>
     </section>
@@ -108,3 +113,6 @@ async function askDemo(command?: object): Promise<DemoAnswer> {
   if (!response.ok) throw new HearsayError(answer.code, answer.detail);
   return answer;
 }
+
+/** As often as the rest of the overview. */
+const REFRESH_MS = 1000;

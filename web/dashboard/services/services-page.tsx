@@ -77,12 +77,14 @@ export function ServicesPage(): JSX.Element {
         {status?.services.length === 0 ? (
           <p class="quiet">{texts.none}</p>
         ) : (
-          <SearchField
-            label={texts.search}
-            hint={texts.hint}
-            value={search.value}
-            onChange={(text) => (search.value = text)}
-          />
+          <div class="row">
+            <SearchField
+              label={texts.search}
+              hint={texts.hint}
+              value={search.value}
+              onChange={(text) => (search.value = text)}
+            />
+          </div>
         )}
         <TagFilter items={shown} chosen={chosen.value} onChange={(tags) => (chosen.value = tags)} />
         {all.length > 0 && listed.value !== undefined && services.length === 0 && (

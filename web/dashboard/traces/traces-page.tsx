@@ -97,7 +97,7 @@ export function TracesPage({ origin, seq }: TracesPageProps): JSX.Element {
 function ChosenTrace({ origin, seq }: { origin: string; seq: number | undefined }): JSX.Element {
   const { problem, value } = useAnswer(async () => client.trace({ origin, seq }), []);
   if (problem instanceof HearsayError && MISSING.has(problem.code))
-    return <p class="panel">{textsOf(TEXTS).missing}</p>;
+    return <div class="panel">{textsOf(TEXTS).missing}</div>;
   return value === undefined ? <Problem error={problem} /> : <TraceTree trace={value} />;
 }
 
