@@ -35,6 +35,7 @@ import { locksFeature } from '../features/locks/index.ts';
 import { Servers } from '../features/services/api/servers.ts';
 import { Offers } from '../features/services/api/offers.ts';
 import { Services } from '../features/services/api/services.ts';
+import { CALLS_QUERY } from '../features/services/calls/report.ts';
 
 /**
  * Creates the objects to which `Cluster` passes its calls. They get the events of the node in the
@@ -65,7 +66,10 @@ export class FeatureApis {
   /** @param cluster the key under which adapters find the caches and the departure */
   constructor(cluster: object, node: Instances, options: ClusterOptions) {
     const { platform } = node;
-    this.queries = new QueriesApi(new FeatureHandle(node, queriesFeature), platform.builtInAnswers);
+    this.queries = new QueriesApi(new FeatureHandle(node, queriesFeature), {
+      ...platform.builtInAnswers,
+      [CALLS_QUERY]: ({ payload }) => this.services.report(payload),
+    });
     this.topics = new FeatureHandle(node, topicsFeature);
     this.topicListeners = new TopicListeners(this.topics);
     this.publishQueue = new PublishQueue(this.topics);

@@ -267,7 +267,7 @@ export const SERVICE_BUGS: readonly SearchBug[] = [
     id: 'instances-never-rest',
     what: 'an instance that keeps failing takes every call',
     file: 'features/services/calls/breaker.ts',
-    text: '!this.#isTripped(now) ||',
+    text: '!this.isTripped(now) ||',
     instead: 'true ||',
     checkers: ['broken-agent'],
     firstSeed: 8,

@@ -21,13 +21,15 @@ export interface Entrant {
   readonly hasKey: boolean;
   /** The service for which its handler is waiting to get a turn. */
   waitsFor(): string | undefined;
+  /** True once its signal has aborted. */
+  isAborted(): boolean;
   start(): void;
   /** The caller gets QUEUE_FULL. */
   refuse(): void;
 }
 
-/** `failed`: the handler threw. `aborted`: it never started, or its signal has aborted. */
-export type Outcome = 'returned' | 'failed' | 'aborted';
+/** `aborted`: the handler never started, or its signal has aborted. */
+export type Outcome = 'returned' | 'aborted' | { readonly threw: unknown };
 
 /** The handlers of a node's messages. */
 export interface Gates {

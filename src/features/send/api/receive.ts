@@ -172,6 +172,7 @@ export class ReceiveApi implements Gates {
       hasTurn: call.event.context?.hasTurn === true,
       hasKey: call.event.context?.hasKey === true,
       waitsFor: () => (call.job?.waiting ? call.job.service : undefined),
+      isAborted: () => call.cause !== undefined,
       start: () => {
         call.isAtGate = false;
         this.#admitted.run(() => this.#run(call, gate.handler, platform.now() - sinceMs));
@@ -272,7 +273,7 @@ export class ReceiveApi implements Gates {
       node.logger.warn(`the handler for message "${name}" failed: ${describeError(error)}`);
     // The caller learns that this node has left, which tells it more than the handler's error.
     if (call.cause === 'cut-off') return this.#close(call, 'aborted');
-    this.#finish(call, kind, encodeError(error), 'failed');
+    this.#finish(call, kind, encodeError(error), { threw: error });
   }
 
   #finish(call: ReceivedCall, kind: ReplyKind, value: Uint8Array, outcome?: Outcome): void {

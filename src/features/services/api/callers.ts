@@ -10,6 +10,7 @@ import { jobs, type TurnContext } from '../../kit/job.ts';
 import type { CallOptions, Messenger, Route, RoutedCall } from '../../kit/route.ts';
 import { Dispatcher } from '../calls/dispatcher.ts';
 import type { CallerHost } from '../calls/hosts.ts';
+import type { Reporter, WaitFigures } from '../calls/report.ts';
 import { ServiceCall, timeoutWithin, type CallPlan } from '../calls/service-call.ts';
 import { TURN_QUESTION, UNUSED_TURNS, type TurnAnswer } from '../calls/turns.ts';
 import type { Catalog } from './catalog.ts';
@@ -69,6 +70,11 @@ export class Callers {
       this.#dispatcher = undefined;
       this.#host.isLeaving = false;
     });
+  }
+
+  /** Undefined until the first call. */
+  get reporter(): Reporter<WaitFigures> | undefined {
+    return this.#dispatcher;
   }
 
   /** See `Services.send`. */

@@ -6,13 +6,13 @@ import {
   checkTimeout,
   TIMEOUT_MS_MAX,
 } from '../../../core/arguments.ts';
-import { withoutNamedSecrets } from '../../../core/without-secrets.ts';
 import {
   createAbortController,
   type NodeHandle,
   type Signal,
 } from '../../../membership/api/node-handle.ts';
-import { UNCHECKED, WHY_LENGTH_MAX } from '../instance.ts';
+import { UNCHECKED } from '../instance.ts';
+import { publicText } from '../public-text.ts';
 
 /** Options for the health check of a service. */
 export interface CheckOptions {
@@ -166,19 +166,8 @@ function failureIn(result: unknown): string | undefined {
   return ok === false ? 'the check returned a result that is not `ok`' : undefined;
 }
 
-/** All members get this text. */
 function failureText(error: unknown): string {
-  const { cause } = Object(error) as { readonly cause?: unknown };
-  const text = [error, cause].map(messageOf).filter(Boolean).join(': ') || 'the check threw';
-  // A secret that is cut off has lost its form.
-  return withoutNamedSecrets(text.slice(0, 20 * WHY_LENGTH_MAX)).slice(0, WHY_LENGTH_MAX);
-}
-
-function messageOf(error: unknown): string | undefined {
-  const { message, code } = Object(error) as Record<string, unknown>;
-  return [error, message, code]
-    .find((text): text is string => typeof text === 'string' && text !== '')
-    ?.trim();
+  return publicText(error) || 'the check threw';
 }
 
 /** Shorter than the default interval. */

@@ -12,6 +12,7 @@ import type { MessageHandler, ReceivedMessage } from '../../kit/received-message
 import { checkServiceName, OFFER_OPTIONS } from './offers.ts';
 import type { Offer, OfferOptions, Offers } from './offers.ts';
 import { hostOf } from './node-host.ts';
+import type { Named, OpenRow, Reporter, SlotFigures } from '../calls/report.ts';
 import { Slots } from '../calls/slots.ts';
 import { PATIENCE_MS_MAX, TURN_QUESTION, UNUSED_TURNS, type TurnAnswer } from '../calls/turns.ts';
 
@@ -35,7 +36,7 @@ class Served extends Slots implements Gate {
   isWithdrawn = false;
 }
 
-export class Servers {
+export class Servers implements Reporter<SlotFigures> {
   readonly #parts: ServerParts;
   /** A withdrawn service stays until it's idle, in case it's served again. */
   readonly #slots = new Map<string, Served>();
@@ -98,6 +99,15 @@ export class Servers {
   handleLeave(): void {
     this.#isLeaving = true;
     for (const slots of this.#slots.values()) slots.turnAway('leaving');
+  }
+
+  *figures(): Iterable<SlotFigures & Named> {
+    for (const [skill, slots] of this.#slots)
+      if (!slots.isWithdrawn) yield { skill, ...slots.figures() };
+  }
+
+  *openCalls(isWanted: (skill: string) => boolean): Iterable<OpenRow> {
+    for (const [skill, slots] of this.#slots) if (isWanted(skill)) yield* slots.openCalls();
   }
 
   #handleQuestion({ from, payload }: ReceivedMessage<unknown>): TurnAnswer | Promise<TurnAnswer> {

@@ -17,13 +17,13 @@ export class Breaker {
 
   /** Time until this caller may make one call. Undefined if it may make any number. */
   restFor(from: string, now: number): number | undefined {
-    if (!this.#isTripped(now) || this.#satisfied.has(from)) return undefined;
+    if (!this.isTripped(now) || this.#satisfied.has(from)) return undefined;
     return Math.max(0, Math.ceil(this.#restUntilMs - now));
   }
 
   /** The next rest begins with the trial call, because that may hang. */
   handleStart(now: number): void {
-    if (this.#isTripped(now)) this.#rest(now);
+    if (this.isTripped(now)) this.#rest(now);
   }
 
   handleSuccess(from: string): void {
@@ -35,12 +35,12 @@ export class Breaker {
 
   handleFailure(from: string, now: number): void {
     // If even a satisfied caller now fails, the instance is to blame.
-    if (this.#satisfied.delete(from) && this.#isTripped(now)) this.#satisfied.clear();
+    if (this.#satisfied.delete(from) && this.isTripped(now)) this.#satisfied.clear();
     if (++this.#failures >= FAILURES_MIN + this.#usual.runMax) this.#rest(now);
   }
 
   /** Old failures say nothing about an instance that has had no call since. */
-  #isTripped(now: number): boolean {
+  isTripped(now: number): boolean {
     return now < this.#restUntilMs + REST_MS_MAX;
   }
 
@@ -52,7 +52,7 @@ export class Breaker {
 }
 
 /** Fewer failures in a row are probably caused by bad input. */
-const FAILURES_MIN = 3;
+export const FAILURES_MIN = 3;
 const REST_MS_MIN = 1000;
 const REST_MS_MAX = 30_000;
 const CALLERS_MAX = 1024;

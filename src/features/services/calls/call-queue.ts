@@ -51,6 +51,11 @@ export class CallQueue {
     return this.#waiting.size;
   }
 
+  /** When each waiting call was made, in any order. */
+  startTimes(): number[] {
+    return this.#waiting.unsorted().map(({ startMs }) => startMs);
+  }
+
   add(call: WaitingCall): void {
     if (this.#waiting.size === 0) this.#waitingSinceMs = this.#host.now();
     this.#waiting.add(call);

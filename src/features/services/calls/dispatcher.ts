@@ -1,8 +1,9 @@
-/** All waiting calls of a node. It finds the queue for each, and limits their number. */
+/** All open calls of a node. It finds the queue for each that waits, and limits their number. */
 import type { Random } from '../../../core/index.ts';
 import type { Tags } from '../../../membership/members/member-info.ts';
 import { CallQueue } from './call-queue.ts';
 import type { CallerHost } from './hosts.ts';
+import { sumOfWaits, type Named, type OpenRow, type Reporter, type WaitFigures } from './report.ts';
 import { Supply } from './supply.ts';
 
 /** Says which instances may take a call. */
@@ -12,10 +13,16 @@ export interface Target {
   readonly key: string | undefined;
 }
 
-export class Dispatcher {
+/** A call that has got its turn. */
+export interface SentCall {
+  toRow(now: number): OpenRow;
+}
+
+export class Dispatcher implements Reporter<WaitFigures> {
   readonly host: CallerHost;
   /** By service and `where`. The idle ones are kept for their order and their rests. */
   readonly groups = new Map<string, QueueGroup>();
+  readonly sent = new Set<SentCall>();
   readonly #random: Random;
   #count = 0;
   #bytes = 0;
@@ -63,6 +70,31 @@ export class Dispatcher {
   *queues(): Iterable<CallQueue> {
     for (const { queues } of this.groups.values()) yield* queues.values();
   }
+
+  /** A skill has one entry for each cause of a wait. */
+  figures(): Iterable<WaitFigures & Named> {
+    const now = this.host.now();
+    const all = new Map<string, WaitFigures & Named>();
+    for (const group of this.groups.values()) {
+      const own = group.figures(now);
+      if (own.waiting + own.gaveUp === 0) continue;
+      const id = `${own.shortage} ${own.skill}`;
+      all.set(id, { ...own, ...sumOfWaits([own, all.get(id) ?? {}]) });
+    }
+    return all.values();
+  }
+
+  *openCalls(isWanted: (skill: string) => boolean): Iterable<OpenRow> {
+    const now = this.host.now();
+    for (const call of this.sent) {
+      const row = call.toRow(now);
+      if (isWanted(row[0])) yield row;
+    }
+    for (const group of this.groups.values()) {
+      if (!isWanted(group.service)) continue;
+      for (const ms of group.startTimes()) yield [group.service, 'waiting', Math.round(now - ms)];
+    }
+  }
 }
 
 /** One queue for calls without a key, and one for each owner of keys. No key is stored. */
@@ -78,6 +110,23 @@ class QueueGroup {
 
   get waiting(): number {
     return [...this.queues.values()].reduce((sum, { waiting }) => sum + waiting, 0);
+  }
+
+  startTimes(): number[] {
+    return [...this.queues.values()].flatMap((queue) => queue.startTimes());
+  }
+
+  figures(now: number): WaitFigures & Named {
+    const { service, supply } = this;
+    const isShort = supply.usable().length === 0;
+    const starts = this.startTimes();
+    return {
+      skill: service,
+      waiting: starts.length,
+      oldestWaitMs: Math.round(now - starts.reduce((a, b) => Math.min(a, b), now)),
+      gaveUp: supply.lostWaits.count(now),
+      ...(isShort && { shortage: supply.shortage }),
+    };
   }
 }
 

@@ -2,9 +2,10 @@
 import { HearsayError } from '../../../core/index.ts';
 import { GRACE_MS, type Job, type TurnContext } from '../../kit/job.ts';
 import type { CallQueue, TurnEnd } from './call-queue.ts';
-import type { Dispatcher, Target } from './dispatcher.ts';
+import type { Dispatcher, SentCall, Target } from './dispatcher.ts';
 import type { Candidate } from './instance-order.ts';
-import type { WaitingCall } from './waiting-calls.ts';
+import type { OpenRow } from './report.ts';
+import { LONG_SHARE, type WaitingCall } from './waiting-calls.ts';
 
 export interface CallPlan extends Target {
   readonly retries: number;
@@ -19,7 +20,7 @@ export interface Waiter {
   reject(error: HearsayError): void;
 }
 
-export class ServiceCall implements WaitingCall {
+export class ServiceCall implements WaitingCall, SentCall {
   rank = 0;
   serial = 0;
   index = 0;
@@ -69,6 +70,17 @@ export class ServiceCall implements WaitingCall {
     };
   }
 
+  toRow(now: number): OpenRow {
+    const waitedMs = Math.round(this.#turnMs - this.startMs);
+    return [
+      this.#plan.service,
+      'sent',
+      waitedMs,
+      this.#turn!.member,
+      Math.round(now - this.#turnMs),
+    ];
+  }
+
   wait(waiter: Waiter): void {
     const { host } = this.#dispatcher;
     this.#waiter = waiter;
@@ -91,19 +103,18 @@ export class ServiceCall implements WaitingCall {
 
   start(candidate: Candidate): void {
     this.#turn = candidate;
+    this.#dispatcher.sent.add(this);
     this.job.progressMs = this.#turnMs = this.#dispatcher.host.now();
     this.#endWait().resolve(candidate.member);
   }
 
   fail(error: HearsayError): void {
-    this.#queue.handleLoss(this, this.#dispatcher.host.now());
-    this.#endWait().reject(error.code === 'NOT_RUNNING' ? error : (this.#doubt ?? error));
+    this.#giveUp().reject(error.code === 'NOT_RUNNING' ? error : (this.#doubt ?? error));
   }
 
   /** Ends the wait. */
   cancel(): void {
-    this.#queue.handleLoss(this, this.#dispatcher.host.now());
-    this.#endWait().resolve('');
+    this.#giveUp().resolve('');
   }
 
   handleResult(): void {
@@ -141,6 +152,13 @@ export class ServiceCall implements WaitingCall {
     return (this.#withoutHandler ??= new Set()).add(member).size >= count && supply.lists(member);
   }
 
+  #giveUp(): Waiter {
+    const now = this.#dispatcher.host.now();
+    this.#queue.handleLoss(this, now);
+    if (now - this.startMs > LONG_SHARE * this.timeoutMs) this.#queue.supply.lostWaits.add(now);
+    return this.#endWait();
+  }
+
   #endWait(): Waiter {
     this.#cancelTimeout!();
     this.#dispatcher.countWait(-1, this.#bytes);
@@ -153,6 +171,7 @@ export class ServiceCall implements WaitingCall {
     this.job.progressMs = this.#dispatcher.host.now();
     this.#queue.handleEnd(this.#turn!, end);
     this.#turn = undefined;
+    this.#dispatcher.sent.delete(this);
   }
 }
 

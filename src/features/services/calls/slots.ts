@@ -3,6 +3,8 @@ import { BoundedMap } from '../../../core/index.ts';
 import type { Entrant, Outcome } from '../../kit/gate.ts';
 import { Breaker } from './breaker.ts';
 import type { Host } from './hosts.ts';
+import { RecentCalls } from './recent-calls.ts';
+import type { OpenRow, SlotFigures } from './report.ts';
 import type { Obstacle, TurnAnswer } from './turns.ts';
 
 export interface Question {
@@ -26,10 +28,11 @@ export class Slots {
   readonly #host: Host;
   readonly #service: string;
   readonly #breaker = new Breaker();
+  readonly #recent = new RecentCalls();
   /** With their start times, oldest first. */
   readonly #running = new Map<Entrant, number>();
-  /** Running calls that have timed out. Each has the function that cancels its warning. */
-  readonly #overdue = new Map<Entrant, () => void>();
+  /** Running calls that have timed out, with that time and a function that cancels the warning. */
+  readonly #overdue = new Map<Entrant, { readonly atMs: number; readonly cancel: () => void }>();
   /** Calls with a turn that wait for a slot. Each has the function that cancels its refusal. */
   readonly #queued = new Map<Entrant, (() => void) | undefined>();
   /** Calls of `cluster.send`, which have not asked for a turn, with their arrival times. */
@@ -58,6 +61,32 @@ export class Slots {
 
   get queued(): number {
     return this.#queued.size + this.#unannounced.size;
+  }
+
+  figures(): SlotFigures {
+    const now = this.#host.now();
+    const obstacle = this.#obstacle;
+    return {
+      slots: this.concurrency,
+      running: this.running,
+      queued: this.#unannounced.size,
+      hung: [...this.#overdue.keys()].filter((entrant) => this.#isHung(entrant, now)).length,
+      isResting: this.#breaker.isTripped(now),
+      ...(typeof obstacle === 'object' && obstacle),
+      ...this.#recent.figures(now),
+    };
+  }
+
+  *openCalls(): Iterable<OpenRow> {
+    const now = this.#host.now();
+    for (const [{ from }, sinceMs] of this.#unannounced)
+      yield [this.#service, 'queued', Math.round(now - sinceMs), from];
+    for (const [entrant, startMs] of this.#running) {
+      const wanted = entrant.hasTurn ? 'scheduled' : 'direct';
+      const aborted = this.#isHung(entrant, now) ? 'hung' : 'cancelled';
+      const state = entrant.isAborted() ? aborted : wanted;
+      yield [this.#service, state, 0, entrant.from, Math.round(now - startMs)];
+    }
   }
 
   /** Returns undefined if the question should be held. */
@@ -116,7 +145,7 @@ export class Slots {
   exit(entrant: Entrant, outcome: Outcome): void {
     const startMs = this.#running.get(entrant);
     this.#running.delete(entrant);
-    this.#overdue.get(entrant)?.();
+    this.#overdue.get(entrant)?.cancel();
     this.#overdue.delete(entrant);
     this.#dequeue(entrant);
     if (startMs !== undefined) this.#note(entrant, outcome, startMs);
@@ -124,15 +153,21 @@ export class Slots {
   }
 
   handleTimeout(entrant: Entrant): void {
+    const now = this.#host.now();
+    this.#recent.add(this.#running.get(entrant) ?? now, now, { threw: LATE });
     this.#noteFailure(entrant);
     const warn = (): void =>
       this.#host.warn(`a handler for the service "${this.#service}" ${HUNG}`);
-    this.#overdue.set(entrant, this.#host.after(HUNG_MS, warn));
+    this.#overdue.set(entrant, { atMs: now, cancel: this.#host.after(HUNG_WARNING_MS, warn) });
   }
 
   /** Call when the node has stopped. */
   cancelWarnings(): void {
-    for (const cancel of this.#overdue.values()) cancel();
+    for (const { cancel } of this.#overdue.values()) cancel();
+  }
+
+  #isHung(entrant: Entrant, now: number): boolean {
+    return now - (this.#overdue.get(entrant)?.atMs ?? now) >= HUNG_MS;
   }
 
   /** A key stays with its instance, so a rest would only keep other calls away. */
@@ -141,9 +176,10 @@ export class Slots {
   }
 
   #note(entrant: Entrant, outcome: Outcome, startMs: number): void {
+    if (outcome === 'aborted') return;
     const now = this.#host.now();
-    if (outcome === 'failed') this.#noteFailure(entrant);
-    if (outcome !== 'returned') return;
+    this.#recent.add(startMs, now, outcome === 'returned' ? undefined : outcome);
+    if (outcome !== 'returned') return this.#noteFailure(entrant);
     this.#breaker.handleSuccess(entrant.from);
     if (this.#meanMs === Infinity) this.#meanMs = now - startMs + 4 * SHORT_MS;
     this.#meanMs += (now - startMs - this.#meanMs) / 10;
@@ -268,8 +304,11 @@ export class Slots {
 
 const HUNG =
   'still holds a slot long after its call timed out: pass its `signal` to all that it awaits';
+const LATE = 'the handler was still running at its deadline';
+/** A handler that heeds its signal has ended by then. */
+const HUNG_MS = 2000;
 /** Most handlers that ignore their signal have ended by then. */
-const HUNG_MS = 30_000;
+const HUNG_WARNING_MS = 30_000;
 /** New calls queue here only if their expected wait is shorter than this, or a round trip. */
 const SHORT_MS = 15;
 /** Enough to hide a round trip, and small enough for one batch. */

@@ -3,6 +3,8 @@ import { hasTags, type Tags } from '../../../membership/members/member-info.ts';
 import { Rendezvous } from '../../../membership/members/rendezvous.ts';
 import { takesCalls, UNCHECKED, type ServiceInstance } from '../instance.ts';
 import type { CallerHost } from './hosts.ts';
+import { LostWaits } from './lost-waits.ts';
+import type { Shortage } from './report.ts';
 
 export type Usable = Pick<ServiceInstance, 'member' | 'weight'>;
 
@@ -11,6 +13,8 @@ export class Supply {
   readonly where: Tags;
   /** Last time at which there was an instance, or a sign that one is being replaced. */
   expectedMs = -Infinity;
+  /** Since the end of the last shortage. */
+  readonly lostWaits = new LostWaits();
   readonly #host: CallerHost;
   #all: readonly ServiceInstance[] = [];
   #usable: readonly Usable[] = [];
@@ -67,15 +71,24 @@ export class Supply {
     else if (this.#usable.length === 0) this.#host.forgetOffer(this.service, member);
   }
 
-  get whyEmpty(): string {
+  /** Why nothing is usable. */
+  get shortage(): Shortage {
     const tagged = this.#tagged;
-    const { member, why } = tagged.find(({ isHealthy }) => !isHealthy) ?? {};
-    if (why !== undefined) return `no instance is healthy; on ${member}, ${why}`;
-    if (tagged.length > 0) return 'all of its instances have weight 0: raise one';
-    if (this.#lastMember !== undefined)
-      return `its last instance, on ${this.#lastMember}, is gone: start another`;
-    if (this.#all.length > 0) return NO_MATCH;
-    return 'no member offers it: call `services.serve` on one, or check the name';
+    if (tagged.length > 0)
+      return tagged.every(({ isHealthy }) => isHealthy) ? 'weightless' : 'unhealthy';
+    if (this.#lastMember !== undefined) return 'gone';
+    return this.#all.length > 0 ? 'unmatched' : 'unknown';
+  }
+
+  get whyEmpty(): string {
+    const { member, why } = this.#tagged.find(({ isHealthy }) => !isHealthy) ?? {};
+    return {
+      unhealthy: `no instance is healthy; on ${member}, ${why}`,
+      weightless: 'all of its instances have weight 0: raise one',
+      gone: `its last instance, on ${this.#lastMember}, is gone: start another`,
+      unmatched: NO_MATCH,
+      unknown: 'no member offers it: call `services.serve` on one, or check the name',
+    }[this.shortage];
   }
 
   get #tagged(): ServiceInstance[] {
@@ -88,6 +101,7 @@ export class Supply {
     const isSame = ({ member, weight }: Usable, i: number): boolean =>
       member === before[i]!.member && weight === before[i]!.weight;
     if (usable.length === before.length && usable.every(isSame)) return;
+    if (before.length === 0) this.lostWaits.clear();
     this.#usable = usable;
     this.#members = new Set(usable.map(({ member }) => member));
     this.#owners = this.#lastMember = undefined;

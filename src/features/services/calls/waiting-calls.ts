@@ -38,9 +38,13 @@ export class WaitingCalls implements Iterable<WaitingCall> {
 
   /** Iterates over a copy. */
   [Symbol.iterator](): Iterator<WaitingCall> {
-    return [...this.#fresh.items, ...this.#stale.items]
+    return this.unsorted()
       .sort((a, b) => a.startMs - b.startMs || a.serial - b.serial)
       .values();
+  }
+
+  unsorted(): WaitingCall[] {
+    return [...this.#fresh.items, ...this.#stale.items];
   }
 
   add(call: WaitingCall): void {
@@ -96,7 +100,7 @@ export class WaitingCalls implements Iterable<WaitingCall> {
 }
 
 /** A wait is long if it takes this share of the timeout. */
-const LONG_SHARE = 0.1;
+export const LONG_SHARE = 0.1;
 /** After so many results or timeout periods without a loss, the overload is probably over. */
 const CALM_RESULTS = 16;
 const CALM_TIMEOUTS = 6;

@@ -1,0 +1,45 @@
+import { publicText } from '../public-text.ts';
+import { FAILURES_MIN } from './breaker.ts';
+import type { SlotFigures } from './report.ts';
+
+type Figures = Pick<SlotFigures, 'recent' | 'failed' | 'isFailing' | 'medianMs' | 'lastError'>;
+
+/** The outcomes of an instance's latest calls, for operators. The scheduler doesn't use them. */
+export class RecentCalls {
+  /** A ring buffer. */
+  readonly #calls: { readonly endMs: number; readonly ms: number; readonly isFailed: boolean }[] =
+    [];
+  #next = 0;
+  #lastFailure: { readonly error: unknown; readonly atMs: number } | undefined;
+
+  add(startMs: number, now: number, failure?: { readonly threw: unknown }): void {
+    this.#calls[this.#next] = { endMs: now, ms: now - startMs, isFailed: failure !== undefined };
+    this.#next = (this.#next + 1) % CALLS_MAX;
+    if (failure !== undefined) this.#lastFailure = { error: failure.threw, atMs: now };
+  }
+
+  figures(now: number): Figures {
+    const calls = [...this.#calls.slice(this.#next), ...this.#calls.slice(0, this.#next)].filter(
+      ({ endMs }) => now - endMs < RECENT_MS,
+    );
+    const failed = calls.filter(({ isFailed }) => isFailed).length;
+    const hasRecovered = !calls.slice(-RECOVERY_CALLS).some(({ isFailed }) => isFailed);
+    const { atMs = -Infinity, error } = this.#lastFailure ?? {};
+    const agoMs = Math.round(now - atMs);
+    return {
+      recent: calls.length,
+      failed,
+      isFailing: failed >= Math.max(FAILURES_MIN, calls.length / 2) && !hasRecovered,
+      medianMs: Math.round(calls.sort((a, b) => a.ms - b.ms)[calls.length >> 1]?.ms ?? 0),
+      ...(agoMs < RECENT_MS && { lastError: { text: publicText(error) || NO_MESSAGE, agoMs } }),
+    };
+  }
+}
+
+/** Enough to tell a broken handler from some bad input. */
+const CALLS_MAX = 20;
+/** So many successes in a row are rare while most calls fail. */
+const RECOVERY_CALLS = 5;
+/** Covers several calls of a skill that is used once a minute. */
+const RECENT_MS = 300_000;
+const NO_MESSAGE = 'the handler threw';
