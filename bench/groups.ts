@@ -35,6 +35,7 @@ import { starvation } from './membership/starvation.ts';
 import { queries } from './queries/queries.ts';
 import { released } from './released/released.ts';
 import { agents } from './services/agents.ts';
+import { callReports } from './services/call-reports.ts';
 import { offers } from './services/offers.ts';
 import { haproxy, nginx } from './services/proxies.ts';
 import { speed } from './sim/speed.ts';
@@ -92,6 +93,7 @@ export const CHECKS: Groups = {
   'events-healing': eventHealing,
   'lock-faults': lockFaults,
   calls,
+  'call-reports': callReports,
   crash: crashes,
   live,
   crowd: crowdCosts,

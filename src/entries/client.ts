@@ -46,6 +46,15 @@ export type { Traced } from '../features/topics/trace/traced-events.ts';
 export { HearsayError, UsageError, type ErrorCode } from '../core/errors.ts';
 export type { Aggregate } from '../features/state/api/everywhere.ts';
 export type { ServiceInstance } from '../features/services/instance.ts';
+export type {
+  CallReport,
+  OpenCall,
+  SkillCalls,
+  SkillInstance,
+  SkillReport,
+  SkillTrouble,
+  Unanswered,
+} from '../agent/client/calls/call-report.ts';
 export type { JsonLike } from '../features/kit/sendable.ts';
 export type { ListedKey } from '../core/transport/keyring.ts';
 export type { Direction, ImpairmentSettings } from '../core/network/impairment-settings.ts';

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { BYTES_TYPE, EVENTS_TYPE } from '../client/media-types.ts';
 import { version } from '../../live/version.ts';
-import { content } from './fields.ts';
+import { content, takesBytes } from './fields.ts';
 import type { Route } from './route.ts';
 
 /** Returns the OpenAPI 3.1 document of these routes. */
@@ -89,7 +89,7 @@ function operationId({ method, path }: Route): string {
 /** Returns the schema of a body by its content type. */
 function contentOf(schema: z.ZodType, schemas: Record<string, unknown>): object {
   const json = { 'application/json': { schema: schemaOf(schema, schemas) } };
-  return schema === content ? { ...json, [BYTES_TYPE]: {} } : json;
+  return takesBytes(schema) ? { ...json, [BYTES_TYPE]: {} } : json;
 }
 
 /** Converts a schema. Adds those with an id to `schemas`, and refers to them. */
@@ -111,6 +111,6 @@ const PROBLEM = z.object({
   detail: z.string().describe('Human-readable description'),
   code: z.string().describe('Stable error code'),
   error: z
-    .object({ code: z.string(), message: z.string() })
-    .describe('Code and message, as `HearsayClient` reads them'),
+    .object({ code: z.string(), message: z.string(), cause: z.unknown().optional() })
+    .describe("Code and message, as `HearsayClient` reads them, and a handler's own error"),
 });

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import { BYTES_TYPE, mediaTypeOf } from '../client/media-types.ts';
 import { UsageError } from '../../core/index.ts';
 import { adviceFor } from '../../cluster/options/setting-schema.ts';
-import { content, fields } from './fields.ts';
+import { fields, payload, takesBytes } from './fields.ts';
 import type { ApiContext, Route } from './route.ts';
 
 /**
@@ -12,9 +12,10 @@ import type { ApiContext, Route } from './route.ts';
  * @throws UsageError BAD_OPTION or VALUE_UNUSABLE
  */
 export async function readBody({ req }: ApiContext, schema: Route['body'] = NONE) {
-  const isContent = schema === content;
+  const isContent = takesBytes(schema);
   const bytes = new Uint8Array(await req.arrayBuffer());
   if (isContent && mediaTypeOf(req.header('content-type')) === BYTES_TYPE) return bytes;
+  if (schema === payload && bytes.length === 0) return undefined;
   // A decoder would replace the other characters.
   if (!isUtf8(bytes)) {
     const text = `the body is not UTF-8: send UTF-8 JSON, or bytes as ${BYTES_TYPE}`;

@@ -4,6 +4,8 @@ import type { ServerResponse } from 'node:http';
 import type { z } from 'zod';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
+import type { CallReports } from '../calls/call-reports.ts';
+import type { ClientCalls } from '../calls/client-calls.ts';
 import type { AgentInfo } from '../client/agent-info.ts';
 import type { Keys } from '../../live/keys/keys.ts';
 import type { Impairments } from '../../live/net/impairments.ts';
@@ -47,13 +49,19 @@ export interface AgentParts {
   readonly info: () => AgentInfo;
 }
 
+/** Adds the parts that only the routes need, and that load with them. */
+export interface RouteParts extends AgentParts {
+  readonly callReports: CallReports;
+  readonly clientCalls: ClientCalls;
+}
+
 /** Names in braces in a path. */
 type PathNames<P extends string> = P extends `${string}{${infer N}}${infer Rest}`
   ? N | PathNames<Rest>
   : never;
 
 export interface RouteCall<P extends string, Q extends z.ZodRawShape, B extends z.ZodType> {
-  readonly agent: AgentParts;
+  readonly agent: RouteParts;
   /** Decoded names from the path. */
   readonly path: Readonly<Record<PathNames<P>, string>>;
   readonly query: z.output<z.ZodObject<Q>>;

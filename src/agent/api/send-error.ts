@@ -1,5 +1,6 @@
 import type { HonoRequest } from 'hono';
 import { HearsayError, UsageError, type ErrorCode } from '../../core/index.ts';
+import type { ErrorFields } from '../client/messages.ts';
 import { loadHttp } from './load-http.ts';
 
 /**
@@ -8,16 +9,22 @@ import { loadHttp } from './load-http.ts';
  * @param status replaces the status that belongs to the error code
  */
 export function errorResponse(error: Error, status = httpStatus(error)): Response {
-  const isKnown = error instanceof HearsayError;
-  const code: ErrorCode = isKnown ? error.code : 'FAILED';
-  const message = isKnown ? error.message : 'internal error: see the agent log for the cause';
+  const fields = errorFields(error);
   const title = loadHttp().STATUS_CODES[status];
-  const problem = { type: 'about:blank', title, status, detail: message, code };
+  const problem = { type: 'about:blank', title, status, detail: fields.message, code: fields.code };
   const headers = {
     'content-type': 'application/problem+json',
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
   };
-  return Response.json({ ...problem, error: { code, message } }, { status, headers });
+  return Response.json({ ...problem, error: fields }, { status, headers });
+}
+
+export function errorFields(error: Error): ErrorFields {
+  if (!(error instanceof HearsayError))
+    return { code: 'FAILED', message: 'internal error: see the agent log for the cause' };
+  const { cause, code, message } = error;
+  // Other causes are local errors, which clients must not see.
+  return code === 'HANDLER_FAILED' ? { code, message, cause } : { code, message };
 }
 
 export function unknownRoute({ method, path }: HonoRequest): Response {

@@ -1,6 +1,7 @@
 /** The response of `GET /v1/status`, for the documentation. */
 import { z } from 'zod';
 import type { ClusterStatus } from '../client/status/cluster-status.ts';
+import { skillTrouble, unanswered } from './call-answers.ts';
 
 const count = z.int().nonnegative();
 const counts = { alive: count, suspect: count, dead: count, left: count, evicted: count };
@@ -67,7 +68,9 @@ export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
       unhealthy: count,
       lost: count,
       recentlyLost: count,
+      troubles: z.array(skillTrouble).exactOptional(),
     }),
   ),
   servicesOmitted: count,
+  unanswered: unanswered.exactOptional(),
 });

@@ -6,3 +6,6 @@ export const EVENTS_TYPE = 'text/event-stream';
 export function mediaTypeOf(header: string | null | undefined): string {
   return (header ?? '').split(';')[0]!.trim().toLowerCase();
 }
+
+/** The `Prefer` header of RFC 7240. Unlike a parameter, an older agent ignores it. */
+export const MINIMAL = 'return=minimal';

@@ -47,6 +47,19 @@ export interface JsonContent<V = Json> {
   readonly base64?: string | undefined;
 }
 
+/** An error as the agent sends it. `cause` is a handler's `message` and `code`. */
+export interface ErrorFields {
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly cause?: unknown;
+}
+
+/** An event of a streamed call. The last one is `end` or `failed`. */
+export type CallNotice =
+  | ({ readonly type: 'item' } & JsonContent)
+  | { readonly type: 'end' }
+  | { readonly type: 'failed'; readonly error: ErrorFields };
+
 /** An entry in the state or the map. The value is absent if it's large and hasn't arrived yet. */
 export interface ListedEntry extends JsonContent {
   readonly key: string;

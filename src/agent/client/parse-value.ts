@@ -35,6 +35,11 @@ export function parseValue(text: string, as?: ValueType): Json {
   return value;
 }
 
+/** True if the text was probably meant as a JSON string, list or object. */
+export function startsLikeJson(text: string): boolean {
+  return /^\s*["[{]/.test(text);
+}
+
 const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?[0-9][0-9.eE+-]*/g;
 
 /** Returns equal texts for equal numbers: `12e2` for 1200, 1200.0 and 1.2e3. */

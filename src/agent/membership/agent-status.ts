@@ -5,6 +5,7 @@ import type { ServiceInstance } from '../../features/services/instance.ts';
 import type { MemberHistory } from '../../live/history/member-history.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
 import type { Member } from '../../membership/api/member.ts';
+import type { SkillReport } from '../client/calls/call-report.ts';
 import type { ClusterStatus } from '../client/status/cluster-status.ts';
 import { RECENT_MS, type Minimum } from '../client/status/facts.ts';
 import { summarize } from '../client/status/summarize.ts';
@@ -13,12 +14,13 @@ import { ownObstacles } from './obstacles.ts';
 interface StatusOptions {
   readonly recentMs?: number | undefined;
   readonly minimums?: readonly Minimum[];
+  readonly skills?: SkillReport | undefined;
 }
 
 export function agentStatus(
   cluster: Cluster,
   history: MemberHistory,
-  { minimums = [], recentMs }: StatusOptions = {},
+  { minimums = [], recentMs, skills }: StatusOptions = {},
   obstacles = ownObstacles(cluster),
 ): ClusterStatus {
   const now = Date.now();
@@ -30,6 +32,7 @@ export function agentStatus(
     recentMs: recentMs ?? RECENT_MS,
     keepsLostGroups: recentMs === undefined,
     minimums,
+    skills,
     ...obstacles,
     lives: history.lives,
     ownOutages: history.failures.ownOutages,

@@ -1,7 +1,7 @@
 /** Each route on a real agent, against its own description. */
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
-import { content } from '../api/fields.ts';
+import { takesBytes } from '../api/fields.ts';
 import { openApi } from '../api/openapi.ts';
 import { ROUTES } from './routes.ts';
 
@@ -16,7 +16,7 @@ test('each route refuses unknown fields', async () => {
       return `${response.status} ${await response.text()}`;
     };
     expect(await send('?colour=red', null)).toMatch(/^400 .*unknown option `colour`/);
-    if (route.method === 'GET' || route.body === content) continue;
+    if (route.method === 'GET' || takesBytes(route.body)) continue;
     expect(await send('', '{"colour":"red"}')).toMatch(/^400 .*unknown option `colour`/);
   }
 });

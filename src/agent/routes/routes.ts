@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { callRoutes } from './calls.ts';
 import { eventRoutes } from './events.ts';
 import { monitoringRoutes } from './monitoring.ts';
 import { impairmentRoutes } from './impairments.ts';
@@ -32,6 +33,7 @@ export const ROUTES: readonly Route[] = [
   ...lockRoutes,
   ...serviceRoutes,
   ...registrationRoutes,
+  ...callRoutes,
   ...keyRoutes,
   ...impairmentRoutes,
   ...monitoringRoutes,

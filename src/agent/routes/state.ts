@@ -5,10 +5,10 @@ import type { SharedMap } from '../../features/state/api/shared-map.ts';
 import type { MemberState } from '../../features/state/api/state.ts';
 import { SERVICE_PREFIX } from '../../features/services/instance.ts';
 import type { Overflow } from '../../features/kit/event-stream.ts';
-import { BYTES_TYPE } from '../client/media-types.ts';
 import type { WatchNotice } from '../client/messages.ts';
 import { HearsayError } from '../../core/index.ts';
 import { encodeChange, encodeContent } from '../control/control-content.ts';
+import { contentResponse } from '../api/send-content.ts';
 import { sendEvents } from '../api/send-events.ts';
 import * as answers from '../api/answers.ts';
 import { content, dottedMember, flag } from '../api/fields.ts';
@@ -122,10 +122,7 @@ function readRoutes(
 /** @throws HearsayError NO_SUCH_KEY */
 function sendValue(context: ApiContext, entries: ReadableEntries, key: string): Response {
   const value = entries.get(key);
-  if (value instanceof Uint8Array) {
-    return context.body(new Uint8Array(value), 200, { 'content-type': BYTES_TYPE });
-  }
-  if (value !== undefined) return context.json(value);
+  if (value !== undefined) return contentResponse(context, value);
   const why = entries.has(key) ? 'the value has not arrived yet' : 'this key does not exist';
   throw new HearsayError('NO_SUCH_KEY', `${key}: ${why}`);
 }

@@ -25,7 +25,7 @@ export const RIGHTS: Readonly<Record<Right, RightDefinition>> = {
     target: 'members, and rotate keys',
     routes: ['POST /v1/evict', 'POST /v1/keys/rotate'],
   },
-  send: { verb: 'send', target: 'messages', routes: [] },
+  send: { verb: 'send', target: 'messages', routes: ['POST /v1/calls/{skill}'] },
   query: { verb: 'ask', target: 'queries', routes: ['POST /v1/query'] },
   jobs: { verb: 'run', target: 'jobs, and take locks', routes: ['POST /v1/locks/{name}'] },
   rings: { verb: 'own keys in', target: 'rings', routes: [] },

@@ -134,7 +134,7 @@ export class World extends FaultMethods {
   }
 
   /** @internal Traffic and coverage marks so far, for the search. */
-  get counts(): Pick<WorldSimulation, 'counters' | 'marks'> {
+  get counts(): Pick<WorldSimulation, 'counters' | 'marks' | 'measureTraffic'> {
     return this.#simulation;
   }
 

@@ -1,11 +1,13 @@
+import type { SkillTrouble, Unanswered } from '../calls/call-report.ts';
+
 /** A summary of the cluster's health, as one agent sees it. Its size is bounded. */
 export interface ClusterStatus {
   /**
    * - `ok`: nothing needs attention.
    * - `warning`: members are suspect, unsound, missing, lost or keep failing, no seed answers, or
-   *   a service is degraded.
+   *   a service is degraded or its calls wait too long.
    * - `failing`: members failed recently and are still dead, fewer are running than expected, a
-   *   service is down, or locks are blocked.
+   *   service is down or all its calls fail, or locks are blocked.
    * - `cut-off`: the agent itself may be cut off, so the rest may be wrong.
    * - `not-joined`: the agent isn't in a cluster.
    */
@@ -69,6 +71,8 @@ export interface ClusterStatus {
   readonly services: readonly ServiceCounts[];
   /** Number of services left out of `services`. */
   readonly servicesOmitted: number;
+  /** Members whose calls are unknown, by cause. Absent in a cluster without known skills. */
+  readonly unanswered?: readonly Unanswered[];
 }
 
 /** Number of members in each status. */
@@ -137,4 +141,6 @@ export interface ServiceCounts {
   readonly lost: number;
   /** Instances on members that failed recently; a subset of `lost`. */
   readonly recentlyLost: number;
+  /** What is wrong with the calls to this skill, if anything. */
+  readonly troubles?: readonly SkillTrouble[];
 }

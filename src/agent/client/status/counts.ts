@@ -36,8 +36,12 @@ export function serviceCounts(
 ): ServiceCounts[] {
   const dead = new Set(facts.members.filter(({ status }) => status === 'dead').map(nameOf));
   const recent = new Set(failed.map(nameOf));
-  return [...Map.groupBy(facts.instances, ({ service }) => service)]
-    .map(([name, instances]) => {
+  const byName = Map.groupBy(facts.instances, ({ service }) => service);
+  const troubled = (facts.skills?.skills ?? []).filter(({ troubles }) => troubles.length > 0);
+  const troublesOf = new Map(troubled.map(({ name, troubles }) => [name, { troubles }]));
+  return [...new Set([...byName.keys(), ...troublesOf.keys()])]
+    .map((name) => {
+      const instances = byName.get(name) ?? [];
       const live = instances.filter(({ member }) => !dead.has(member));
       const healthy = live.filter(({ isHealthy }) => isHealthy).length;
       return {
@@ -46,16 +50,31 @@ export function serviceCounts(
         unhealthy: live.length - healthy,
         lost: instances.length - live.length,
         recentlyLost: instances.filter(({ member }) => recent.has(member)).length,
+        ...troublesOf.get(name),
       };
     })
-    .sort((a, b) => healthyShare(a) - healthyShare(b) || (a.name < b.name ? -1 : 1));
+    .sort(
+      (a, b) =>
+        rankOf(a) - rankOf(b) || healthyShare(a) - healthyShare(b) || (a.name < b.name ? -1 : 1),
+    );
+}
+
+type Level = 'ok' | 'warning' | 'failing';
+
+/** Judges both the instances and the calls. */
+export function serviceLevel(service: ServiceCounts): Level {
+  const levels = [instanceLevel(service), ...(service.troubles ?? []).map(({ level }) => level)];
+  return levels.includes('failing') ? 'failing' : levels.includes('warning') ? 'warning' : 'ok';
 }
 
 /** A service that lost all its instances long ago may have been retired, so it only warns. */
-export function serviceLevel(service: ServiceCounts): 'ok' | 'warning' | 'failing' {
-  const isAffected = service.unhealthy + service.recentlyLost > 0;
-  if (service.healthy === 0) return isAffected ? 'failing' : 'warning';
-  return isAffected ? 'warning' : 'ok';
+export function instanceLevel({ healthy, lost, recentlyLost, unhealthy }: ServiceCounts): Level {
+  if (unhealthy + recentlyLost > 0) return healthy === 0 ? 'failing' : 'warning';
+  return healthy === 0 && lost > 0 ? 'warning' : 'ok';
+}
+
+function rankOf(service: ServiceCounts): number {
+  return ['failing', 'warning', 'ok'].indexOf(serviceLevel(service));
 }
 
 function healthyShare({ healthy, unhealthy, recentlyLost }: ServiceCounts): number {

@@ -2,7 +2,7 @@ import { wholeDurationText as time } from '../../../core/quantity-text.ts';
 import type { FlappingMember, MemberGroup, ServiceCounts } from './cluster-status.ts';
 import type { ExpectedCount } from './facts.ts';
 import { isPattern } from './generated-names.ts';
-import { countText, isExact, isOneEvent, nameText } from './phrases.ts';
+import { counted, countText, is, isExact, isOneEvent, nameText } from './phrases.ts';
 import { addressesText, commonText, reasonText, tagText, type Addresses } from './phrases.ts';
 
 export type StatusTexts = typeof english;
@@ -111,6 +111,3 @@ function losses(lost: number, unhealthy: number): string {
 
 const share = ({ count }: MemberGroup, total: number): string =>
   `${countText(count)} of ${counted(total, 'member')}`;
-const counted = (count: number, noun: string): string =>
-  `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
-const is = (count: number): string => (count === 1 ? 'is' : 'are');

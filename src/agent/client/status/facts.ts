@@ -2,6 +2,7 @@
 import type { ServiceInstance } from '../../../features/services/instance.ts';
 import type { Member } from '../../../membership/api/member.ts';
 import type { Failure, PastLife } from '../../../cluster/events/history-entry.ts';
+import type { SkillReport } from '../calls/call-report.ts';
 import type { MissingProcess } from '../messages.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 
@@ -26,6 +27,8 @@ export interface Facts extends Obstacles {
   readonly ownOutages?: readonly number[];
   /** Service instances on live and dead members. */
   readonly instances: readonly Pick<ServiceInstance, 'service' | 'member' | 'isHealthy'>[];
+  /** Undefined if the members weren't asked for their calls. */
+  readonly skills?: SkillReport | undefined;
 }
 
 /** What keeps a cluster from working, although no member may have failed. */

@@ -1,9 +1,18 @@
-/** Formatting that both languages share. */
+/** Formatting that several texts share. */
 import { printable } from '../../../core/printable.ts';
 import type { ClusterStatus, CommonTag, MemberGroup } from './cluster-status.ts';
 
 export function countText(count: number): string {
   return String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/** English only: `1 member`, `2,000 members`. */
+export function counted(count: number, noun: string): string {
+  return `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function is(count: number): string {
+  return count === 1 ? 'is' : 'are';
 }
 
 /** Shortens a long name in the middle, because similar names often differ only at the end. */

@@ -1,5 +1,6 @@
 /** The summary behind `hearsay status`, the dashboard's overview and the agent's log. */
 import { isLive } from '../../../membership/api/member.ts';
+import type { Unanswered } from '../calls/call-report.ts';
 import type { ClusterStatus, CommonTag, MemberGroup } from './cluster-status.ts';
 import { findCasualties, type Casualties, type Casualty } from './casualties.ts';
 import { groupingKeys } from './common-tags.ts';
@@ -43,6 +44,7 @@ export function summarize(facts: Facts): ClusterStatus {
     tagsOmitted: Math.max(0, ranked.size - TAGS_MAX),
     services: services.slice(0, SERVICES_MAX),
     servicesOmitted: Math.max(0, services.length - SERVICES_MAX),
+    ...unansweredIn(facts),
   };
   return { verdict: verdictOf(facts, failed, summary), ...summary };
 }
@@ -63,6 +65,13 @@ function obstaclesIn({
     mapAwaits: some(mapAwaits),
     locksBlocked: locksBlocked ?? null,
   };
+}
+
+/** In a cluster without skills, nobody misses the calls of a member. */
+function unansweredIn({ skills }: Facts): Pick<ClusterStatus, 'unanswered'> {
+  if (!skills?.skills.length) return {};
+  const some = ({ names }: Unanswered): string[] => names.slice(0, ADDRESSES_MAX);
+  return { unanswered: skills.unanswered.map((each) => ({ ...each, names: some(each) })) };
 }
 
 function verdictOf(

@@ -1,0 +1,59 @@
+/** Calls skills for the clients of the HTTP API and the control socket. */
+import { badArgument } from '../../core/arguments.ts';
+import { HearsayError, type ErrorCode } from '../../core/index.ts';
+import type { Content } from '../../features/kit/content.ts';
+import type { ServiceStreamOptions } from '../../features/services/api/callers.ts';
+import { isTraced } from '../../membership/api/diagnostics.ts';
+import type { ApiContext, RouteParts } from '../api/route.ts';
+import { contentResponse } from '../api/send-content.ts';
+import { errorFields, errorResponse } from '../api/send-error.ts';
+import { sendEvents } from '../api/send-events.ts';
+import type { CallNotice } from '../client/messages.ts';
+import { encodeContent } from '../control/control-content.ts';
+
+export interface HttpCall extends Omit<ServiceStreamOptions, 'signal'> {
+  readonly skill: string;
+  readonly payload: Content | undefined;
+  readonly isStream: boolean;
+}
+
+/** @throws HearsayError BAD_OPTION, NOT_RUNNING or TOO_MANY_REQUESTS */
+export async function callSkill(
+  { clientCalls, cluster: { services } }: RouteParts,
+  context: ApiContext,
+  { isStream, payload, skill, ...given }: HttpCall,
+): Promise<Response> {
+  const { caller, outgoing } = context.env;
+  // A client could register such a name, and so send the library's own messages as this agent.
+  if (!isTraced(skill))
+    throw badArgument('skill', 'names that start with hearsay: or hearsay/ are reserved');
+  const options = { ...given, signal: clientCalls.admit(outgoing) };
+  if (isStream) {
+    const items = services.stream(skill, payload, options);
+    return sendEvents(context, { return: async () => items.return!() }, notices(items));
+  }
+  try {
+    const result = await services.send(skill, payload, options);
+    // Closes the connection if the client doesn't read the result.
+    if (!options.signal.aborted) caller.streams?.allowStream(outgoing, caller.isRevoked);
+    return contentResponse(context, result ?? null);
+  } catch (error) {
+    if (!(error instanceof HearsayError)) throw error;
+    return errorResponse(error, STATUS_BY_CODE[error.code]);
+  }
+}
+
+async function* notices(items: AsyncIterable<Content | undefined>): AsyncGenerator<CallNotice> {
+  try {
+    for await (const item of items) yield { type: 'item', ...encodeContent(item) };
+    yield { type: 'end' };
+  } catch (error) {
+    if (!(error instanceof HearsayError)) throw error;
+    yield { type: 'failed', error: errorFields(error) };
+  }
+}
+
+const STATUS_BY_CODE: Readonly<Partial<Record<ErrorCode, number>>> = {
+  QUEUE_FULL: 503,
+  SEND_TIMEOUT: 504,
+};
