@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { withCalls } from '../../agent/client/calls/with-calls.ts';
 import { parseTags } from '../../core/setting-text.ts';
 import { hasTags } from '../../membership/members/member-info.ts';
 import { addClusterOptions, print, withCluster } from '../control/control-options.ts';
@@ -15,7 +16,7 @@ interface ServiceFlags extends ControlFlags {
 
 export function registerServices(program: Command): void {
   addClusterOptions(program.command('services'))
-    .description('list service instances and their health')
+    .description('list service instances, their health and their calls')
     .usage('[service] [options]')
     .argument('[service]', 'only this service; fails if no instance is healthy')
     .option('--healthy', 'only healthy instances')
@@ -24,11 +25,13 @@ export function registerServices(program: Command): void {
     .action(async (name: string | undefined, flags: ServiceFlags) => {
       const where = parseTags(flags.tag ?? []);
       const instances = await withCluster(flags, async (client) => {
-        const listed = (await client.services())
+        // A daemon running 0.8 has no figures, and lists its services anyway.
+        const report = await client.skills(name).catch(() => undefined);
+        const listed = withCalls(await client.services(), report)
           .filter(({ service }) => name === undefined || service === name)
           .filter(({ tags }) => hasTags(tags, where))
           .filter(({ isHealthy }) => isHealthy || flags.healthy !== true);
-        print(flags, listed, serviceLines(listed, tableColumns()));
+        print(flags, listed, serviceLines(listed, tableColumns(), report));
         await reportLost(client, name);
         return listed;
       });
@@ -40,8 +43,15 @@ export function registerServices(program: Command): void {
 }
 
 const HELP = `
-Programs offer services with \`cluster.services.offer\`. Agents list them under
-\`services\` in their config file.
+Programs offer services with \`cluster.services.offer\` or \`serve\`. The daemon
+lists them under \`services\` in its config file.
+
+For skills, which are served, it asks every member for its calls:
+  running  handlers that are running, and slots
+  failed   how many of each instance's last 20 calls threw or timed out
+  median   how long those calls took
+  oldest   how long the oldest waiting call has waited
+  gave up  calls that gave up waiting in the last 30 s
 
 Examples:
   hearsay services

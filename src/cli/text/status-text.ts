@@ -30,7 +30,11 @@ export function statusLines(status: ClusterStatus, layout: StatusLayout): Styled
   return lines.map((line) => cutLine(line, columns));
 }
 
-function findingLines({ level, text }: Finding, style: Style, columns: number): StyledLine[] {
+export function findingLines(
+  { level, text }: Finding,
+  style: Style,
+  columns: number,
+): StyledLine[] {
   return wrap(text, columns - 2).map((part, i) => [
     i === 0 ? MARKS[level] : span('  '),
     span(part, style),
