@@ -1,4 +1,4 @@
-import { parseValue } from '../../src/agent/client/parse-value.ts';
+import { parseValue, startsLikeJson } from '../../src/agent/client/parse-value.ts';
 import { UsageError } from '../../src/core/index.ts';
 import type { Json } from '../../src/features/kit/content.ts';
 
@@ -9,7 +9,7 @@ import type { Json } from '../../src/features/kit/content.ts';
  * @throws UsageError VALUE_UNUSABLE if the JSON is invalid, or would change a number
  */
 export function parseTypedValue(text: string): Json {
-  if (!/^\s*["[{]/.test(text)) return parseValue(text);
+  if (!startsLikeJson(text)) return parseValue(text);
   try {
     return parseValue(withJsonEscapes(text), 'json');
   } catch (cause) {

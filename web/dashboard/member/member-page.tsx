@@ -16,7 +16,7 @@ import { useAnswer, usePolledAnswer } from '../agent/use-answer.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { historyText } from '../events/event-texts.ts';
 import { Problem } from '../problem.tsx';
-import { InstanceTable } from '../services/instance-table.tsx';
+import { MemberInstances } from '../services/member-instances.tsx';
 import { StatusLabel } from '../status-mark.tsx';
 import { hasDeparted } from '../status.ts';
 import { useBounded } from '../use-bounded.tsx';
@@ -68,7 +68,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
       </Panel>
       {instances.length > 0 && (
         <Panel title={texts.services}>
-          <InstanceTable instances={instances} by="service" />
+          <MemberInstances instances={instances} />
         </Panel>
       )}
       <Panel title={texts.details}>

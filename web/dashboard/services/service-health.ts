@@ -8,13 +8,27 @@ import type { Level } from '../status.ts';
 const TEXTS = {
   en: {
     share: (some: string, all: string) => `${some} of ${all} healthy`,
+    up: (some: string, all: string) => `${some} of ${all} up`,
     lost: (count: string) => `, ${count} lost`,
     earlier: (count: string) => ` (${count} lost earlier)`,
+    none: 'no instance',
+    troubles: (some: string) => `, but ${some}`,
+    hung: 'handlers are hung',
+    failing: 'calls are failing',
+    backlog: 'calls wait too long',
+    'no-instance': 'calls find no instance',
   },
   zh: {
     share: (some: string, all: string) => `${all} 个实例中 ${some} 个健康`,
+    up: (some: string, all: string) => `${all} 个实例中 ${some} 个在线`,
     lost: (count: string) => `，${count} 个丢失`,
     earlier: (count: string) => `（早先丢失 ${count} 个）`,
+    none: '没有实例',
+    troubles: (some: string) => `，但${some}`,
+    hung: '有处理函数挂起',
+    failing: '调用持续失败',
+    backlog: '调用等待过久',
+    'no-instance': '调用找不到实例',
   },
 };
 
@@ -27,14 +41,20 @@ export function levelOf(services: readonly ServiceCounts[]): Level {
 /** Example: `700 of 1,000 healthy, 300 lost`. */
 export function healthText(services: readonly ServiceCounts[]): string {
   const texts = textsOf(TEXTS);
-  const sum = (field: Exclude<keyof ServiceCounts, 'name'>): number =>
+  const sum = (field: Exclude<keyof ServiceCounts, 'name' | 'troubles'>): number =>
     services.reduce((total, service) => total + service[field], 0);
   const healthy = sum('healthy');
   const lost = sum(healthy === 0 ? 'lost' : 'recentlyLost');
   const earlier = sum('lost') - lost;
+  if (healthy + sum('unhealthy') + lost === 0) return texts.none;
+  const [trouble] = services.flatMap(({ troubles = [] }) => troubles);
   return (
-    texts.share(numberText(healthy), numberText(healthy + sum('unhealthy') + lost)) +
+    texts[trouble ? 'up' : 'share'](
+      numberText(healthy),
+      numberText(healthy + sum('unhealthy') + lost),
+    ) +
     (lost > 0 ? texts.lost(numberText(lost)) : '') +
-    (earlier > 0 ? texts.earlier(numberText(earlier)) : '')
+    (earlier > 0 ? texts.earlier(numberText(earlier)) : '') +
+    (healthy > 0 && trouble ? texts.troubles(texts[trouble.type]) : '')
   );
 }

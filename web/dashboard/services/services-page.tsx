@@ -1,10 +1,13 @@
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { ServiceInstance } from '../../../src/features/services/instance.ts';
+import type { SkillCalls, SkillReport } from '../../../src/agent/client/calls/call-report.ts';
+import { troubleText, unansweredText } from '../../../src/agent/client/calls/call-texts.ts';
+import { withCalls, type InstanceWithCalls } from '../../../src/agent/client/calls/with-calls.ts';
 import type { ServiceCounts } from '../../../src/agent/client/status/cluster-status.ts';
 import { healthyIn } from '../../../src/features/services/by-service.ts';
-import { numberText } from '../../shared/format.ts';
-import { textsOf } from '../../shared/language.ts';
+import { durationText, numberText } from '../../shared/format.ts';
+import { language, textsOf } from '../../shared/language.ts';
 import { client, members } from '../agent/live-cluster.ts';
 import { usePolledAnswer } from '../agent/use-answer.ts';
 import { useSummary } from '../agent/use-summary.ts';
@@ -15,6 +18,7 @@ import { matchesSearch } from '../search.ts';
 import { SearchField } from '../search-field.tsx';
 import { isLive } from '../../../src/membership/api/member.ts';
 import { TagFilter } from '../tag-filter.tsx';
+import { SkillFigures } from './call-figures.tsx';
 import { InstanceTable } from './instance-table.tsx';
 import { healthText, levelOf } from './service-health.ts';
 
@@ -22,9 +26,10 @@ const TEXTS = {
   en: {
     title: 'Services',
     none:
-      'No services yet. Register one with cluster.services.offer, or under services in a ' +
-      'config file.',
+      'No services yet. Register one with cluster.services.offer or serve, or under services ' +
+      'in a config file.',
     lost: (count: string) => `${count} on dead members, not listed`,
+    age: (time: string) => `The calls were counted ${time} ago.`,
     search: 'Search services',
     hint: 'Service, member or tag=value',
     noMatch: 'No matching services. Try removing a search term or filter.',
@@ -32,8 +37,9 @@ const TEXTS = {
   },
   zh: {
     title: '服务',
-    none: '没有成员提供服务。请使用 cluster.services.offer，或配置文件中的 services。',
+    none: '没有成员提供服务。请使用 cluster.services.offer 或 serve，或配置文件中的 services。',
     lost: (count: string) => `${count} 个实例因成员故障而丢失`,
+    age: (time: string) => `调用数据统计于 ${time}前。`,
     search: '搜索服务',
     hint: '服务、成员或 标签=值',
     noMatch: '没有符合条件的服务。请去掉一个词或筛选条件。',
@@ -42,6 +48,8 @@ const TEXTS = {
 };
 
 const SERVICES_MAX = 100;
+/** Older figures are labelled with their age. */
+const CURRENT_MS = 6000;
 /** A long list costs the agent more, so it is read less often: 10,000 instances every 20 s. */
 const MS_PER_INSTANCE = 2;
 
@@ -51,12 +59,14 @@ export function ServicesPage(): JSX.Element {
   const counted = status?.services ?? [];
   const size = counted.reduce((sum, { healthy, unhealthy }) => sum + healthy + unhealthy, 0);
   const listed = usePolledAnswer(async () => client.services(), 1000 + size * MS_PER_INSTANCE);
+  const { value: report, problem: callProblem } = usePolledAnswer(async () => client.skills());
   // The list can be older than the news of a failure.
-  const instances = (listed.value ?? []).filter(({ member }) => {
+  const instances = withCalls((report && listed.value) ?? [], report).filter(({ member }) => {
     const known = members.value.get(member);
     return known === undefined || isLive(known);
   });
-  const all = status?.servicesOmitted ? withOmitted(counted, instances) : counted;
+  const skills = new Map(report?.skills.map((skill) => [skill.name, skill]));
+  const all = status ? withOthers(counted, instances, skills.keys()) : [];
   const chosen = useSignal<Tags>({});
   const search = useSignal('');
   const shown = instances.filter(
@@ -71,10 +81,10 @@ export function ServicesPage(): JSX.Element {
   );
   return (
     <main tabIndex={-1} class="services">
-      <Problem error={problem ?? listed.problem} />
+      <Problem error={problem ?? listed.problem ?? callProblem} />
       <section class="panel">
         <Heading title={texts.title} services={all} isStale={isStale} />
-        {status?.services.length === 0 ? (
+        {status !== undefined && all.length === 0 ? (
           <p class="quiet">{texts.none}</p>
         ) : (
           <div class="row">
@@ -86,26 +96,60 @@ export function ServicesPage(): JSX.Element {
             />
           </div>
         )}
+        {report?.skills[0] && <Gaps report={report} />}
         <TagFilter items={shown} chosen={chosen.value} onChange={(tags) => (chosen.value = tags)} />
-        {all.length > 0 && listed.value !== undefined && services.length === 0 && (
+        {all.length > 0 && report && listed.value && services.length === 0 && (
           <p class="quiet">{texts.noMatch}</p>
         )}
       </section>
       {services.slice(0, SERVICES_MAX).map((service) => (
-        <section key={service.name} class="panel">
-          <Heading title={service.name} services={[service]} isStale={isStale} />
-          {service.recentlyLost > 0 && (
-            <p class="lost">✕ {texts.lost(numberText(service.recentlyLost))}</p>
-          )}
-          {byName.has(service.name) && (
-            <InstanceTable instances={byName.get(service.name)!} by="member" />
-          )}
-        </section>
+        <ServicePanel
+          key={service.name}
+          service={service}
+          skill={skills.get(service.name)}
+          instances={byName.get(service.name) ?? []}
+          isStale={isStale}
+        />
       ))}
       {services.length > SERVICES_MAX && (
         <p class="quiet">{texts.more(services.length - SERVICES_MAX)}</p>
       )}
     </main>
+  );
+}
+
+function ServicePanel(props: {
+  service: ServiceCounts;
+  skill: SkillCalls | undefined;
+  instances: readonly InstanceWithCalls[];
+  isStale: boolean;
+}): JSX.Element {
+  const { instances, isStale, service, skill } = props;
+  const { name, recentlyLost, troubles = [] } = service;
+  return (
+    <section class="panel">
+      <Heading title={name} services={[service]} isStale={isStale} />
+      {recentlyLost > 0 && <p class="lost">✕ {textsOf(TEXTS).lost(numberText(recentlyLost))}</p>}
+      <ul class="plain troubles">
+        {troubles.map((trouble) => (
+          <li key={trouble.type}>{troubleText(name, trouble, language.value)}</li>
+        ))}
+      </ul>
+      {skill && <SkillFigures skill={skill} />}
+      <InstanceTable instances={instances} by="member" />
+    </section>
+  );
+}
+
+/** Says what the figures of calls lack, and how old they are in a large cluster. */
+function Gaps({ report: { ageMs, unanswered } }: { report: SkillReport }): JSX.Element {
+  return (
+    <ul class="plain troubles quiet">
+      {unanswered.map((members) => (
+        <li key={members.why}>{unansweredText(members, language.value)}</li>
+      ))}
+      {ageMs > CURRENT_MS && <li>{textsOf(TEXTS).age(durationText(ageMs))}</li>}
+    </ul>
   );
 }
 
@@ -117,20 +161,24 @@ function Heading(props: {
 }): JSX.Element {
   const { isStale, services, title } = props;
   if (services.length === 0) return <h2>{title}</h2>;
+  const level = levelOf(services);
+  const isEmpty = level === 'ok' && services.every(({ healthy }) => healthy === 0);
   return (
     <h2>
-      <LevelMark level={isStale ? 'unknown' : levelOf(services)} />
+      <LevelMark level={isStale || isEmpty ? 'unknown' : level} />
       <bdi>{title}</bdi> <small class="quiet">{healthText(services)}</small>
     </h2>
   );
 }
 
-/** Adds the services that didn't fit in the summary, so that a search finds them. */
-function withOmitted(
+/** Adds the services that didn't fit in the summary, and the skills that calls are waiting for. */
+function withOthers(
   counted: readonly ServiceCounts[],
   instances: readonly ServiceInstance[],
+  skills: Iterable<string>,
 ): ServiceCounts[] {
   const omitted = Map.groupBy(instances, ({ service }) => service);
+  for (const name of skills) if (!omitted.has(name)) omitted.set(name, []);
   for (const { name } of counted) omitted.delete(name);
   const added = Array.from(omitted, ([name, own]) => {
     const healthy = healthyIn(own);

@@ -1,0 +1,45 @@
+/** Served skills on the dashboard. */
+import { once } from 'node:events';
+import { expect, test } from 'vitest';
+import { SILENT } from '../../src/core/logger.ts';
+import { Agents } from '../agent/agents.ts';
+import { accessibilityProblems, TestBrowser } from './browser.ts';
+
+const browser = new TestBrowser();
+const agents = new Agents();
+const LONG = { timeoutMs: 600_000 };
+
+async function start() {
+  const { agent } = await agents.start({ name: 'a', http: '0', logger: SILENT, leaveTimeoutMs: 1 });
+  const { services } = agent.cluster;
+  const send = (skill: string) => services.send(skill, 1, LONG).catch(() => {});
+  return { send, services, url: agent.url! };
+}
+
+test('a skill that always throws shows its failures as text', async (context) => {
+  const { send, services, url } = await start();
+  services.serve('<b>x</b>', () => Promise.reject(new Error('<img src=x> is down')));
+  for (let i = 0; i < 3; i++) await send('<b>x</b>');
+  const page = await browser.open(context, url);
+  await page.getByRole('link', { name: '"<b>x</b>" keeps failing on a' }).click();
+  const row = page.getByRole('row', { name: /<img src=x> is down.*3 of the last 3 failed/ });
+  await row.waitFor();
+  expect(await page.locator('main').textContent()).not.toMatch(/Load|127\.0\.0\.1|healthy/);
+  expect(await page.locator('main img, main b').count()).toBe(0);
+  expect(await accessibilityProblems(page)).toEqual([]);
+  await row.getByRole('link', { name: 'a', exact: true }).click();
+  await page.getByRole('row', { name: /^<b>x<\/b>.*3 of the last 3 failed/ }).waitFor();
+});
+
+test('a busy skill shows its backlog, and stays listed without an instance', async (context) => {
+  const { send, services, url } = await start();
+  const offer = services.serve('think', ({ signal }) => once(signal, 'abort'), { concurrency: 2 });
+  for (let i = 0; i < 5; i++) void send('think');
+  const page = await browser.open(context, `${url}/#/services`);
+  await page.getByRole('row', { name: /busy 2 of 2 running/ }).waitFor();
+  await page.locator('.call-figures', { hasText: 'Waiting3' }).waitFor();
+  offer.withdraw();
+  await page.getByRole('heading', { name: 'think no instance' }).waitFor();
+  await page.getByRole('link', { name: 'Overview' }).click();
+  await page.locator('.headline.warning', { hasText: '3 calls are waiting for "think"' }).waitFor();
+});

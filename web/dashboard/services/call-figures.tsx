@@ -1,0 +1,109 @@
+/** The calls of a skill, and those of one of its instances. */
+import type { ComponentChildren, JSX } from 'preact';
+import { totalOf, type SkillCalls } from '../../../src/agent/client/calls/call-report.ts';
+import type { SlotFigures } from '../../../src/features/services/calls/report.ts';
+import { durationText, numberText } from '../../shared/format.ts';
+import { textsOf } from '../../shared/language.ts';
+import { FailureReason } from './failure-reason.tsx';
+import './call-figures.css';
+
+const TEXTS = {
+  en: {
+    running: 'Running / slots',
+    waiting: 'Waiting',
+    oldest: 'Oldest wait',
+    gaveUp: 'Gave up (30 s)',
+    failed: 'Failed / recent',
+    slots: (some: string, all: string) => `${some} of ${all} running`,
+    recent: (some: string, all: string) => `${some} of the last ${all} failed`,
+    median: (time: string) => `median ${time}`,
+    hung: (count: string) => `${count} still running after the timeout`,
+    rests: 'takes one call per rest',
+    waitsFor: 'handlers are waiting for ',
+    error: (ago: string) => `last error, ${ago} ago: `,
+  },
+  zh: {
+    running: '运行中 / 槽位',
+    waiting: '等待中',
+    oldest: '最久等待',
+    gaveUp: '放弃等待（30 秒内）',
+    failed: '失败 / 最近调用',
+    slots: (some: string, all: string) => `运行中 ${some} / ${all}`,
+    recent: (some: string, all: string) => `最近 ${all} 次中失败 ${some} 次`,
+    median: (time: string) => `中位耗时 ${time}`,
+    hung: (count: string) => `${count} 个超时后仍在运行`,
+    rests: '每次休息后只接受一个调用',
+    waitsFor: '处理函数正在等待 ',
+    error: (ago: string) => `最近一次错误（${ago}前）：`,
+  },
+};
+
+export function SkillFigures({ skill }: { skill: SkillCalls }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  const { gaveUp, instances, oldestWaitMs, waiting } = skill;
+  const share = (some: 'running' | 'failed', all: 'slots' | 'recent'): string =>
+    totalOf(instances, all) === 0
+      ? '–'
+      : `${numberText(totalOf(instances, some))} / ${numberText(totalOf(instances, all))}`;
+  const figures = [
+    [texts.running, share('running', 'slots')],
+    [texts.waiting, numberText(waiting)],
+    [texts.oldest, waiting > 0 ? durationText(oldestWaitMs) : '–'],
+    [texts.gaveUp, numberText(gaveUp)],
+    [texts.failed, share('failed', 'recent')],
+  ];
+  return (
+    <dl class="call-figures">
+      {figures.map(([label, value]) => (
+        <div key={label}>
+          <dt class="quiet">{label}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+export function SlotsInUse({ calls }: { calls: SlotFigures }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  const { failed, medianMs, recent, running, slots } = calls;
+  return (
+    <>
+      {texts.slots(numberText(running), numberText(slots))}
+      {recent > 0 && (
+        <>
+          <Note>{texts.recent(numberText(failed), numberText(recent))}</Note>
+          <Note>{texts.median(durationText(medianMs))}</Note>
+        </>
+      )}
+    </>
+  );
+}
+
+/** Explains the condition of an instance. */
+export function CallNotes({ calls }: { calls: SlotFigures }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  const { hung, isResting, lastError, waitsFor } = calls;
+  return (
+    <>
+      {hung > 0 && <Note>{texts.hung(numberText(hung))}</Note>}
+      {isResting && <Note>{texts.rests}</Note>}
+      {waitsFor !== undefined && (
+        <Note>
+          {texts.waitsFor}
+          <bdi>{waitsFor}</bdi>
+        </Note>
+      )}
+      {lastError && (
+        <Note>
+          {texts.error(durationText(1000 * Math.ceil(lastError.agoMs / 1000 || 1)))}
+          <FailureReason why={lastError.text} />
+        </Note>
+      )}
+    </>
+  );
+}
+
+function Note({ children }: { children: ComponentChildren }): JSX.Element {
+  return <small class="call-note quiet">{children}</small>;
+}
