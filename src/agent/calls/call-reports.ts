@@ -18,7 +18,9 @@ export class CallReports {
   readonly #clock: Clock;
   #last: Figures | undefined;
   /** The query for figures that is under way. `prompt` resolves to undefined if it takes long. */
-  #next: { readonly done: Promise<Figures>; readonly prompt: Promise<Figures | void> } | undefined;
+  #next:
+    | { readonly done: Promise<Figures>; readonly prompt: Promise<Figures | undefined> }
+    | undefined;
   /** Lists that are being collected, by skill. */
   readonly #lists = new Map<string | null, Promise<Figures>>();
 
@@ -58,11 +60,11 @@ export class CallReports {
     return { skills, unanswered, ageMs: this.#ageOf(figures), calls, hasMore };
   }
 
-  #refresh(): { done: Promise<Figures>; prompt: Promise<Figures | void> } {
+  #refresh(): { done: Promise<Figures>; prompt: Promise<Figures | undefined> } {
     const done = this.#collect()
       .then((figures) => (this.#last = figures))
       .finally(() => (this.#next = undefined));
-    const prompt = Promise.race([done, this.#clock.sleep(PROMPT_MS).then(() => {})]);
+    const prompt = Promise.race([done, this.#clock.sleep(PROMPT_MS).then(() => undefined)]);
     prompt.catch(() => {}); // The clients may all have waited for `done`.
     return { done, prompt };
   }

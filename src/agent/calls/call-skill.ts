@@ -19,7 +19,7 @@ export interface HttpCall extends Omit<ServiceStreamOptions, 'signal'> {
 
 /** @throws HearsayError BAD_OPTION, NOT_RUNNING or TOO_MANY_REQUESTS */
 export async function callSkill(
-  { clientCalls, cluster: { services } }: RouteParts,
+  { clientCalls, cluster: { phase, services } }: RouteParts,
   context: ApiContext,
   { isStream, payload, skill, ...given }: HttpCall,
 ): Promise<Response> {
@@ -39,7 +39,9 @@ export async function callSkill(
     return contentResponse(context, result ?? null);
   } catch (error) {
     if (!(error instanceof HearsayError)) throw error;
-    return errorResponse(error, STATUS_BY_CODE[error.code]);
+    // A 4xx status would promise that the handler didn't run.
+    const isCutShort = error.code === 'NOT_RUNNING' && phase === 'running';
+    return errorResponse(error, isCutShort ? 502 : STATUS_BY_CODE[error.code]);
   }
 }
 

@@ -143,8 +143,8 @@ test('open streams do not refuse a query, a rotation or a lock that has begun', 
   do streams.push(await fetch(`${agent.url}/v1/topics/y`, options));
   while (streams.at(-1)!.status === 200);
   expect([streams.length, streams.at(-1)!.status]).toEqual([513, 429]);
-  // The stream of a lock has no end.
-  const streaming = CHANGING.filter(({ events, path }) => events && !path.includes('locks'));
+  // The stream of a lock has no end, and a call only streams on request.
+  const streaming = CHANGING.filter(({ events, path }) => events && !/locks|calls/.test(path));
   for (const name of streaming.map(nameOf)) {
     const { status, text } = await send(agent, name, bearer('admin'), bodies[name]);
     expect([name, status, text]).toEqual([name, 200, expect.stringMatching(/summary|rotated/)]);
