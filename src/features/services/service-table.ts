@@ -1,4 +1,5 @@
 /** The instances of one service, updated one member at a time. */
+import { partitionPoint } from '../../core/partition-point.ts';
 import { equalTags } from '../../membership/members/member-info.ts';
 import { healthyIn } from './by-service.ts';
 import type { ServiceInstance } from './instance.ts';
@@ -75,13 +76,7 @@ export class ServiceTable {
 
   /** Position of a member's row, or where to insert it. */
   #indexOf(member: string): number {
-    let low = 0;
-    for (let high = this.#rows.length; low < high;) {
-      const middle = (low + high) >>> 1;
-      if (this.#rows[middle]!.member < member) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#rows, (row) => row.member < member);
   }
 }
 

@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../core/partition-point.ts';
+
 /** A value that changes over time. */
 export class TimeSeries<T> {
   readonly #times = [-Infinity];
@@ -31,12 +33,5 @@ export class TimeSeries<T> {
 
 /** Returns how many of these ascending times are not later than `atMs`. */
 export function countUntil(times: readonly number[], atMs: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (times[middle]! <= atMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(times, (ms) => ms <= atMs);
 }

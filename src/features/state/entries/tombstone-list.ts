@@ -5,6 +5,7 @@
  * tombstones, or they would send them to each other again and again. So the order is that of the
  * entries, which is the same everywhere, and not the time at which a node learnt of them.
  */
+import { partitionPoint } from '../../../core/partition-point.ts';
 import { compareEntries, type Entry } from './entry.ts';
 
 export class TombstoneList<R extends { readonly entry: Entry }> {
@@ -48,14 +49,7 @@ export class TombstoneList<R extends { readonly entry: Entry }> {
 
   /** Index of the first tombstone that is not older. New deletions usually come last. */
   #indexOf(entry: Entry): number {
-    let low = 0;
-    let high = this.#rows.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (compareDeletions(this.#rows[middle]!.entry, entry) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#rows, (row) => compareDeletions(row.entry, entry) < 0);
   }
 }
 

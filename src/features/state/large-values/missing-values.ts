@@ -1,5 +1,6 @@
 import { contentKey } from '../entries/content.ts';
 import type { ContentReference, Peer } from '../../../core/index.ts';
+import { partitionPoint } from '../../../core/partition-point.ts';
 
 export interface MissingValue {
   readonly reference: ContentReference;
@@ -88,13 +89,7 @@ export class MissingValues {
 
   /** Place of a value in the queue, by binary search. */
   #indexOf(value: QueuedValue): number {
-    let [from, to] = [0, this.#queue.length];
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      if (isBefore(this.#queue[middle]!, value)) from = middle + 1;
-      else to = middle;
-    }
-    return from;
+    return partitionPoint(this.#queue, (queued) => isBefore(queued, value));
   }
 }
 

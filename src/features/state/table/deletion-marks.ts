@@ -17,6 +17,7 @@
  * | runs | numbers of obsolete and of current versions in turn, from version 1 on, in base 36    |
  */
 import { coverageMark, type NodeId } from '../../../core/index.ts';
+import { partitionPoint } from '../../../core/partition-point.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Entry, StateEntry } from '../entries/entry.ts';
 import type { EntryRow, EntryTable } from './entry-table.ts';
@@ -137,13 +138,8 @@ export class DeletionMarks {
   #isObsolete({ owner, version }: StateEntry): boolean {
     const ends = this.#markOf(owner)?.ends;
     if (ends === undefined) return false;
-    let [low, high] = [0, ends.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (ends[middle]! < version) low = middle + 1;
-      else high = middle;
-    }
-    return low < ends.length && low % 2 === 0;
+    const index = partitionPoint(ends, (end) => end < version);
+    return index < ends.length && index % 2 === 0;
   }
 
   /** None of a live member, whose newer value of a key may be on its way. */

@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../../core/partition-point.ts';
+
 /**
  * Finds the rows whose keys start with a prefix, without reading the others.
  *
@@ -51,13 +53,7 @@ export class PrefixIndex<R extends Row> {
 
   /** Position of the first sorted row whose key isn't less than this one. */
   #firstFrom(key: string): number {
-    let [low, high] = [0, this.#sorted.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.#sorted[middle]!.entry.key < key) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#sorted, ({ entry }) => entry.key < key);
   }
 }
 

@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../../core/partition-point.ts';
+
 /**
  * The events of one publisher at one node: delivered in order and once, and kept for other nodes.
  *
@@ -239,16 +241,10 @@ export class PublisherEventLog<E extends LogItem> {
   /** Index of the item that contains a sequence number, or of the next one. */
   #indexOf(seq: number): number {
     const items = this.#items;
-    let low = 0;
-    let high = items.length;
-    if (high > 0 && items[high - 1]!.last < seq) return high;
-    if (high > 0 && items[high - 1]!.seq <= seq) return high - 1;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (items[middle]!.last < seq) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    const { length } = items;
+    if (length > 0 && items[length - 1]!.last < seq) return length;
+    if (length > 0 && items[length - 1]!.seq <= seq) return length - 1;
+    return partitionPoint(items, ({ last }) => last < seq);
   }
 
   /** The first missing event. */
