@@ -16,6 +16,7 @@ export class RecordedFleet {
     {
       on: this.#listeners.set.bind(this.#listeners),
       members: Object.assign(this.#counts, { get: (name: string) => this.#members.get(name) }),
+      self: { start: 0 },
       load: { suspicions: 0 },
     } as never,
     () => this.now,

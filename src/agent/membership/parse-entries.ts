@@ -23,7 +23,7 @@ const entry = z.lazy(() => {
   });
 
   const fieldsByType: Record<HistoryEntry['type'], z.ZodRawShape> = {
-    joined: { address: text },
+    joined: { address: text, runningSince: time.optional() },
     rejoined: {
       address: text,
       why: z.enum(['restarted', 'returned']),

@@ -68,8 +68,11 @@ function lastProbeText(probe: ProbeRecord | undefined, now: number): string {
 
 function historyText(entry: HistoryEntry): string {
   switch (entry.type) {
-    case 'joined':
-      return `joined at ${entry.address}`;
+    case 'joined': {
+      const { address, runningSince } = entry;
+      if (runningSince === undefined) return `joined at ${address}`;
+      return `first seen at ${address}, running since ${new Date(runningSince).toISOString()}`;
+    }
     case 'rejoined':
       return `${entry.why} at ${entry.address}; previously ${entry.before.status}`;
     case 'suspected':

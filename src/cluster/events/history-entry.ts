@@ -14,7 +14,12 @@ export type HistoryEntry = {
 export type NamedHistoryEntry = HistoryEntry & { readonly name: string };
 
 export type HistoryEvent =
-  | { readonly type: 'joined'; readonly address: string }
+  | {
+      readonly type: 'joined';
+      readonly address: string;
+      /** The member's start, if that was before the recording node's, which didn't see it join. */
+      readonly runningSince?: number;
+    }
   | {
       readonly type: 'rejoined';
       readonly address: string;

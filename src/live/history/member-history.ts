@@ -92,13 +92,20 @@ export class MemberHistory {
     this.#adopted = { entries, until: this.#clock() };
   }
 
-  /** Returns the time of the last status change in ms since 1970; undefined if not recorded. */
+  /**
+   * Returns the time of the last status change in ms since 1970; undefined if not recorded. A
+   * member that was here first and has been alive ever since counts from its start.
+   */
   since(name: string): number | undefined {
     // No event reports that this node begins to leave, so the first call records the time.
     if (name === this.#cluster.name && this.#cluster.members.get(name)?.status === 'left') {
       return (this.#leftAt ??= this.#clock());
     }
-    return this.#members.get(name)?.since ?? this.#departures.get(name);
+    const since = this.#members.get(name)?.since ?? this.#departures.get(name);
+    const start = this.#runningSince(name, since);
+    return start !== undefined && this.#cluster.members.get(name)?.status === 'alive'
+      ? start
+      : since;
   }
 
   /** Returns 0 if that is unknown, or if the member has another status here. */
@@ -106,10 +113,7 @@ export class MemberHistory {
     const member = this.#cluster.members.get(name);
     const at = this[time](name);
     if (at === undefined || member === undefined || member.status !== status) return 0;
-    const isFirstSight = at === this.entriesOf(name)[0]?.at;
-    const wasThereBefore = isFirstSight && member.start < this.#cluster.self.start;
-    if (wasThereBefore && (status !== 'alive' || time !== 'since')) return 0;
-    return Math.max(1, this.#clock() - (wasThereBefore ? Math.min(at, member.start) : at));
+    return this.#runningSince(name, at) === undefined ? Math.max(1, this.#clock() - at) : 0;
   }
 
   /** Moves a time back to the one that an older member has recorded. */
@@ -157,7 +161,7 @@ export class MemberHistory {
       case 'joined':
         return { type: 'joined', address: this.#cluster.self.address };
       case 'member-joined':
-        return { type: 'joined', address: event.member.address };
+        return { type: 'joined', address: event.member.address, ...this.#earlyStart(event.member) };
       case 'member-rejoined': {
         const { status, nodeId: life } = event.before;
         const { address } = event.member;
@@ -215,6 +219,16 @@ export class MemberHistory {
       case 'value-refused':
         return undefined; // Not about a single member.
     }
+  }
+
+  #earlyStart({ start }: Member): { readonly runningSince?: number } {
+    return start < this.#cluster.self.start ? { runningSince: Math.min(start, this.#clock()) } : {};
+  }
+
+  /** The member's start, if `at` is only the time when this node found it running. */
+  #runningSince(name: string, at: number | undefined): number | undefined {
+    const [first] = this.entriesOf(name);
+    return first?.type === 'joined' && first.at === at ? first.runningSince : undefined;
   }
 
   #keyProblem({ address }: Member): { readonly otherKey?: true } {

@@ -1,4 +1,4 @@
-import { durationText, numberText } from '../../shared/format.ts';
+import { durationText, numberText, timeText } from '../../shared/format.ts';
 import { accusersText, withHelpers, type ProbeResultTexts } from './accusations.ts';
 import type { EventTexts } from './shown-event.ts';
 
@@ -11,7 +11,10 @@ const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>
   accusersText(accusers, RESULTS, '；') || '有成员曾将它列为死亡';
 
 export const chinese: EventTexts = {
-  'member-joined': ({ address }) => `在 ${address} 加入`,
+  'member-joined': ({ address, runningSince }) =>
+    runningSince === undefined
+      ? `在 ${address} 加入`
+      : `首次在 ${address} 被发现，它自 ${timeText(runningSince)} 起就在运行`,
   'member-rejoined': ({ why, before }) =>
     why === 'restarted'
       ? '已重新启动：新的实例'

@@ -1,4 +1,4 @@
-import { durationText, numberText } from '../../shared/format.ts';
+import { durationText, numberText, timeText } from '../../shared/format.ts';
 import { accusersText, withHelpers, type ProbeResultTexts } from './accusations.ts';
 import type { EventTexts } from './shown-event.ts';
 
@@ -11,7 +11,10 @@ const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>
   accusersText(accusers, RESULTS, '; ') || 'a member had marked it dead';
 
 export const english: EventTexts = {
-  'member-joined': ({ address }) => `joined at ${address}`,
+  'member-joined': ({ address, runningSince }) =>
+    runningSince === undefined
+      ? `joined at ${address}`
+      : `first seen at ${address}, running since ${timeText(runningSince)}`,
   'member-rejoined': ({ why, before }) =>
     why === 'restarted'
       ? 'restarted as a new instance'

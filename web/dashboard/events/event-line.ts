@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import { type NamedHistoryEntry, STATUS_AFTER } from '../../../src/cluster/events/history-entry.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
-import { events, history, members } from '../agent/live-cluster.ts';
+import { events, history, info, members } from '../agent/live-cluster.ts';
 import type { ArrivedEvent } from '../agent/member-changes.ts';
 import type { Status } from '../status.ts';
 import { eventText, historyText } from './event-texts.ts';
@@ -43,7 +43,7 @@ function lineOfEvent({ id, at, event }: ArrivedEvent): EventLine {
     at,
     name: subjectOf(event),
     status: member && shownStatus(member),
-    text: eventText(event),
+    text: eventText(event, info.peek()?.start ?? 0),
   };
 }
 

@@ -5,8 +5,10 @@ import { chinese } from './chinese.ts';
 import { english } from './english.ts';
 import type { ShownEvent } from './shown-event.ts';
 
-export function eventText(event: ShownEvent): string {
-  const fields = 'member' in event ? { ...event, address: event.member.address } : event;
+/** @param ownStart the agent's start: it can't have seen older members join */
+export function eventText(event: ShownEvent, ownStart = 0): string {
+  const { address, start = Infinity } = 'member' in event ? event.member : {};
+  const fields = { address, runningSince: start < ownStart ? start : undefined, ...event };
   return (textsOf(TEXTS)[event.type] as (fields: object) => string)(fields);
 }
 

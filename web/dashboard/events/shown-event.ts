@@ -10,7 +10,10 @@ export type ProbePath = NonNullable<Suspicion['path']>;
 
 /** Fields that a text needs, if history entries have only these. */
 interface TextFields {
-  readonly 'member-joined': { readonly address: string };
+  readonly 'member-joined': {
+    readonly address: string;
+    readonly runningSince?: number | undefined;
+  };
   readonly 'member-rejoined': Pick<EventOf<'member-rejoined'>, 'why'> & {
     readonly before: { readonly status: string };
   };
