@@ -41,7 +41,7 @@ test('a frozen agent becomes suspect, then dead, and a crash is explained', asyn
     .first()
     .waitFor();
   await page.getByRole('link', { name: 'c', exact: true }).first().click();
-  await page.getByText('Nothing is listening on').waitFor();
+  await page.getByText('Check whether its process is still running').waitFor();
 });
 
 test('keys of the map are written, shown and deleted', async (context) => {

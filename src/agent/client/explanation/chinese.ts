@@ -62,7 +62,7 @@ export const chinese: ExplanationTexts = {
   },
   probe: {
     accusers: {
-      refused: (names) => `${names} 的连接被拒绝（机器在运行，但端口已关闭）`,
+      refused: (names) => `${names} 的连接被拒绝（端口已关闭，或被防火墙拒绝）`,
       gone: (names) => `${names} 在它的地址连到了另一个实例`,
       silence: (names) => `${names} 没有收到回应`,
     },
@@ -106,8 +106,9 @@ export const chinese: ExplanationTexts = {
     returned: (after) =>
       `它并没有故障。至少有 ${after}它被暂停，或与本节点隔离。请检查它的事件循环是否被阻塞，再检查它的机器，` +
       '以及它与怀疑者之间的网络。',
-    noListener: (address) =>
-      `没有进程在 ${address} 监听：它的进程已经结束，或者它的 TCP 端口已关闭。`,
+    refused: (address) =>
+      `到 ${address} 的连接被拒绝。请检查它的进程是否仍在运行；` +
+      '如果是，则它的 TCP 端口已关闭，或者防火墙把它与怀疑者隔开了。',
     otherKey: (address) =>
       `本节点拒绝了来自 ${address} 的包，因为它们用了另一个密钥，或没有加密。` +
       '请比较两边的密钥：`hearsay keys list`。',

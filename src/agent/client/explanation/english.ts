@@ -92,7 +92,7 @@ export const english = {
   probe: {
     accusers: {
       refused: (names: string) =>
-        `${names} got "connection refused" (the machine is up, but the port is closed)`,
+        `${names} got "connection refused" (the port is closed, or a firewall rejects it)`,
       gone: (names: string) => `${names} reached another instance at its address`,
       silence: (names: string) => `${names} got no reply`,
     },
@@ -140,8 +140,9 @@ export const english = {
     returned: (after: string) =>
       `It had not failed. For at least ${after} it was paused, or cut off from this node. Check ` +
       'for a blocked event loop, then check its machine and its connection to the accusers.',
-    noListener: (address: string) =>
-      `Nothing is listening on ${address}: its process has exited, or its TCP port is closed.`,
+    refused: (address: string) =>
+      `Connections to ${address} were refused. Check whether its process is still running. If ` +
+      'it is, its TCP port is closed, or a firewall has cut it off from the accusers.',
     otherKey: (address: string) =>
       `This node rejected packets from ${address} because they use a different key, or no key. ` +
       'Compare the keys on both nodes with `hearsay keys list`.',

@@ -240,7 +240,7 @@ function conclusion(episode: Episode, texts: ExplanationTexts): string | undefin
   if (accusers.length === 0) return isAlive ? causes.reportedDead : undefined;
   if (accusers.every(({ met }) => met === 'silence')) return timeoutConclusion(episode, texts);
   if (back !== undefined) return causes.rejected(address);
-  return isAlive ? causes.portClosed(address) : causes.noListener(address);
+  return isAlive ? causes.portClosed(address) : causes.refused(address);
 }
 
 /** True if this node's own probe failed and no helper replied to it either. */
