@@ -25,6 +25,8 @@ export interface Casualties {
   readonly unreplaced: Casualty[];
   /** Dead members with generated names that live on under a new one. */
   readonly replaced: ReadonlySet<KnownMember>;
+  /** Those of `replaced` whose successor is running. */
+  readonly justReplaced: KnownMember[];
 }
 
 export function findCasualties(facts: Facts, expected: readonly ExpectedCount[]): Casualties {
@@ -32,7 +34,17 @@ export function findCasualties(facts: Facts, expected: readonly ExpectedCount[])
   const replaced = new Set(
     facts.members.filter((one) => one.status === 'dead' && isGenerated(one.name) && !down.has(one)),
   );
-  const all: Casualties = { failed: [], recovered: [], repeating: [], unreplaced: [], replaced };
+  const justReplaced = [...predecessors].flatMap(([successor, before]) =>
+    isLive(successor) && replaced.has(before) ? [before] : [],
+  );
+  const all: Casualties = {
+    failed: [],
+    recovered: [],
+    repeating: [],
+    unreplaced: [],
+    replaced,
+    justReplaced,
+  };
   for (const member of facts.members) {
     if (replaced.has(member) || !(isLive(member) || member.status === 'dead')) continue;
     const lives = livesOf(member, predecessors, replaced);

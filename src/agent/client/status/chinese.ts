@@ -8,6 +8,7 @@ export const chinese: StatusTexts = {
   notJoined: '本代理尚未加入集群：请检查它的种子地址和日志。',
   retrying: (seeds) => `还没有种子节点接受它（${addressesText(seeds)}），它仍在重试。`,
   cutOff: '本代理可能已与集群失联：大多数成员没有回应它。请检查它的网络，或查看另一个代理。',
+  deserted: '没有成员在运行。',
   ok: (alive, dead) => `${members(alive)}${dead === 0 && alive > 1 ? '全部' : ''}在线。`,
   stillDown: (alive, down) =>
     `${members(alive)}在线；另有 ${countText(down)} 个早先发生故障，至今未恢复。`,

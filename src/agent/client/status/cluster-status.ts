@@ -4,8 +4,8 @@ import type { SkillTrouble, Unanswered } from '../calls/call-report.ts';
 export interface ClusterStatus {
   /**
    * - `ok`: nothing needs attention.
-   * - `warning`: members are suspect, unsound, missing, lost or keep failing, no seed answers, or
-   *   a service is degraded or its calls wait too long.
+   * - `warning`: no member is running, members are suspect, unsound, missing, lost or keep failing,
+   *   no seed answers, or a service is degraded or its calls wait too long.
    * - `failing`: members failed recently and are still dead, fewer are running than expected, a
    *   service is down or all its calls fail, or locks are blocked.
    * - `cut-off`: the agent itself may be cut off, so the rest may be wrong.

@@ -1,11 +1,23 @@
 /** Counts members by status and tag, and service instances by health. */
-import type { CommonTag, ServiceCounts, StatusCounts, TagCounts } from './cluster-status.ts';
+import type { Casualties } from './casualties.ts';
+import type {
+  ClusterStatus,
+  CommonTag,
+  ServiceCounts,
+  StatusCounts,
+  TagCounts,
+} from './cluster-status.ts';
 import type { Facts, KnownMember } from './facts.ts';
 
 export function statusCounts(members: readonly KnownMember[]): StatusCounts {
   const counts = { alive: 0, suspect: 0, dead: 0, left: 0, evicted: 0 };
   for (const { status } of members) counts[status]++;
   return counts;
+}
+
+/** True if no member is live. Only a guest can see that, because it doesn't count itself. */
+export function isDeserted({ members }: Pick<ClusterStatus, 'members'>): boolean {
+  return members.alive + members.suspect === 0;
 }
 
 export function tagCounts(
@@ -30,13 +42,10 @@ export function tagCounts(
 }
 
 /** Least healthy first. */
-export function serviceCounts(
-  facts: Facts,
-  failed: readonly Pick<KnownMember, 'name'>[],
-): ServiceCounts[] {
+export function serviceCounts(facts: Facts, casualties: Casualties): ServiceCounts[] {
   const dead = new Set(facts.members.filter(({ status }) => status === 'dead').map(nameOf));
-  const recent = new Set(failed.map(nameOf));
-  const byName = Map.groupBy(facts.instances, ({ service }) => service);
+  const recent = new Set(casualties.failed.map(nameOf));
+  const byName = Map.groupBy(countedInstances(facts, casualties), ({ service }) => service);
   const troubled = (facts.skills?.skills ?? []).filter(({ troubles }) => troubles.length > 0);
   const troublesOf = new Map(troubled.map(({ name, troubles }) => [name, { troubles }]));
   return [...new Set([...byName.keys(), ...troublesOf.keys()])]
@@ -65,6 +74,21 @@ type Level = 'ok' | 'warning' | 'failing';
 export function serviceLevel(service: ServiceCounts): Level {
   const levels = [instanceLevel(service), ...(service.troubles ?? []).map(({ level }) => level)];
   return levels.includes('failing') ? 'failing' : levels.includes('warning') ? 'warning' : 'ok';
+}
+
+/** The instances of a replaced process aren't lost, unless its successor left a service empty. */
+function countedInstances(
+  { instances }: Facts,
+  { justReplaced, replaced }: Casualties,
+): Facts['instances'] {
+  const gone = new Set(Array.from(replaced, nameOf));
+  const latest = new Set(justReplaced.map(nameOf));
+  const kept = instances.filter(({ member }) => !gone.has(member));
+  const offered = new Set(kept.map(({ service }) => service));
+  return [
+    ...kept,
+    ...instances.filter(({ member, service }) => latest.has(member) && !offered.has(service)),
+  ];
 }
 
 /** A service that lost all its instances long ago may have been retired, so it only warns. */

@@ -14,6 +14,7 @@ export const english = {
   cutOff:
     "This agent may be cut off: most members aren't responding to it. " +
     'Check its network, or ask another agent.',
+  deserted: 'No members are running.',
   ok: (alive: number, dead: number): string =>
     `${dead === 0 && alive > 1 ? 'All ' : ''}${counted(alive, 'member')} ${is(alive)} alive.`,
   stillDown: (alive: number, down: number): string =>

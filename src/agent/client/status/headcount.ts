@@ -5,9 +5,13 @@
  * one. A failure leaves a vacancy in that place. The vacancy is covered while the place is filled,
  * and closed once it has been filled for `SETTLED_MS`. So the extra process of a rolling deploy
  * doesn't pass for a repair, and a later scale-down doesn't revive an old failure.
+ *
+ * A prompt restart of the same release is a repair from the start: as long as it runs, another
+ * member that leaves is a scale-down.
  */
 import type { KnownMember } from './facts.ts';
 import { patternOf } from './generated-names.ts';
+import { isSameRelease } from './tag-kinds.ts';
 
 export interface Vacancy {
   readonly member: KnownMember;
@@ -16,12 +20,15 @@ export interface Vacancy {
   readonly failedAt: number;
   place: number;
   hasSuccessor: boolean;
+  /** The successor, if it looks like a restart of the member. */
+  restart?: KnownMember;
 }
 
 /** Takes starts and exits in chronological order. */
 export class Headcount {
   /** When each place was filled. Its length is the number of running members. */
   readonly #filledAt: number[] = [];
+  readonly #running = new Set<KnownMember>();
   readonly #byPlace = new Map<number, Vacancy>();
   readonly #latestByHost = new Map<string, Vacancy>();
   readonly #predecessors: Map<KnownMember, KnownMember>;
@@ -40,17 +47,23 @@ export class Headcount {
 
   handleStart(member: KnownMember, at: number): void {
     const place = this.#filledAt.push(at) - 1;
+    this.#running.add(member);
     this.#preferOwnHost(member, place);
     const vacancy = this.#byPlace.get(place);
     if (vacancy === undefined || vacancy.hasSuccessor) return;
     vacancy.hasSuccessor = true;
     this.#predecessors.set(member, vacancy.member);
+    if (at - vacancy.failedAt <= RESTART_MS && isSameRelease(vacancy.member.tags, member.tags))
+      vacancy.restart = member;
   }
 
   handleExit(member: KnownMember, at: number): void {
     while (this.#isSettled(this.#peak, at)) this.#peak++;
     const place = this.#filledAt.length - 1;
-    if (this.#isSettled(place, at)) this.#byPlace.delete(place);
+    this.#running.delete(member);
+    const { restart } = this.#byPlace.get(place) ?? {};
+    const isRestarted = restart !== undefined && this.#running.has(restart);
+    if (isRestarted || this.#isSettled(place, at)) this.#byPlace.delete(place);
     this.#filledAt.pop();
     if (member.status !== 'dead') return;
     const isExtra = place >= this.#peak;
@@ -72,5 +85,7 @@ export class Headcount {
   }
 }
 
+/** Enough for a supervisor or a person to restart a process. Few deploys begin that soon. */
+const RESTART_MS = 2 * 60_000;
 /** Longer than most scripts run, and than a rolling deploy keeps an extra process. */
 export const SETTLED_MS = 10 * 60_000;

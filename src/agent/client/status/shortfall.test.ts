@@ -109,9 +109,11 @@ describe.each(['agent', 'guest'] as const)('as the %s sees it', (viewer) => {
       expect(verdicts(fleet, '2')).toEqual(['warning', 'ok']);
     });
 
-    test('a scale-down soon after a repair', () => {
+    test('a scale-down soon after a slow repair', () => {
       const fleet = new ScriptedFleet(3, 'generated');
-      fleet.restart(fleet.fail(fleet.live().slice(2)));
+      const dead = fleet.fail(fleet.live().slice(2));
+      fleet.wait(3);
+      fleet.restart(dead);
       fleet.wait(5);
       fleet.leave(fleet.live().slice(0, 1));
       fleet.wait(60);

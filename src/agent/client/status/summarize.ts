@@ -7,7 +7,7 @@ import { groupingKeys } from './common-tags.ts';
 import { describeGroup } from './describe-group.ts';
 import { lostGroups } from './lost-groups.ts';
 import { bystandersOf, type Subject } from './past-fleet.ts';
-import { serviceCounts, serviceLevel, statusCounts, tagCounts } from './counts.ts';
+import { isDeserted, serviceCounts, serviceLevel, statusCounts, tagCounts } from './counts.ts';
 import { getsNoReplies, type Facts } from './facts.ts';
 import { countRecent, FLAPPING_MS, flappingMembers } from './flapping.ts';
 import { countExpected, isShort } from './minimums.ts';
@@ -25,7 +25,7 @@ export function summarize(facts: Facts): ClusterStatus {
   const groups = memberGroups(facts, casualties, keys);
   const common = Object.values(groups).flatMap((group) => group.common);
   const ranked = new Set([...common.map(({ key }) => key), ...keys]);
-  const [flapping, services] = [flappingMembers(facts, replaced), serviceCounts(facts, failed)];
+  const [flapping, services] = [flappingMembers(facts, replaced), serviceCounts(facts, casualties)];
   const summary = {
     recentMs,
     historyMs: Math.max(0, Math.min(FLAPPING_MS, now - facts.historyFrom)),
@@ -89,6 +89,7 @@ function verdictOf(
   const { lost, missing, repeating, suspect, unreachableSeeds, unsound } = status;
   const isDegraded =
     [suspect, unsound, repeating, lost, missing, unreachableSeeds].some((each) => each.count > 0) ||
+    isDeserted(status) ||
     Boolean(status.mapAwaits?.count) ||
     levels.includes('warning');
   return isFlapping || isDegraded ? 'warning' : 'ok';
