@@ -44,8 +44,9 @@ test('every page is marked stale while its agent is frozen or stopped', async (c
       const { y } = (await page.getByRole('status').first().boundingBox())!;
       const filter = await page.evaluate(`getComputedStyle(document.querySelector('main')).filter`);
       expect([hash, y >= 0 && y < 240, filter]).toEqual([hash, true, 'grayscale(1)']);
-      expect(await page.locator('.level.ok, .problem').count(), hash).toBe(0);
-      expect(await page.locator('main').innerText(), hash).not.toMatch(/^now$|\bago\b/m);
+      const marks = await page.locator('.level.ok, .problem').count();
+      const ages = (await page.locator('main').innerText()).match(/^now$|\bago\b/gm);
+      expect({ hash, marks, ages }).toEqual({ hash, marks: 0, ages: null });
     }
     await pages.get('locks')!.getByText("It's unknown whether locks").waitFor();
   };

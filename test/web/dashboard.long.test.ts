@@ -126,7 +126,7 @@ test('the dashboard of an application is titled with its cluster', async (contex
   const [url] = /http:\S+/.exec(await firstLine(program.spawn(['dashboard'], { env })))!;
   const page = await browser.open(context, url);
   await page.getByText('1 held, 0 waiting').waitFor();
-  await page.locator('.headline.ok').waitFor();
+  await page.locator('.headline.warning').waitFor(); // The command is a guest, not a member.
   await page.getByText('hearsay: shop', { exact: true }).waitFor();
   await page.close();
 });

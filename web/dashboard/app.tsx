@@ -4,7 +4,15 @@ import { timeText } from '../shared/format.ts';
 import { textsOf } from '../shared/language.ts';
 import { shownStatus } from '../../src/agent/client/shown-status.ts';
 import { PageHeader } from '../shared/page-header.tsx';
-import { access, connection, events, hasToken, info, staleSince } from './agent/live-cluster.ts';
+import {
+  access,
+  connection,
+  events,
+  hasToken,
+  info,
+  seesNobody,
+  staleSince,
+} from './agent/live-cluster.ts';
 import type { Connection } from './agent/live-cluster.ts';
 import './dashboard.css';
 import { DemoPanel } from './demo/demo-panel.tsx';
@@ -36,9 +44,10 @@ const TEXTS = {
     playground: 'Playground',
     connecting: 'Connecting to the agent…',
     joining: 'This agent is not in a cluster yet. You can add seeds under Settings.',
+    deserted: 'No members are running, as far as this dashboard can see.',
     ended: (what: string) => `This agent ${what}.`,
     lost: 'The agent is not responding. Reconnecting…',
-    stale: (time: string) => ` This page is out of date: it shows the state at ${time}.`,
+    stale: (time: string) => `This page is out of date: it shows the state at ${time}.`,
   },
   zh: {
     overview: '概览',
@@ -52,6 +61,7 @@ const TEXTS = {
     playground: '模拟',
     connecting: '正在连接代理……',
     joining: '本代理还没有加入集群。可以在设置中添加种子节点。',
+    deserted: '本仪表板看不到任何正在运行的成员。',
     ended: (what: string) => `本代理${what}。`,
     lost: '代理没有回应，正在重新连接……',
     stale: (time: string) => `本页已过时，显示的是 ${time} 的状态。`,
@@ -71,7 +81,10 @@ export function App(): JSX.Element {
       <p role="status" class={since === undefined ? 'notice' : 'notice stale'}>
         {noticeText(value)}
         {since !== undefined && info.value !== undefined && (
-          <strong>{textsOf(TEXTS).stale(timeText(since))}</strong>
+          <>
+            {' '}
+            <strong>{textsOf(TEXTS).stale(timeText(since))}</strong>
+          </>
         )}
       </p>
       <Announcement />
@@ -92,7 +105,8 @@ export function App(): JSX.Element {
 function noticeText(value: Connection): string {
   const texts = textsOf(TEXTS);
   if (value.state === 'ended') return texts.ended(eventText(value.event));
-  return value.state === 'live' || value.state === 'refused' ? '' : texts[value.state];
+  if (value.state === 'live') return seesNobody.value ? texts.deserted : '';
+  return value.state === 'refused' ? '' : texts[value.state];
 }
 
 /** Tells a screen reader about the latest change of a status. */

@@ -19,7 +19,7 @@ const TEXTS = {
     about: '请打开 hearsay 启动时输出的链接，或输入其令牌文件中的令牌。',
     token: '令牌',
     enter: '登录',
-    characters: '这个令牌含有令牌中不会出现的字符。请重新完整地复制。',
+    characters: '这个令牌含有无效字符。请重新复制完整的令牌。',
   },
 };
 

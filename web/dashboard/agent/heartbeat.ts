@@ -42,7 +42,8 @@ export class Heartbeat {
 
   /** Runs `follow` again whenever it ends or fails, once the agent answers. */
   async repeat(follow: () => Promise<void>, signal?: AbortSignal): Promise<void> {
-    while (signal?.aborted !== true) {
+    const isStopped = (): boolean => signal?.aborted === true;
+    while (!isStopped()) {
       await follow().catch(() => {});
       await this.next();
     }

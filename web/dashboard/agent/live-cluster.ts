@@ -6,6 +6,7 @@ import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
 import type { Disconnected } from '../../../src/agent/client/agent-connection.ts';
 import type { HearsayError } from '../../../src/core/index.ts';
 import type { NamedHistoryEntry } from '../../../src/cluster/events/history-entry.ts';
+import { isLive } from '../../../src/membership/api/member.ts';
 import { textsOf } from '../../shared/language.ts';
 import { token } from '../../shared/token.ts';
 import { Heartbeat } from './heartbeat.ts';
@@ -57,6 +58,10 @@ export const access = signal<Access & { readonly isDemo?: boolean }>({
 /** Undefined before the first answer. */
 export const info = signal<AgentInfo | undefined>(undefined);
 export const members = signal<MembersByName>(new Map());
+/** True if the agent is a guest, and no member is live. */
+export const seesNobody = computed(
+  () => info.value?.isGuest === true && !members.value.values().some(isLive),
+);
 /** Recorded events of members from before this page was connected, oldest first. */
 export const history = signal<readonly NamedHistoryEntry[]>([]);
 /** Events since then, oldest first. */

@@ -9,6 +9,7 @@ import { EnglishDetail } from '../english-detail.tsx';
 import { Problem } from '../problem.tsx';
 import { memberHref } from '../route.ts';
 import { useBounded } from '../use-bounded.tsx';
+import { lockState } from './lock-state.ts';
 
 const TEXTS = {
   en: {
@@ -17,6 +18,7 @@ const TEXTS = {
     idle: 'Locks have not been used yet.',
     blocked: "Locks can't be granted right now.",
     ready: 'Locks can be granted.',
+    deserted: 'No member is running that could use locks.',
     unknown: "It's unknown whether locks can be granted.",
     referee: 'A referee (an external arbiter) decides which member grants locks.',
     leader: 'Leader',
@@ -42,6 +44,7 @@ const TEXTS = {
     idle: '还没有使用过锁。',
     blocked: '目前无法授予任何锁。',
     ready: '可以授予锁。',
+    deserted: '没有正在运行的成员可以使用锁。',
     unknown: '不知道目前能否授予锁。',
     referee: '由外部仲裁者决定谁来授予锁。',
     leader: '领导者',
@@ -88,8 +91,8 @@ export function LocksPage(): JSX.Element {
 function StatePanel({ report, isStale }: { report: LockReport; isStale: boolean }): JSX.Element {
   const texts = textsOf(TEXTS);
   const { blockers, leader, voters } = report;
-  const state = isStale ? 'unknown' : report.state;
-  const why = isStale ? undefined : reasonBeside(blockers, report.why);
+  const state = isStale ? 'unknown' : lockState(report);
+  const why = state !== report.state ? undefined : reasonBeside(blockers, report.why);
   return (
     <section class="panel">
       <h2>{texts.title}</h2>

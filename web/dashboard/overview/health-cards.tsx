@@ -2,12 +2,14 @@
 import type { JSX } from 'preact';
 import type { LockReport } from '../../../src/agent/client/messages.ts';
 import type { ClusterStatus } from '../../../src/agent/client/status/cluster-status.ts';
+import { isDeserted } from '../../../src/agent/client/status/counts.ts';
 import { isShort } from '../../../src/agent/client/status/minimums.ts';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { client, members } from '../agent/live-cluster.ts';
 import { usePolledAnswer, type PolledAnswer } from '../agent/use-answer.ts';
 import { LevelMark } from '../level-mark.tsx';
+import { lockState } from '../locks/lock-state.ts';
 import { Problem } from '../problem.tsx';
 import { memberHref } from '../route.ts';
 import { healthText, levelOf } from '../services/service-health.ts';
@@ -28,6 +30,7 @@ const TEXTS = {
     ready: 'Ready',
     idle: 'Not used yet',
     unavailable: 'Not set up on this node',
+    deserted: 'No members are running',
     blocked: "Can't be granted",
     member: (name: string, status: string) => `${name} is ${status}`,
     service: (name: string, health: string) => `${name}: ${health}`,
@@ -49,6 +52,7 @@ const TEXTS = {
     ready: '可以使用',
     idle: '还没有用过',
     unavailable: '本节点未启用',
+    deserted: '没有成员在运行',
     blocked: '目前无法授予',
     member: (name: string, status: string) => `${name}：${status}`,
     service: (name: string, health: string) => `${name}：${health}`,
@@ -126,11 +130,11 @@ function judgeMembers(status: ClusterStatus): Verdict {
     level:
       failed.count > 0 || verdict === 'cut-off' || isBelowMinimum
         ? 'failing'
-        : count > 0 || isIncomplete
+        : count > 0 || isIncomplete || isDeserted(status)
           ? 'warning'
           : 'ok',
     text:
-      texts.alive(numberText(counts.alive), numberText(all)) +
+      (all === 0 ? texts.deserted : texts.alive(numberText(counts.alive), numberText(all))) +
       (isBelowMinimum ? texts.short : '') +
       (earlier > 0 ? texts.earlier(numberText(earlier)) : ''),
     links: groups.flatMap(([look, { names }]) =>
@@ -153,12 +157,13 @@ function judgeServices({ services }: ClusterStatus): Verdict {
   return { level: levelOf(services), text: healthText(services), links };
 }
 
-function judgeLocks({ locks, state }: LockReport): Verdict {
+function judgeLocks(report: LockReport): Verdict {
+  const [{ locks }, state] = [report, lockState(report)];
   const texts = textsOf(TEXTS);
   const href = '#/locks';
   if (state === 'blocked')
     return { level: 'failing', text: texts.blocked, links: [{ href, text: texts.why }] };
-  if (locks === null) return { level: 'info', text: texts[state] };
+  if (locks === null || state === 'deserted') return { level: 'info', text: texts[state] };
   const links = locks
     .filter(({ holder, token }) => token === 0 || members.value.get(holder)?.status === 'dead')
     .map(({ holder, name }) => ({ href, text: texts.silentHolder(name, holder) }));

@@ -77,7 +77,7 @@ export function OverviewPage(): JSX.Element {
       <Headline lockProblem={lockProblem(locks)} summary={summary} />
       <HealthCards locks={locks} summary={summary} />
       {present.value.length <= RING_MAX ? (
-        <section class="panel ring">
+        <section class="panel ring" hidden={present.value.length === 0}>
           <h2>{textsOf(TEXTS).picture}</h2>
           <ClusterPicture
             members={present.value}

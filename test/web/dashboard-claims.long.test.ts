@@ -1,0 +1,93 @@
+/** The dashboard claims only what its agent knows. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { DETECTION_MS } from '../../src/agent/client/status/shortfall.ts';
+import { TestBrowser } from './browser.ts';
+import { AppProcess } from '../support/app-process.ts';
+import { OPEN_HTTP } from '../support/open-http.ts';
+import { firstLine, Program } from '../support/program.ts';
+import { agentStarter, member } from './dashboard-page.ts';
+
+const program = new Program();
+const browser = new TestBrowser();
+const start = agentStarter(program);
+
+const APPLICATION = `
+  import { joinCluster } from 'hearsay';
+  const cluster = await joinCluster();
+  cluster.services.offer('web', { port: 80 });
+  await cluster.lock('x', () => {});
+  process.on('SIGTERM', () => cluster.leave().then(() => process.exit()));
+  setInterval(() => {}, 1000);
+  console.log('ready');`;
+
+test('an application that crashes, scales down and stops', async (context) => {
+  const env = {
+    HEARSAY_ONE_MACHINE: '1',
+    HEARSAY_CLUSTER: 'claims',
+    HEARSAY_HOME: `${program.folder}/home`,
+    XDG_RUNTIME_DIR: program.folder,
+    TMPDIR: program.folder,
+  };
+  const launch = async () => {
+    const app = new AppProcess(['--input-type=module', '-e', APPLICATION], { env });
+    onTestFinished(async () => app.kill());
+    await app.line(/^ready$/);
+    return app;
+  };
+  const [other, crashed] = [await launch(), await launch()];
+  const [url] = /http:\S+/.exec(await firstLine(program.spawn(['dashboard'], { env })))!;
+  const page = await browser.open(context, url);
+  const services = page.locator('.health section', { hasText: 'Service instances' }).locator('p');
+  await services.getByText(/^2 of 2 healthy$/).waitFor();
+  await crashed.kill();
+  await page.locator('.headline.failing').waitFor();
+  const replacement = await launch();
+  await services.getByText(/^2 of 2 healthy$/).waitFor();
+  await sleep(2 * DETECTION_MS); // An earlier stop could have come before the start.
+  await other.kill('SIGTERM');
+  const headline = async () => page.locator('.headline h2').innerText();
+  await expect.poll(headline, { timeout: 60_000 }).toBe('1 member is alive.');
+  await services.getByText(/^1 of 1 healthy$/).waitFor();
+
+  await replacement.kill('SIGTERM');
+  await page.getByRole('heading', { name: 'No members are running.' }).waitFor();
+  await expect.poll(async () => page.locator('.level.ok').count(), { timeout: 60_000 }).toBe(0);
+  await page.getByRole('link', { name: 'Locks', exact: true }).click();
+  await page.getByText('No member is running that could use locks.').waitFor();
+  const notice = page.getByRole('status').getByText('No members are running');
+  await notice.waitFor();
+  await launch();
+  await notice.waitFor({ state: 'detached' });
+  await page.close();
+});
+
+test("after a restart of the agent, older members haven't just joined", async (context) => {
+  const [old, first] = await start(['old', 'a']);
+  const page = await browser.open(context, first!.http);
+  page.removeAllListeners('console'); // Chromium reports each lost connection.
+  await member(page, /^old alive/).waitFor();
+  first!.kill();
+  await page.getByText('The agent is not responding.').waitFor();
+  const flags = [...OPEN_HTTP.with(1, new URL(first!.http).port), '--join', old!.address];
+  await program.agent('a', flags);
+  await page.getByText('The agent is not responding.').waitFor({ state: 'detached' });
+  await program.agent('new', [...OPEN_HTTP, '--join', old!.address]);
+  await page.getByRole('link', { name: 'Events', exact: true }).click();
+  await page.getByText(/^new joined at/).waitFor();
+  await page.getByText(/^old first seen at \S+, running since/).waitFor();
+  expect(await page.getByText(/^old joined/).count()).toBe(0);
+  const details = JSON.parse(program.run(['members', 'old', '--name', 'a', '--json']).out);
+  expect(details.member.since).toBe(details.member.start);
+});
+
+test("a member that refuses connections isn't said to have exited", async (context) => {
+  const demo = program.spawn(['demo', '--nodes', '3', '--lang', 'en']);
+  const page = await browser.open(context, /http:\S+/.exec(await firstLine(demo))![0]);
+  await page.getByRole('button', { name: '3 alive' }).waitFor();
+  await page.getByRole('button', { name: 'Split the network' }).click();
+  await member(page, / dead/).first().getByRole('link').click();
+  await page.locator('.why', { hasText: /declared it dead/ }).waitFor();
+  expect(await page.locator('.why').innerText()).not.toMatch(/exited|Nothing is listening/);
+  await page.close();
+});
