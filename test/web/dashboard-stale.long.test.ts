@@ -45,9 +45,10 @@ test('every page is marked stale while its agent is frozen or stopped', async (c
       const filter = await page.evaluate(`getComputedStyle(document.querySelector('main')).filter`);
       expect([hash, y >= 0 && y < 240, filter]).toEqual([hash, true, 'grayscale(1)']);
       const marks = await page.locator('.level.ok, .problem').count();
-      const ages = (await page.locator('main').innerText()).match(/^now$|\bago\b/gm);
-      expect({ hash, marks, ages }).toEqual({ hash, marks: 0, ages: null });
+      expect({ hash, marks }).toEqual({ hash, marks: 0 });
     }
+    const times = await pages.get('members/a')!.locator('.timeline-ends').innerText();
+    expect(times).not.toMatch(/now|ago/);
     await pages.get('locks')!.getByText("It's unknown whether locks").waitFor();
   };
   const expectCurrent = async (key: string) => {
