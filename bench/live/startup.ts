@@ -1,4 +1,4 @@
-/** CPU time of commands, agents and the library, as ratios to `minimal-peer.ts`. Needs Linux. */
+/** CPU time of commands, daemons and the library, as ratios to `minimal-peer.ts`. Needs Linux. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -50,7 +50,8 @@ export const OPTION_DEFAULTS = {
 } as const satisfies Partial<JoinClusterOptions>;
 
 /**
- * Options for `joinCluster` with a fixed `name`. Environment variables are ignored. To join without
+ * Options for `joinCluster` with a fixed `name`. Without `seeds`, the node uses discovery if
+ * `oneMachine`, `HEARSAY_ONE_MACHINE`, `HEARSAY_JOIN` or `HEARSAY_REFEREE` is set. To join without
  * a name, see {@link DiscoveryOptions}.
  */
 export interface JoinClusterOptions {

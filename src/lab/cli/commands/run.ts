@@ -77,7 +77,7 @@ export function registerRun(sim: Command): void {
     .option('--seed <s>', 'first seed (default: from the file, or 1)', integerBetween(0, SEED_MAX))
     .addOption(workersOption())
     .addOption(
-      new Option('--live [runs]', 'also run it with real agents on this machine, and compare')
+      new Option('--live [runs]', 'also run it with real daemons on this machine, and compare')
         .argParser(integerBetween(1, LIVE_RUNS_MAX))
         .preset('1'),
     )
