@@ -33,4 +33,5 @@ test('a member that cannot report its calls is named, and is no trouble', async 
 test('the command lists the services of a daemon without figures', async () => {
   const { socket } = await released.agent('old');
   expect(now.run(['services', '--socket', socket])).toMatchObject({ code: 0, error: '' });
+  expect(now.run(['calls', '--socket', socket]).error).toContain('upgrade it');
 });
