@@ -22,8 +22,9 @@ test('a skill that always throws shows its failures as text', async (context) =>
   for (let i = 0; i < 3; i++) await send('<b>x</b>');
   const page = await browser.open(context, url);
   await page.getByRole('link', { name: '"<b>x</b>" keeps failing on a' }).click();
-  const row = page.getByRole('row', { name: /<img src=x> is down.*3 of the last 3 failed/ });
+  const row = page.getByRole('row', { name: /(resting|failing).*3 of the last 3 failed/ });
   await row.waitFor();
+  await page.getByRole('row', { name: /ago: <img src=x> is down/ }).waitFor();
   expect(await page.locator('main').textContent()).not.toMatch(/Load|127\.0\.0\.1|healthy/);
   expect(await page.locator('main img, main b').count()).toBe(0);
   expect(await accessibilityProblems(page)).toEqual([]);

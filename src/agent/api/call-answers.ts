@@ -24,7 +24,7 @@ export const skillTrouble = z
     }),
     instance
       .pick({ running: true, slots: true, waitsFor: true })
-      .extend({ type: z.literal('backlog'), level, ...waitFigures.shape }),
+      .extend({ type: z.literal('backlog'), level, ...waitFigures.shape, lacksSlots: z.boolean() }),
   ])
   .meta({ id: 'SkillTrouble' });
 

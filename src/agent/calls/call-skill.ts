@@ -1,4 +1,5 @@
 /** Calls skills for the clients of the HTTP API and the control socket. */
+import type { Cluster } from '../../cluster/cluster.ts';
 import { badArgument } from '../../core/arguments.ts';
 import { HearsayError, type ErrorCode } from '../../core/index.ts';
 import type { Content } from '../../features/kit/content.ts';
@@ -19,10 +20,11 @@ export interface HttpCall extends Omit<ServiceStreamOptions, 'signal'> {
 
 /** @throws HearsayError BAD_OPTION, NOT_RUNNING or TOO_MANY_REQUESTS */
 export async function callSkill(
-  { clientCalls, cluster: { phase, services } }: RouteParts,
+  { clientCalls, cluster }: RouteParts,
   context: ApiContext,
   { isStream, payload, skill, ...given }: HttpCall,
 ): Promise<Response> {
+  const { phase, services } = cluster;
   const { caller, outgoing } = context.env;
   // A client could register such a name, and so send the library's own messages as this agent.
   if (!isTraced(skill))
@@ -30,7 +32,7 @@ export async function callSkill(
   const options = { ...given, signal: clientCalls.admit(outgoing) };
   if (isStream) {
     const items = services.stream(skill, payload, options);
-    return sendEvents(context, { return: async () => items.return!() }, notices(items));
+    return sendEvents(context, { return: async () => items.return!() }, notices(cluster, items));
   }
   try {
     const result = await services.send(skill, payload, options);
@@ -41,21 +43,32 @@ export async function callSkill(
     if (!(error instanceof HearsayError)) throw error;
     // A 4xx status would promise that the handler didn't run.
     const isCutShort = error.code === 'NOT_RUNNING' && phase === 'running';
-    return errorResponse(error, isCutShort ? 502 : STATUS_BY_CODE[error.code]);
+    return errorResponse(explained(cluster, error), isCutShort ? 502 : STATUS_BY_CODE[error.code]);
   }
 }
 
-async function* notices(items: AsyncIterable<Content | undefined>): AsyncGenerator<CallNotice> {
+async function* notices(
+  cluster: Cluster,
+  items: AsyncIterable<Content | undefined>,
+): AsyncGenerator<CallNotice> {
   try {
     for await (const item of items) yield { type: 'item', ...encodeContent(item) };
     yield { type: 'end' };
   } catch (error) {
     if (!(error instanceof HearsayError)) throw error;
-    yield { type: 'failed', error: errorFields(error) };
+    yield { type: 'failed', error: errorFields(explained(cluster, error)) };
   }
+}
+
+/** A daemon that is started beside an application forms a cluster of its own. */
+function explained({ members, name }: Cluster, error: HearsayError): HearsayError {
+  const isAlone = members.size === 1 && [...members][0]!.name === name;
+  if (error.code !== 'NO_SUCH_MEMBER' || !isAlone) return error;
+  return new HearsayError(error.code, `${error.message}; ${ALONE}`);
 }
 
 const STATUS_BY_CODE: Readonly<Partial<Record<ErrorCode, number>>> = {
   QUEUE_FULL: 503,
   SEND_TIMEOUT: 504,
 };
+const ALONE = 'this daemon is alone in its cluster, so check that your agents use it as a seed';

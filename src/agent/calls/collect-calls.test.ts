@@ -109,7 +109,9 @@ test.for([{}, { key: 'k' }])('a handler that keeps throwing, with %o', async (op
   expect(text).not.toContain('hunter2');
   const [instance] = (await look()).skills[0]!.instances;
   expect(conditionOf(instance!)).toBe('key' in options ? 'failing' : 'resting');
-  await repeat(5, 1, options);
+  await repeat(1, 1, options);
+  expect(await troubles()).toEqual([expect.stringMatching(/^warning: /)]);
+  await repeat(4, 1, options);
   expect(await troubles()).toEqual([]);
 });
 
@@ -142,7 +144,7 @@ test('a backlog is a warning once calls give up, or have waited long', async () 
   expect(await troubles()).toEqual([]);
   await world.until(send('work', 1, { timeoutMs: 1000 }));
   expect(await troubles()).toEqual([
-    expect.stringMatching(/^warning: 2 calls are waiting .* 1 gave up .* 1 of 1 slot is taken\.$/),
+    expect.stringMatching(/^warning: 2 calls are waiting .* 1 gave up .* 1 slot is taken: add/),
   ]);
   await world.run(35_000);
   expect(await troubles()).toEqual([

@@ -97,7 +97,12 @@ function skillsIn(
     const members = (unreported.get(name) ?? []).map(({ member }) => member);
     const skill = { name, ...sumOfWaits(waits), instances, unreported: members };
     const guess = (): string | undefined =>
-      guesses++ < GUESSES_MAX ? nearestName(name, offered) : undefined;
+      guesses++ < GUESSES_MAX
+        ? nearestName(
+            name,
+            offered.filter((other) => other !== name),
+          )
+        : undefined;
     return { ...skill, troubles: findTroubles(skill, waits, guess) };
   });
 }

@@ -19,12 +19,8 @@ export function findTroubles(
   const { short = [], busy = [] } = Object.groupBy(waits, ({ shortage }) =>
     shortage ? 'short' : 'busy',
   );
-  return [
-    ...hung(skill),
-    ...failing(skill),
-    ...noInstance(short, guessName),
-    ...backlog(skill, busy),
-  ];
+  const broken = [...hung(skill), ...failing(skill)];
+  return [...broken, ...noInstance(short, guessName), ...backlog(skill, busy, broken.length > 0)];
 }
 
 function* hung({ instances, unreported }: Skill): Generator<SkillTrouble> {
@@ -51,9 +47,11 @@ function* failing({ instances, unreported }: Skill): Generator<SkillTrouble> {
     .sort((a, b) => (a.lastError?.agoMs ?? 0) - (b.lastError?.agoMs ?? 0));
   if (last === undefined) return;
   const { failed, lastError, member, recent } = last;
+  // A success ends a rest.
+  const isDown = broken.every((each) => each.isResting || each.failed === each.recent);
   yield {
     type: 'failing',
-    level: broken.length === instances.length + unreported.length ? 'failing' : 'warning',
+    level: isDown && broken.length === instances.length + unreported.length ? 'failing' : 'warning',
     member,
     others: others.length,
     recent,
@@ -67,21 +65,27 @@ function* noInstance(waits: Waits, guessName: () => string | undefined): Generat
   if (sum.gaveUp === 0 && sum.oldestWaitMs < RESTART_MS) return;
   // Only callers that were there at the time know that an instance is gone.
   const shortage = (waits.find((each) => each.shortage !== 'unknown') ?? waits[0]!).shortage!;
-  const similar = shortage === 'unknown' ? guessName() : undefined;
+  const similar = shortage === 'unknown' || shortage === 'gone' ? guessName() : undefined;
   const level = sum.gaveUp > 0 ? 'failing' : 'warning';
   yield { type: 'no-instance', level, shortage, ...sum, ...(similar !== undefined && { similar }) };
 }
 
-function* backlog({ instances }: Skill, waits: Waits): Generator<SkillTrouble> {
+function* backlog(
+  { instances, unreported }: Skill,
+  waits: Waits,
+  isBroken: boolean,
+): Generator<SkillTrouble> {
   const sum = sumOfWaits(waits);
   if (sum.gaveUp === 0 && sum.oldestWaitMs < LONG_WAIT_MS) return;
   const { waitsFor } = instances.find((each) => each.waitsFor !== undefined) ?? {};
+  const isFull = instances.length > 0 && instances.every((each) => each.running >= each.slots);
   yield {
     type: 'backlog',
     level: 'warning',
     ...sum,
     running: totalOf(instances, 'running'),
     slots: totalOf(instances, 'slots'),
+    lacksSlots: isFull && !isBroken && unreported.length === 0 && waitsFor === undefined,
     ...(waitsFor !== undefined && { waitsFor }),
   };
 }

@@ -48,7 +48,7 @@ test('call prints a result or a stream, and explains a failure', async () => {
   expect((await run('call', 'write', '--json')).out).toBe('{"value":"one"}\n{"value":{"two":2}}\n');
   expect(await run('call', 'ecco', '--timeout', '0.1')).toMatchObject({
     code: 1,
-    error: expect.stringMatching(/no member offers it.*`hearsay services`/),
+    error: expect.stringMatching(/no member offers it.* is alone .*`hearsay services`/),
   });
 });
 

@@ -9,12 +9,14 @@ import { RingMembers } from './ring-members.tsx';
 const TEXTS = {
   en: {
     label: (name: string) => `The cluster as ${name} sees it. The table lists the same members.`,
-    caption: 'Lines show possible gossip paths, not traffic. This agent is circled.',
+    caption: 'Lines show possible gossip paths, not traffic.',
+    own: ' This agent is circled.',
     alone: "No other members yet. Start one, passing this agent's address to --join.",
   },
   zh: {
     label: (name: string) => `${name} 眼中的集群。表格列出相同的成员。`,
-    caption: '连线示意可能的传播路径，并非实际流量。带圈的是本代理。',
+    caption: '连线示意可能的传播路径，并非实际流量。',
+    own: '带圈的是本代理。',
     alone: '没有其他成员。用 --join 加上本代理的地址启动一个。',
   },
 };
@@ -56,7 +58,8 @@ export function ClusterPicture(props: {
         />
       </svg>
       <figcaption class="quiet">
-        {members.length > 1 ? texts.caption : members.length === 1 && texts.alone}
+        {members.length > 1 && texts.caption}
+        {own && (members.length > 1 ? texts.own : texts.alone)}
       </figcaption>
     </figure>
   );

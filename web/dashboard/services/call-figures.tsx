@@ -18,7 +18,7 @@ const TEXTS = {
     recent: (some: string, all: string) => `${some} of the last ${all} failed`,
     median: (time: string) => `median ${time}`,
     hung: (count: string) => `${count} still running after the timeout`,
-    rests: 'takes one call per rest',
+    rests: 'callers avoid it after several failures in a row',
     waitsFor: 'handlers are waiting for ',
     error: (ago: string) => `last error, ${ago} ago: `,
   },
@@ -32,7 +32,7 @@ const TEXTS = {
     recent: (some: string, all: string) => `最近 ${all} 次中失败 ${some} 次`,
     median: (time: string) => `中位耗时 ${time}`,
     hung: (count: string) => `${count} 个超时后仍在运行`,
-    rests: '每次休息后只接受一个调用',
+    rests: '连续失败，调用方暂时避开它',
     waitsFor: '处理函数正在等待 ',
     error: (ago: string) => `最近一次错误（${ago}前）：`,
   },
@@ -80,27 +80,30 @@ export function SlotsInUse({ calls }: { calls: SlotFigures }): JSX.Element {
   );
 }
 
-/** Explains the condition of an instance. */
-export function CallNotes({ calls }: { calls: SlotFigures }): JSX.Element {
+/** Explains the condition of an instance, in a row below it. */
+export function CallNotes({ calls }: { calls: SlotFigures }): JSX.Element | null {
   const texts = textsOf(TEXTS);
   const { hung, isResting, lastError, waitsFor } = calls;
+  if (!(hung > 0 || isResting || lastError || waitsFor)) return null;
   return (
-    <>
-      {hung > 0 && <Note>{texts.hung(numberText(hung))}</Note>}
-      {isResting && <Note>{texts.rests}</Note>}
-      {waitsFor !== undefined && (
-        <Note>
-          {texts.waitsFor}
-          <bdi>{waitsFor}</bdi>
-        </Note>
-      )}
-      {lastError && (
-        <Note>
-          {texts.error(durationText(1000 * Math.ceil(lastError.agoMs / 1000 || 1)))}
-          <FailureReason why={lastError.text} />
-        </Note>
-      )}
-    </>
+    <tr class="call-notes">
+      <td colSpan={3}>
+        {hung > 0 && <Note>{texts.hung(numberText(hung))}</Note>}
+        {isResting && <Note>{texts.rests}</Note>}
+        {waitsFor !== undefined && (
+          <Note>
+            {texts.waitsFor}
+            <bdi>{waitsFor}</bdi>
+          </Note>
+        )}
+        {lastError && (
+          <Note>
+            {texts.error(durationText(1000 * Math.ceil(lastError.agoMs / 1000 || 1)))}
+            <FailureReason why={lastError.text} />
+          </Note>
+        )}
+      </td>
+    </tr>
   );
 }
 

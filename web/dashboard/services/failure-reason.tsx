@@ -16,7 +16,7 @@ const CHINESE: readonly (readonly [RegExp, string])[] = [
   [/^the check returned (\w+)$/, '检查返回了 $1'],
   [/^the check threw$/, '检查抛出了异常'],
   [/^the handler threw$/, '处理函数抛出了异常'],
-  [/^the handler was still running at its deadline$/, '处理函数到期时仍在运行'],
+  [/^the call timed out after running for (\d+) ms$/, '调用运行 $1 毫秒后超时'],
   [/^its member is dead$/, '所在的成员已死亡'],
   [/^its member is unsound$/, '所在的成员不稳定'],
   [/^(?:fetch failed: )?connect ECONNREFUSED (\S+)$/, '$1 拒绝连接'],

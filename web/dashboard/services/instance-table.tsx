@@ -104,30 +104,32 @@ function Row({ by, instance }: Pick<Props, 'by'> & { instance: InstanceWithCalls
   const health = healthOf(instance);
   const [sign, colour] = MARKS[health];
   return (
-    <tr>
-      <td>
-        {by === 'service' ? (
-          <bdi>{service}</bdi>
-        ) : (
-          <a href={memberHref(member)}>
-            <bdi>{member}</bdi>
-          </a>
-        )}{' '}
-        <small class="quiet">
-          {calls === undefined && address} <bdi>{tagsText(tags)}</bdi>
-        </small>
-      </td>
-      <td>
-        <strong class={colour}>
-          {sign} {textsOf(TEXTS)[health]}
-        </strong>{' '}
-        <FailureReason why={why} />
-        {calls && <CallNotes calls={calls} />}
-      </td>
-      {calls !== undefined && <td>{calls === null ? '?' : <SlotsInUse calls={calls} />}</td>}
-      <td class="figure">{weight}</td>
-      {calls === undefined && <td class="figure">{Number(load.toFixed(2))}</td>}
-    </tr>
+    <>
+      <tr>
+        <td>
+          {by === 'service' ? (
+            <bdi>{service}</bdi>
+          ) : (
+            <a href={memberHref(member)}>
+              <bdi>{member}</bdi>
+            </a>
+          )}{' '}
+          <small class="quiet">
+            {calls === undefined && address} <bdi>{tagsText(tags)}</bdi>
+          </small>
+        </td>
+        <td>
+          <strong class={colour}>
+            {sign} {textsOf(TEXTS)[health]}
+          </strong>{' '}
+          <FailureReason why={why} />
+        </td>
+        {calls !== undefined && <td>{calls === null ? '?' : <SlotsInUse calls={calls} />}</td>}
+        <td class="figure">{weight}</td>
+        {calls === undefined && <td class="figure">{Number(load.toFixed(2))}</td>}
+      </tr>
+      {calls && <CallNotes calls={calls} />}
+    </>
   );
 }
 

@@ -93,6 +93,8 @@ export type SkillTrouble = { readonly level: 'warning' | 'failing' } & (
       readonly type: 'backlog';
       readonly running: number;
       readonly slots: number;
+      /** True if every slot is taken, and nothing else explains the wait. */
+      readonly lacksSlots: boolean;
       /** The skill for which the handlers of some instances are waiting. */
       readonly waitsFor?: string;
     })

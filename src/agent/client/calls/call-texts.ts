@@ -54,11 +54,12 @@ const english = {
     return `${englishWaits(skill, trouble)} ${cause}${guess}`;
   },
   backlog: (skill: string, trouble: Trouble<'backlog'>): string => {
-    const { running, slots, waitsFor } = trouble;
+    const { lacksSlots, running, slots, waitsFor } = trouble;
     const taken = ` ${countText(running)} of ${counted(slots, 'slot')} ${is(running)} taken`;
     const cause =
       waitsFor === undefined ? '' : `, and handlers are waiting for ${quoted(waitsFor)}`;
-    return englishWaits(skill, trouble) + (slots > 0 ? `${taken}${cause}.` : '');
+    const advice = lacksSlots ? ': add instances, or raise `concurrency`' : '';
+    return englishWaits(skill, trouble) + (slots > 0 ? `${taken}${cause}${advice}.` : '');
   },
   'no-answer': (count: number, names: string): string =>
     `Calls are unknown for ${counted(count, 'member')} that didn't answer: ${names}.`,
@@ -100,10 +101,11 @@ const chinese: typeof english = {
     return chineseWaits(skill, trouble) + cause + guess;
   },
   backlog: (skill, trouble) => {
-    const { running, slots, waitsFor } = trouble;
+    const { lacksSlots, running, slots, waitsFor } = trouble;
     const taken = `${countText(slots)} 个槽位中有 ${countText(running)} 个被占用`;
     const cause = waitsFor === undefined ? '' : `，处理函数正在等待 ${quoted(waitsFor)}`;
-    return chineseWaits(skill, trouble) + (slots > 0 ? `${taken}${cause}。` : '');
+    const advice = lacksSlots ? '：请增加实例，或调大 `concurrency`' : '';
+    return chineseWaits(skill, trouble) + (slots > 0 ? `${taken}${cause}${advice}。` : '');
   },
   'no-answer': (count, names) => `${countText(count)} 个成员没有回应，其调用情况未知：${names}。`,
   'old-release': (count, names) => `${countText(count)} 个成员运行 0.8，其调用情况未知：${names}。`,

@@ -358,6 +358,6 @@ export class ReceiveApi implements Gates {
   }
 }
 
-const NO_STREAM = 'its result is a stream: read it with `services.stream`';
+const NO_STREAM = 'its result is a stream: read it with `services.stream`, or `?stream` over HTTP';
 /** A program has few wrong names, but other members can make them up. */
 const UNHANDLED_MAX = 32;

@@ -154,7 +154,10 @@ export class Slots {
 
   handleTimeout(entrant: Entrant): void {
     const now = this.#host.now();
-    this.#recent.add(this.#running.get(entrant) ?? now, now, { threw: LATE });
+    const startMs = this.#running.get(entrant) ?? now;
+    // In a backlog, a healthy handler can start too late, so the text says how long it had.
+    const threw = `the call timed out after running for ${Math.round(now - startMs)} ms`;
+    this.#recent.add(startMs, now, { threw });
     this.#noteFailure(entrant);
     const warn = (): void =>
       this.#host.warn(`a handler for the service "${this.#service}" ${HUNG}`);
@@ -304,7 +307,6 @@ export class Slots {
 
 const HUNG =
   'still holds a slot long after its call timed out: pass its `signal` to all that it awaits';
-const LATE = 'the handler was still running at its deadline';
 /** A handler that heeds its signal has ended by then. */
 const HUNG_MS = 2000;
 /** Most handlers that ignore their signal have ended by then. */
