@@ -5,7 +5,10 @@ import { afterAll, afterEach, type TestContext } from 'vitest';
 import { skipWithout } from '../support/required-tool.ts';
 import { existsSync } from 'node:fs';
 
-/** Call it at the top of a test file, because it registers hooks of vitest. */
+/**
+ * Call it at the top of a test file, because it registers hooks of vitest. Create it after the
+ * servers, so that its pages close before they stop.
+ */
 export class TestBrowser {
   #browser: Browser | undefined;
   readonly #errors: string[] = [];

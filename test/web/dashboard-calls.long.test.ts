@@ -5,8 +5,8 @@ import { SILENT } from '../../src/core/logger.ts';
 import { Agents } from '../agent/agents.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
 
-const browser = new TestBrowser();
 const agents = new Agents();
+const browser = new TestBrowser();
 const LONG = { timeoutMs: 600_000 };
 
 async function start() {

@@ -7,8 +7,8 @@ import { accessibilityProblems, PATIENT, TestBrowser } from './browser.ts';
 import { member } from './dashboard-page.ts';
 
 const program = new Program();
-const browser = new TestBrowser();
 const agents = new Agents();
+const browser = new TestBrowser();
 
 /** A double click whose second half comes only after the page has reacted to the first. */
 async function slowDoubleClick(button: Locator, reaction: Locator): Promise<void> {

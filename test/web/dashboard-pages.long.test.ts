@@ -9,8 +9,8 @@ import { Program } from '../support/program.ts';
 import { agentStarter, member } from './dashboard-page.ts';
 
 const program = new Program();
-const browser = new TestBrowser();
 const agents = new Agents();
+const browser = new TestBrowser();
 const start = agentStarter(program);
 
 test('a frozen agent becomes suspect, then dead, and a crash is explained', async (context) => {

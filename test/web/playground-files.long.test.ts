@@ -5,8 +5,8 @@ import { PATIENT, TestBrowser } from './browser.ts';
 import { Program } from '../support/program.ts';
 import { hashInNode, playgroundOpener, traceHash } from './playground-page.ts';
 
-const browser = new TestBrowser();
 const program = new Program();
+const browser = new TestBrowser();
 const open = playgroundOpener(browser);
 
 test('a link and its scenario file give the trace hash of Node.js', async (context) => {
