@@ -16,5 +16,16 @@ export const SILENT: TextLogger = { debug() {}, info() {}, warn() {}, error() {}
 
 /** Returns the stack of an error, else its text. */
 export function describeError(error: unknown): string {
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return readThrown(error, (thrown) =>
+    thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown),
+  );
+}
+
+/** A program can throw anything, such as an object without `toString`, or whose getters throw. */
+export function readThrown<T>(thrown: unknown, read: (thrown: unknown) => T): T {
+  try {
+    return read(thrown);
+  } catch {
+    return read("a value that can't be converted to a string");
+  }
 }

@@ -1,6 +1,7 @@
 /** Handlers for queries and messages, and their errors on the way to the sender. */
 import { checkFunction } from '../../core/arguments.ts';
 import { ByteReader, ByteWriter, UsageError } from '../../core/index.ts';
+import { readThrown } from '../../core/logger.ts';
 import { toValue } from './content.ts';
 import { decodePayload, encodeValue, NO_VALUE } from './payload.ts';
 import {
@@ -41,6 +42,10 @@ export interface HandlerError {
 
 /** Shortens the message so that it fits into an answer. */
 export function encodeError(error: unknown): Uint8Array {
+  return readThrown(error, encodeReadable);
+}
+
+function encodeReadable(error: unknown): Uint8Array {
   const { cause, code: own, message } = Object(error) as Record<string, unknown>;
   // A handler that lets a nested call's failure through passes on the code of the first error.
   const code = own === 'HANDLER_FAILED' ? (Object(cause).code ?? own) : own;
