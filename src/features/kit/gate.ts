@@ -19,6 +19,7 @@ export interface Entrant {
   readonly hasTurn: boolean;
   /** True if its caller has no other instance for it. */
   readonly hasKey: boolean;
+  readonly deadlineMs: number;
   /** The service for which its handler is waiting to get a turn. */
   waitsFor(): string | undefined;
   /** True once its signal has aborted. */

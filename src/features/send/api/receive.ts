@@ -171,6 +171,7 @@ export class ReceiveApi implements Gates {
       from: call.event.from,
       hasTurn: call.event.context?.hasTurn === true,
       hasKey: call.event.context?.hasKey === true,
+      deadlineMs: sinceMs + call.event.leftMs,
       waitsFor: () => (call.job?.waiting ? call.job.service : undefined),
       isAborted: () => call.cause !== undefined,
       start: () => {

@@ -171,7 +171,9 @@ class TurnRoute implements Route {
     if (this.#instance!.phase !== 'running') return Promise.reject(stoppedError('services.send'));
     if (this.#signal?.aborted) return Promise.resolve('');
     return new Promise((resolve, reject) => {
-      const unlisten = onAbort(this.#signal, () => this.#call.cancel());
+      const unlisten = onAbort(this.#signal, () =>
+        this.#call.cancel((Object(this.#signal!.reason) as Error).name === 'TimeoutError'),
+      );
       this.#call.wait({
         resolve: (member) => (unlisten(), resolve(member)),
         reject: (error) => (unlisten(), reject(error)),

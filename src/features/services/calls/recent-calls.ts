@@ -18,6 +18,12 @@ export class RecentCalls {
     if (failure !== undefined) this.#lastFailure = { error: failure.threw, atMs: now };
   }
 
+  /** In a backlog, a healthy handler can start too late, so the error says how long it ran. */
+  addTimeout(startMs: number, now: number): void {
+    const threw = `the call timed out after running for ${Math.round(now - startMs)} ms`;
+    this.add(startMs, now, { threw });
+  }
+
   figures(now: number): Figures {
     const calls = [...this.#calls.slice(this.#next), ...this.#calls.slice(0, this.#next)].filter(
       ({ endMs }) => now - endMs < RECENT_MS,

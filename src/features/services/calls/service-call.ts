@@ -109,12 +109,12 @@ export class ServiceCall implements WaitingCall, SentCall {
   }
 
   fail(error: HearsayError): void {
-    this.#giveUp().reject(error.code === 'NOT_RUNNING' ? error : (this.#doubt ?? error));
+    this.#giveUp(LONG_SHARE).reject(error.code === 'NOT_RUNNING' ? error : (this.#doubt ?? error));
   }
 
-  /** Ends the wait. */
-  cancel(): void {
-    this.#giveUp().resolve('');
+  /** Ends the wait. @param isTimeout true if the signal was the caller's way to set a timeout */
+  cancel(isTimeout = false): void {
+    this.#giveUp(isTimeout ? LONG_SHARE : CANCEL_SHARE).resolve('');
   }
 
   handleResult(): void {
@@ -152,10 +152,11 @@ export class ServiceCall implements WaitingCall, SentCall {
     return (this.#withoutHandler ??= new Set()).add(member).size >= count && supply.lists(member);
   }
 
-  #giveUp(): Waiter {
+  /** @param share of its timeout, after which the wait counts as lost */
+  #giveUp(share: number): Waiter {
     const now = this.#dispatcher.host.now();
     this.#queue.handleLoss(this, now);
-    if (now - this.startMs > LONG_SHARE * this.timeoutMs) this.#queue.supply.lostWaits.add(now);
+    if (now - this.startMs > share * this.timeoutMs) this.#queue.supply.lostWaits.add(now);
     return this.#endWait();
   }
 
@@ -181,6 +182,8 @@ export function timeoutWithin(job: Job | undefined, timeoutMs: number, now: numb
   return Math.min(timeoutMs, Math.max(0, Math.ceil(job.deadlineMs - now)) + GRACE_MS);
 }
 
+/** An earlier cancel is more likely a Stop button than a sign of trouble. */
+const CANCEL_SHARE = 0.5;
 const JOB_TIMEOUT =
   'no reply by the deadline of the handler whose `signal` this call got; it may have run';
 /** Errors that say that the handler didn't run, and that another instance may take the call. */

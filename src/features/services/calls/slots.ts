@@ -154,10 +154,7 @@ export class Slots {
 
   handleTimeout(entrant: Entrant): void {
     const now = this.#host.now();
-    const startMs = this.#running.get(entrant) ?? now;
-    // In a backlog, a healthy handler can start too late, so the text says how long it had.
-    const threw = `the call timed out after running for ${Math.round(now - startMs)} ms`;
-    this.#recent.add(startMs, now, { threw });
+    this.#recent.addTimeout(this.#running.get(entrant) ?? now, now);
     this.#noteFailure(entrant);
     const warn = (): void =>
       this.#host.warn(`a handler for the service "${this.#service}" ${HUNG}`);
@@ -181,7 +178,9 @@ export class Slots {
   #note(entrant: Entrant, outcome: Outcome, startMs: number): void {
     if (outcome === 'aborted') return;
     const now = this.#host.now();
-    this.#recent.add(startMs, now, outcome === 'returned' ? undefined : outcome);
+    // A handler that blocks the event loop returns before its timeout is noticed.
+    if (outcome === 'returned' && now > entrant.deadlineMs) this.#recent.addTimeout(startMs, now);
+    else this.#recent.add(startMs, now, outcome === 'returned' ? undefined : outcome);
     if (outcome !== 'returned') return this.#noteFailure(entrant);
     this.#breaker.handleSuccess(entrant.from);
     if (this.#meanMs === Infinity) this.#meanMs = now - startMs + 4 * SHORT_MS;
