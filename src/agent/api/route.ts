@@ -10,6 +10,7 @@ import type { AgentInfo } from '../client/agent-info.ts';
 import type { Keys } from '../../live/keys/keys.ts';
 import type { Impairments } from '../../live/net/impairments.ts';
 import type { EventLogs } from '../events/event-logs.ts';
+import type { ClientLimits } from '../http/client-limits.ts';
 import type { ClientLocks } from '../locks/client-locks.ts';
 import type { RegisteredServices } from '../services/registered-services.ts';
 import type { MemberHistory } from '../../live/history/member-history.ts';
@@ -28,7 +29,7 @@ export interface Caller {
   /** True if it has lost this role since. Then its streams end. */
   readonly isRevoked?: () => boolean;
   /** Limits its streams. Undefined for the control socket. */
-  readonly streams?: { allowStream(response: ServerResponse, isRevoked?: () => boolean): boolean };
+  readonly streams?: Pick<ClientLimits, 'allowStream' | 'track'>;
 }
 
 export interface ApiEnv {

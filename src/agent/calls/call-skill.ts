@@ -34,6 +34,7 @@ export async function callSkill(
     const items = services.stream(skill, payload, options);
     return sendEvents(context, { return: async () => items.return!() }, notices(cluster, items));
   }
+  caller.streams?.track(outgoing, caller.isRevoked);
   try {
     const result = await services.send(skill, payload, options);
     // Closes the connection if the client doesn't read the result.

@@ -27,5 +27,5 @@ export class ClientCalls {
   }
 }
 
-/** Each holds a payload and a result of up to 1 MiB, or the unread items of a stream. */
-const CALLS_MAX = 256;
+/** Each has a result of up to 1 MiB, and an instance queues 128 MiB for one caller. */
+const CALLS_MAX = 128;

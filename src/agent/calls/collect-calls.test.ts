@@ -144,7 +144,7 @@ test('a backlog is a warning once calls give up, or have waited long', async () 
   expect(await troubles()).toEqual([]);
   await world.until(send('work', 1, { timeoutMs: 1000 }));
   expect(await troubles()).toEqual([
-    expect.stringMatching(/^warning: 2 calls are waiting .* 1 gave up .* 1 slot is taken: add/),
+    expect.stringMatching(/^warning: 2 calls are waiting .* 1 gave up .* 1 of 1 slot: add/),
   ]);
   await world.run(35_000);
   expect(await troubles()).toEqual([
@@ -152,6 +152,40 @@ test('a backlog is a warning once calls give up, or have waited long', async () 
   ]);
   await world.run(10_000);
   expect(await troubles()).toEqual([]);
+});
+
+test('a Stop button is no trouble, but a signal that times out is', async () => {
+  const { send, serve, troubles, world } = await fleet();
+  await serve('a');
+  void send('work', 25_000, LONG);
+  for (const name of ['AbortError', 'TimeoutError']) {
+    const stop = new AbortController();
+    void send('work', 1, { signal: stop.signal });
+    await world.run(2000);
+    stop.abort(new DOMException('', name));
+    expect(await troubles()).toHaveLength(name === 'AbortError' ? 0 : 1);
+  }
+});
+
+test('a thrown value that cannot be read is an ordinary failure', async () => {
+  const { look, nodes, settle, world } = await fleet();
+  const throwing = (key: string) =>
+    Object.defineProperty(new Error('x'), key, { get: () => JSON.parse('{') });
+  const values = [Object.create(null), { toString: 1 }, throwing('message'), throwing('cause')];
+  nodes.a.services.serve<number>('odd', ({ payload }) => Promise.reject(values[payload]));
+  await world.run(1000);
+  for (const i of values.keys()) {
+    expect(await settle(nodes.c.services.send('odd', i))).toEqual(['HANDLER_FAILED']);
+    expect((await look()).skills).toMatchObject([{ instances: [{ failed: i + 1 }] }]);
+  }
+});
+
+test('without any skill, the figures hardly wait for a frozen member', async () => {
+  const { nodes, world } = await fleet();
+  world.pause('b');
+  const startMs = world.elapsedMs;
+  await world.until(collectCalls(nodes.op));
+  expect(Math.round(world.elapsedMs - startMs)).toBe(300);
 });
 
 test('a planner that waits for its workers says so', async () => {

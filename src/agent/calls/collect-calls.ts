@@ -52,7 +52,9 @@ export async function collectCalls(
 /** Returns undefined if this node isn't running, or has too many open queries. */
 function ask(cluster: Cluster, members: number, list: object | undefined): Answers | undefined {
   const limit = Math.min(LISTED_MAX, Math.ceil(ALL_LISTED_MAX / members));
-  const timeoutMs = Math.min(TIMEOUT_MS_MAX, Math.max(TIMEOUT_MS, MS_PER_MEMBER * members));
+  const hasSkills = cluster.services.all().some((offer) => !hasServer(cluster, offer));
+  const leastMs = list !== undefined || hasSkills ? TIMEOUT_MS : SHORT_TIMEOUT_MS;
+  const timeoutMs = Math.min(TIMEOUT_MS_MAX, Math.max(leastMs, MS_PER_MEMBER * members));
   try {
     return cluster.query(CALLS_QUERY, list && { ...list, limit }, { timeoutMs });
   } catch (error) {
@@ -143,6 +145,8 @@ const LISTED_MAX = 250;
 const ALL_LISTED_MAX = 25_000;
 /** Long enough for a few lost packets. A frozen member delays each report by this much. */
 const TIMEOUT_MS = 1500;
+/** Most clusters without a skill have no calls either, so their status shouldn't wait long. */
+const SHORT_TIMEOUT_MS = 300;
 /** Answers are spread over 1 ms per member, but over at most a quarter of the timeout. */
 const MS_PER_MEMBER = 4;
 /** `hearsay status` gives up after 15 s. */

@@ -39,10 +39,15 @@ export class ClientLimits {
   allowStream(response: ServerResponse, isRevoked = () => false): boolean {
     const { stallMs, streamsMax } = this.#options;
     if (this.#streams.size >= streamsMax && response.req.method !== 'POST') return false;
-    this.#streams.set(response, isRevoked);
-    response.once('close', () => this.#streams.delete(response));
+    this.track(response, isRevoked);
     response.setTimeout(stallMs, () => response.destroy());
     return true;
+  }
+
+  /** Counts a response that takes long, and cuts it if its token is revoked. */
+  track(response: ServerResponse, isRevoked = () => false): void {
+    this.#streams.set(response, isRevoked);
+    response.once('close', () => this.#streams.delete(response));
   }
 
   /** Cuts the streams of revoked tokens, and drops their unsent events. */

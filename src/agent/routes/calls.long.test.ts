@@ -12,7 +12,8 @@ const PATIENT = { timeout: 60_000 };
 
 async function start() {
   const own = { logger: SILENT, leaveTimeoutMs: 100 };
-  const daemon = await agents.start({ name: 'daemon', http: '0', httpTokens, ...own });
+  const options = { name: 'daemon', http: '0', httpTokens, ...own };
+  const daemon = await agents.start(options);
   const worker = await agents.start({ name: 'worker', seeds: [daemon.address], ...own });
   const { services } = worker.agent.cluster;
   const post = (path: string, init: RequestInit & { headers?: object } = {}, role = 'write') =>
@@ -38,7 +39,7 @@ async function start() {
     services.serve('endless', run, { concurrency });
     return counts;
   };
-  return { ...daemon, call, post, serveEndless, services };
+  return { ...daemon, call, options, post, serveEndless, services };
 }
 
 test('the body is the payload, and the response is the result', async () => {
@@ -113,6 +114,25 @@ test.for(['', '&stream'])('a client that disconnects cancels its call%s', async 
   expect(counts.cancelled).toBe(counts.started);
 });
 
+test('a revoked token cancels its call', async () => {
+  const { agent, call, options, serveEndless } = await start();
+  const counts = serveEndless(1);
+  const outcome = call('endless?timeout=600').catch(() => 'cut');
+  await expect.poll(() => counts.started, PATIENT).toBe(1);
+  agent.reload({ ...options, httpTokens: httpTokens.slice(0, 1) });
+  expect(await outcome).toBe('cut');
+  await expect.poll(() => counts.cancelled, PATIENT).toBe(1);
+});
+
+test('a handler that blocks past its deadline counts as failed', async () => {
+  const { agent, client } = await start();
+  const { services } = agent.cluster;
+  const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+  services.serve('block', block);
+  await services.send('block', 1, { timeoutMs: 1000 }).catch(() => {});
+  expect((await client.calls()).skills).toMatchObject([{ instances: [{ recent: 1, failed: 1 }] }]);
+});
+
 test('a call that the daemon abandons does not look finished', async () => {
   const { agent, client, serveEndless } = await start();
   const counts = serveEndless(1);
@@ -123,7 +143,8 @@ test('a call that the daemon abandons does not look finished', async () => {
   await expect(outcome).rejects.toMatchObject({ code: 'NO_AGENT' });
 });
 
-test('callers that never read hold 256 calls, and pause their handlers', async () => {
+  const { skills } = await client.calls();
+  expect(skills).toMatchObject([{ instances: [{ recent: 1, failed: 1 }] }]);
   const { agent, call, services } = await start();
   let [started, ended, items] = [0, 0, 0];
   const item = 'x'.repeat(64_000);
