@@ -1,10 +1,14 @@
 /** The subset of `fetch` that the client uses. It needs neither DOM nor Node.js types. */
+import type { Signal } from '../../membership/api/node-handle.ts';
+
+/** A function like `fetch`. */
 export type FetchLike = (url: string, options: FetchOptions) => Promise<FetchResponse>;
 
 export interface FetchOptions {
   readonly method: string;
   readonly headers: Record<string, string>;
   readonly body?: string | ArrayBuffer;
+  readonly signal?: Signal;
 }
 
 export interface FetchResponse {

@@ -1,5 +1,7 @@
 /** The commands `call`, `calls` and `services` of the compiled program, with skills. */
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
@@ -50,6 +52,25 @@ test('call prints a result or a stream, and explains a failure', async () => {
     code: 1,
     error: expect.stringMatching(/no member offers it.* is alone .*`hearsay services`/),
   });
+});
+
+test('a file is JSON unless it is declared otherwise, and a large one is refused', async () => {
+  const { run, services } = await start();
+  services.serve('type', ({ payload }) => payload!.constructor.name);
+  const file = join(agents.folder, 'payload');
+  const call = (...args: string[]) => run('call', 'type', '--file', file, ...args);
+  writeFileSync(file, '{"text":"hi"}\n');
+  const results = await Promise.all([call(), call('--as', 'text'), call('--as', 'bytes')]);
+  expect(results.map(({ out }) => out)).toEqual(['Object\n', 'String\n', 'Uint8Array\n']);
+  writeFileSync(file, 'x'.repeat(5_000_000));
+  expect(await call()).toMatchObject({ code: 2, error: expect.stringContaining('invalid JSON') });
+  expect((await call('--as', 'bytes')).error).toContain('exceeds the 1048576-byte limit');
+});
+
+test('call gives up on a frozen daemon', async () => {
+  const { child, socket } = await program.agent('frozen');
+  child.kill('SIGSTOP');
+  expect(program.run(['call', 'x', '--timeout', '0.1', '--socket', socket]).code).toBe(3);
 });
 
 test('calls and services show a call until Ctrl-C cancels it', async () => {

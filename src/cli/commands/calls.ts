@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { HearsayClient } from '../../agent/client/hearsay-client.ts';
 import { startsLikeJson } from '../../agent/client/parse-value.ts';
 import { encodeContent } from '../../agent/control/control-content.ts';
@@ -12,21 +12,24 @@ import { ExitCode } from '../exit-codes.ts';
 import { parseSeconds } from '../flags.ts';
 import { tableColumns, writeContent, writeError, writeJson } from '../output.ts';
 import { callLines } from '../text/call-text.ts';
-import { addValueType, readValue, type ValueFlags } from '../value.ts';
+import { readValue } from '../value.ts';
 
-interface CallFlags extends ControlFlags, ValueFlags {
+interface CallFlags extends ControlFlags {
+  readonly file?: string;
+  readonly as?: 'json' | 'text' | 'bytes';
   readonly timeout: number;
   readonly key?: string;
   readonly tag?: readonly string[];
 }
 
 export function registerCalls(program: Command): void {
-  addValueType(addClusterOptions(program.command('call')))
+  addClusterOptions(program.command('call'))
     .description('call a skill, and print its result or stream')
     .usage('<skill> [payload] [options]')
     .argument('<skill>', 'a name that was passed to `cluster.services.serve`')
     .argument('[payload]', 'JSON or text, at most 1 MiB')
     .option('--file <path>', 'read the payload from this file, or - for stdin')
+    .addOption(new Option('--as <type>', 'payload type').choices(['json', 'text', 'bytes']))
     .option('--timeout <seconds>', 'time for the wait and the whole call', parseSeconds, 10)
     .option('--key <key>', 'calls with the same key go to the same instance')
     .option('--tag <key=value...>', 'only instances with these tags')
@@ -53,10 +56,13 @@ export function registerCalls(program: Command): void {
 /** Broken JSON is an error, because as text it would fail in the handler. */
 async function readPayload(
   text: string | undefined,
-  flags: ValueFlags,
+  { as, file }: CallFlags,
 ): Promise<Content | undefined> {
-  if (text === undefined && flags.file === undefined) return undefined;
-  return readValue(text, startsLikeJson(text ?? '') ? { as: 'json', ...flags } : flags);
+  if (text === undefined && file === undefined) return undefined;
+  const source = file === undefined ? {} : { file };
+  if (as === 'bytes') return file === undefined ? Buffer.from(text!) : readValue(text, source);
+  const type = as ?? (text === undefined || startsLikeJson(text) ? 'json' : undefined);
+  return readValue(text, { ...source, ...(type && { as: type }) });
 }
 
 async function call(
@@ -84,7 +90,7 @@ async function call(
 const CALL_HELP = `
 Waits for a free instance, like \`cluster.services.stream\`. Prints the result, or
 each item of a stream, on its own line. Ctrl-C cancels the call. A payload that
-starts with {, [ or " must be valid JSON, unless you pass --as text.
+starts with {, [ or ", or is in a file, must be valid JSON unless you pass --as.
 
 Examples:
   hearsay call summarize '{"url":"https://example.com"}' --timeout 60

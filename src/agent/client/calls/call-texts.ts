@@ -55,7 +55,7 @@ const english = {
   },
   backlog: (skill: string, trouble: Trouble<'backlog'>): string => {
     const { lacksSlots, running, slots, waitsFor } = trouble;
-    const taken = ` ${countText(running)} of ${counted(slots, 'slot')} ${is(running)} taken`;
+    const taken = ` It is using ${countText(running)} of ${counted(slots, 'slot')}`;
     const cause =
       waitsFor === undefined ? '' : `, and handlers are waiting for ${quoted(waitsFor)}`;
     const advice = lacksSlots ? ': add instances, or raise `concurrency`' : '';

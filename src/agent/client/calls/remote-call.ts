@@ -1,7 +1,10 @@
 /** Reads the result or the stream of a call that the agent makes. */
 import { HearsayError } from '../../../core/index.ts';
 import type { Content } from '../../../features/kit/content.ts';
+import { encodePayload } from '../../../features/kit/payload.ts';
+import { PAYLOAD_LIMIT } from '../../../features/send/messages.ts';
 import type { ServiceStreamOptions } from '../../../features/services/api/callers.ts';
+import { onAbort } from '../../../membership/api/subscription.ts';
 import { errorOf, SILENCE_MS_MAX, type AgentConnection } from '../agent-connection.ts';
 import type { CallNotice } from '../messages.ts';
 
@@ -17,16 +20,35 @@ export async function* remoteCall(
   if (timeoutMs !== undefined) query.set('timeout', `${timeoutMs}ms`);
   for (const [name, value] of Object.entries(where))
     query.append('tag', `${name}=${value}`.replaceAll(',', '\\,'));
+  // The agent would close the connection on a large body, and its refusal could be lost.
+  encodePayload('call', body, PAYLOAD_LIMIT);
   const route = `/v1/calls/${skill}?${query.toString()}`;
-  const options = { body, signal, silenceMsMax: SILENCE_MS_MAX };
-  const notices = signal?.aborted ? [] : connection.events<CallNotice>('POST', route, options);
-  for await (const notice of notices) {
-    if (notice.type === 'end') return;
-    if (notice.type === 'failed') throw errorOf(notice.error);
-    const { base64, value } = notice;
-    yield base64 === undefined
-      ? value
-      : Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
+  // By then, an agent that isn't frozen has reported the timeout.
+  const waitMs = (timeoutMs ?? TIMEOUT_MS) + GRACE_MS;
+  const stop = new AbortController();
+  const timer = setTimeout(() => stop.abort(), waitMs);
+  const unlisten = onAbort(signal, () => stop.abort());
+  const options = {
+    abort: stop.signal,
+    body,
+    signal: stop.signal,
+    silenceMsMax: Math.min(waitMs, SILENCE_MS_MAX),
+  };
+  try {
+    for await (const notice of connection.events<CallNotice>('POST', route, options)) {
+      clearTimeout(timer);
+      if (notice.type === 'end') return;
+      if (notice.type === 'failed') throw errorOf(notice.error);
+      const { base64, value } = notice;
+      yield base64 === undefined
+        ? value
+        : Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
+    }
+  } catch (error) {
+    if (!stop.signal.aborted) throw error;
+  } finally {
+    clearTimeout(timer);
+    unlisten();
   }
   if (signal?.aborted) throw new HearsayError('ABORTED', `the call was cancelled; ${MAY_HAVE_RUN}`);
   const text = `the agent at ${connection.url} stopped responding during the call`;
@@ -34,3 +56,7 @@ export async function* remoteCall(
 }
 
 const MAY_HAVE_RUN = 'the handler may have run';
+/** The default of `services.stream`. */
+const TIMEOUT_MS = 10_000;
+/** Time for the request and the response, even on a busy machine. */
+const GRACE_MS = 5000;
