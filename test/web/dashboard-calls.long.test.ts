@@ -1,6 +1,6 @@
 /** Served skills on the dashboard. */
 import { once } from 'node:events';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { SILENT } from '../../src/core/logger.ts';
 import { Agents } from '../agent/agents.ts';
 import { accessibilityProblems, TestBrowser } from './browser.ts';
@@ -10,10 +10,15 @@ const browser = new TestBrowser();
 const LONG = { timeoutMs: 600_000 };
 
 async function start() {
-  const { agent } = await agents.start({ name: 'a', http: '0', logger: SILENT, leaveTimeoutMs: 1 });
+  const { address, agent } = await agents.start({
+    name: 'a',
+    http: '0',
+    logger: SILENT,
+    leaveTimeoutMs: 1,
+  });
   const { services } = agent.cluster;
   const send = (skill: string) => services.send(skill, 1, LONG).catch(() => {});
-  return { send, services, url: agent.url! };
+  return { address, send, services, url: agent.url! };
 }
 
 test('a skill that always throws shows its failures as text', async (context) => {
@@ -43,4 +48,16 @@ test('a busy skill shows its backlog, and stays listed without an instance', asy
   await page.getByRole('heading', { name: 'think no instance' }).waitFor();
   await page.getByRole('link', { name: 'Overview' }).click();
   await page.locator('.headline.warning', { hasText: '3 calls are waiting for "think"' }).waitFor();
+});
+
+test("an instance that doesn't answer doesn't look healthy", async (context) => {
+  const { address, url } = await start();
+  const { agent } = await agents.start({ name: 'b', seeds: [address], logger: SILENT });
+  agent.cluster.services.serve('think', () => {});
+  const page = await browser.open(context, `${url}/#/services`);
+  await page.getByRole('heading', { name: 'think 1 of 1 healthy' }).waitFor();
+  vi.spyOn(agent.cluster.services, 'report').mockReturnValue(new Promise(() => {}) as never);
+  await page.getByRole('heading', { name: /^think .* calls are unknown for 1/ }).waitFor();
+  await page.getByRole('row', { name: /^b .*unknown/ }).waitFor();
+  await page.getByText("1 member that didn't answer: b.").waitFor();
 });

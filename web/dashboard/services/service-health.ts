@@ -13,6 +13,7 @@ const TEXTS = {
     earlier: (count: string) => ` (${count} lost earlier)`,
     none: 'no instance',
     troubles: (some: string) => `, but ${some}`,
+    unreported: (count: string) => `calls are unknown for ${count}`,
     hung: 'handlers are hung',
     failing: 'calls are failing',
     backlog: 'calls wait too long',
@@ -25,6 +26,7 @@ const TEXTS = {
     earlier: (count: string) => `（早先丢失 ${count} 个）`,
     none: '没有实例',
     troubles: (some: string) => `，但${some}`,
+    unreported: (count: string) => `其中 ${count} 个的调用情况未知`,
     hung: '有处理函数挂起',
     failing: '调用持续失败',
     backlog: '调用等待过久',
@@ -38,8 +40,12 @@ export function levelOf(services: readonly ServiceCounts[]): Level {
   return levels.has('failing') ? 'failing' : levels.has('warning') ? 'warning' : 'ok';
 }
 
-/** Example: `700 of 1,000 healthy, 300 lost`. */
-export function healthText(services: readonly ServiceCounts[]): string {
+/**
+ * Example: `700 of 1,000 healthy, 300 lost`.
+ *
+ * @param unreported number of instances whose calls are unknown
+ */
+export function healthText(services: readonly ServiceCounts[], unreported = 0): string {
   const texts = textsOf(TEXTS);
   const sum = (field: Exclude<keyof ServiceCounts, 'name' | 'troubles'>): number =>
     services.reduce((total, service) => total + service[field], 0);
@@ -48,13 +54,16 @@ export function healthText(services: readonly ServiceCounts[]): string {
   const earlier = sum('lost') - lost;
   if (healthy + sum('unhealthy') + lost === 0) return texts.none;
   const [trouble] = services.flatMap(({ troubles = [] }) => troubles);
+  const doubt = trouble
+    ? texts[trouble.type]
+    : unreported > 0 && texts.unreported(numberText(unreported));
   return (
-    texts[trouble ? 'up' : 'share'](
+    texts[doubt ? 'up' : 'share'](
       numberText(healthy),
       numberText(healthy + sum('unhealthy') + lost),
     ) +
     (lost > 0 ? texts.lost(numberText(lost)) : '') +
     (earlier > 0 ? texts.earlier(numberText(earlier)) : '') +
-    (healthy > 0 && trouble ? texts.troubles(texts[trouble.type]) : '')
+    (healthy > 0 && doubt ? texts.troubles(doubt) : '')
   );
 }

@@ -83,7 +83,12 @@ export function ServicesPage(): JSX.Element {
     <main tabIndex={-1} class="services">
       <Problem error={problem ?? listed.problem ?? callProblem} />
       <section class="panel">
-        <Heading title={texts.title} services={all} isStale={isStale} />
+        <Heading
+          title={texts.title}
+          services={all}
+          skills={report?.skills ?? []}
+          isStale={isStale}
+        />
         {status !== undefined && all.length === 0 ? (
           <p class="quiet">{texts.none}</p>
         ) : (
@@ -128,7 +133,7 @@ function ServicePanel(props: {
   const { name, recentlyLost, troubles = [] } = service;
   return (
     <section class="panel">
-      <Heading title={name} services={[service]} isStale={isStale} />
+      <Heading title={name} services={[service]} skills={skill ? [skill] : []} isStale={isStale} />
       {recentlyLost > 0 && <p class="lost">✕ {textsOf(TEXTS).lost(numberText(recentlyLost))}</p>}
       <ul class="plain troubles">
         {troubles.map((trouble) => (
@@ -157,16 +162,18 @@ function Gaps({ report: { ageMs, unanswered } }: { report: SkillReport }): JSX.E
 function Heading(props: {
   title: string;
   services: readonly ServiceCounts[];
+  skills: readonly SkillCalls[];
   isStale: boolean;
 }): JSX.Element {
-  const { isStale, services, title } = props;
+  const { isStale, services, skills, title } = props;
   if (services.length === 0) return <h2>{title}</h2>;
   const level = levelOf(services);
-  const isEmpty = level === 'ok' && services.every(({ healthy }) => healthy === 0);
+  const unreported = skills.reduce((sum, skill) => sum + skill.unreported.length, 0);
+  const isUnproven = unreported > 0 || services.every(({ healthy }) => healthy === 0);
   return (
     <h2>
-      <LevelMark level={isStale || isEmpty ? 'unknown' : level} />
-      <bdi>{title}</bdi> <small class="quiet">{healthText(services)}</small>
+      <LevelMark level={isStale || (level === 'ok' && isUnproven) ? 'unknown' : level} />
+      <bdi>{title}</bdi> <small class="quiet">{healthText(services, unreported)}</small>
     </h2>
   );
 }
