@@ -143,8 +143,7 @@ test('a call that the daemon abandons does not look finished', async () => {
   await expect(outcome).rejects.toMatchObject({ code: 'NO_AGENT' });
 });
 
-  const { skills } = await client.calls();
-  expect(skills).toMatchObject([{ instances: [{ recent: 1, failed: 1 }] }]);
+test('callers that never read are limited, and pause their handlers', async () => {
   const { agent, call, services } = await start();
   let [started, ended, items] = [0, 0, 0];
   const item = 'x'.repeat(64_000);
