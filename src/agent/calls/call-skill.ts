@@ -5,6 +5,7 @@ import { HearsayError, type ErrorCode } from '../../core/index.ts';
 import type { Content } from '../../features/kit/content.ts';
 import type { ServiceStreamOptions } from '../../features/services/api/callers.ts';
 import { isTraced } from '../../membership/api/diagnostics.ts';
+import { checkRole } from '../../membership/trust/rights.ts';
 import type { ApiContext, RouteParts } from '../api/route.ts';
 import { contentResponse } from '../api/send-content.ts';
 import { errorFields, errorResponse } from '../api/send-error.ts';
@@ -18,17 +19,19 @@ export interface HttpCall extends Omit<ServiceStreamOptions, 'signal'> {
   readonly isStream: boolean;
 }
 
-/** @throws HearsayError BAD_OPTION, NOT_RUNNING or TOO_MANY_REQUESTS */
+/** @throws HearsayError BAD_OPTION, NOT_PERMITTED, NOT_RUNNING or TOO_MANY_REQUESTS */
 export async function callSkill(
   { clientCalls, cluster }: RouteParts,
   context: ApiContext,
   { isStream, payload, skill, ...given }: HttpCall,
 ): Promise<Response> {
-  const { phase, services } = cluster;
+  const { identity, phase, services } = cluster;
   const { caller, outgoing } = context.env;
   // A client could register such a name, and so send the library's own messages as this agent.
   if (!isTraced(skill))
     throw badArgument('skill', 'names that start with hearsay: or hearsay/ are reserved');
+  // Otherwise a forbidden call would first wait for an instance.
+  if (identity !== undefined) checkRole(identity.role, 'send', skill);
   const options = { ...given, signal: clientCalls.admit(outgoing) };
   if (isStream) {
     const items = services.stream(skill, payload, options);

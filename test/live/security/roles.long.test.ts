@@ -96,7 +96,8 @@ const BODIES: Readonly<Record<string, string>> = {
 async function statusOf(url: string, route: string, right: Right): Promise<number> {
   const name = right === 'adapters' ? 'hearsay%2Fx' : 'x';
   const [method = '', path = ''] = route.replace(/\{\w+\}/, name).split(' ');
-  const response = await fetch(url + path, { method, body: BODIES[route] ?? null });
+  const query = route.includes('calls') ? '?timeout=1ms' : '';
+  const response = await fetch(url + path + query, { method, body: BODIES[route] ?? null });
   await (route.includes('locks') ? response.body?.cancel() : response.text());
   return response.status;
 }

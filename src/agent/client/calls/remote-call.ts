@@ -1,7 +1,6 @@
 /** Reads the result or the stream of a call that the agent makes. */
-import { HearsayError } from '../../../core/index.ts';
+import { HearsayError, textBytes, UsageError } from '../../../core/index.ts';
 import type { Content } from '../../../features/kit/content.ts';
-import { encodePayload } from '../../../features/kit/payload.ts';
 import { PAYLOAD_LIMIT } from '../../../features/send/messages.ts';
 import type { ServiceStreamOptions } from '../../../features/services/api/callers.ts';
 import { onAbort } from '../../../membership/api/subscription.ts';
@@ -20,8 +19,7 @@ export async function* remoteCall(
   if (timeoutMs !== undefined) query.set('timeout', `${timeoutMs}ms`);
   for (const [name, value] of Object.entries(where))
     query.append('tag', `${name}=${value}`.replaceAll(',', '\\,'));
-  // The agent would close the connection on a large body, and its refusal could be lost.
-  encodePayload('call', body, PAYLOAD_LIMIT);
+  checkSize(body);
   const route = `/v1/calls/${skill}?${query.toString()}`;
   // By then, an agent that isn't frozen has reported the timeout.
   const waitMs = (timeoutMs ?? TIMEOUT_MS) + GRACE_MS;
@@ -53,6 +51,14 @@ export async function* remoteCall(
   if (signal?.aborted) throw new HearsayError('ABORTED', `the call was cancelled; ${MAY_HAVE_RUN}`);
   const text = `the agent at ${connection.url} stopped responding during the call`;
   throw new HearsayError('NO_AGENT', `${text}; ${MAY_HAVE_RUN}`);
+}
+
+/** The agent would close the connection on a large body, and its refusal could be lost. */
+function checkSize(body: Content | object | undefined): void {
+  const { bytesMax, code } = PAYLOAD_LIMIT;
+  const bytes = body instanceof Uint8Array ? body.length : textBytes(JSON.stringify(body) ?? '');
+  if (bytes > bytesMax)
+    throw new UsageError(code, `payload: ${bytes} bytes exceeds the ${bytesMax}-byte limit`);
 }
 
 const MAY_HAVE_RUN = 'the handler may have run';
