@@ -55,6 +55,7 @@ export type {
   SkillTrouble,
   Unanswered,
 } from '../agent/client/calls/call-report.ts';
+export type { Shortage, SlotFigures, WaitFigures } from '../features/services/calls/report.ts';
 export type { JsonLike } from '../features/kit/sendable.ts';
 export type { ListedKey } from '../core/transport/keyring.ts';
 export type { Direction, ImpairmentSettings } from '../core/network/impairment-settings.ts';
