@@ -4,6 +4,7 @@
  * tree, so a hit can copy it without checks.
  */
 import { isObject } from '../../../core/arguments.ts';
+import { fromBase64 } from '../../../core/bytes/from-base64.ts';
 import { unusableObject } from '../../kit/json-loss.ts';
 
 /** @throws Error that names the first part that has no such form */
@@ -95,11 +96,6 @@ function toBase64(bytes: Uint8Array): string {
   return text;
 }
 
-function fromBase64(base64: string): Uint8Array {
-  const text = atob(base64);
-  return new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
-}
-
 /** Copied, because a small Buffer would keep a whole block of Node.js's pool alive. */
 function toBuffer(base64: string): Uint8Array {
   return copyBytes(Buffer.from(base64, 'base64'));
@@ -112,7 +108,6 @@ interface NodeBuffer {
 /** Only a runtime that has Buffers writes them. */
 declare const Buffer: { from(text: string, encoding: 'base64'): Uint8Array };
 declare function btoa(text: string): string;
-declare function atob(base64: string): string;
 /** Stays far below the size of the stack. */
 const DEPTH_MAX = 500;
 /** Fits the arguments of one call. A multiple of 3, so that only the last chunk is padded. */
