@@ -6,15 +6,14 @@ type Figures = Pick<SlotFigures, 'recent' | 'failed' | 'isFailing' | 'medianMs' 
 
 /** The outcomes of an instance's latest calls, for operators. The scheduler doesn't use them. */
 export class RecentCalls {
-  /** A ring buffer. */
+  /** Oldest first. */
   readonly #calls: { readonly endMs: number; readonly ms: number; readonly isFailed: boolean }[] =
     [];
-  #next = 0;
   #lastFailure: { readonly error: unknown; readonly atMs: number } | undefined;
 
   add(startMs: number, now: number, failure?: { readonly threw: unknown }): void {
-    this.#calls[this.#next] = { endMs: now, ms: now - startMs, isFailed: failure !== undefined };
-    this.#next = (this.#next + 1) % CALLS_MAX;
+    if (this.#calls.length === CALLS_MAX) this.#calls.shift();
+    this.#calls.push({ endMs: now, ms: now - startMs, isFailed: failure !== undefined });
     if (failure !== undefined) this.#lastFailure = { error: failure.threw, atMs: now };
   }
 
@@ -25,9 +24,7 @@ export class RecentCalls {
   }
 
   figures(now: number): Figures {
-    const calls = [...this.#calls.slice(this.#next), ...this.#calls.slice(0, this.#next)].filter(
-      ({ endMs }) => now - endMs < RECENT_MS,
-    );
+    const calls = this.#calls.filter(({ endMs }) => now - endMs < RECENT_MS);
     const failed = calls.filter(({ isFailed }) => isFailed).length;
     const hasRecovered = !calls.slice(-RECOVERY_CALLS).some(({ isFailed }) => isFailed);
     const { atMs = -Infinity, error } = this.#lastFailure ?? {};
