@@ -79,7 +79,7 @@ async function* compare(options: BenchOptions, group: Group): AsyncIterable<Meas
     if (SIMULATED.has(system)) columns.push(await simulate(system, group));
   }
   const members = hasAgents
-    ? `${size} agents`
+    ? `${size} daemons`
     : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes and a seed`;
   const on = `${members}, ${rounds} round${rounds === 1 ? '' : 's'}`;
   for (const row of ROWS) {

@@ -50,7 +50,7 @@ export async function* lostMachinesReal(options: BenchOptions): AsyncIterable<Me
   if (!canCreateNamespaces()) throw new Error('this group needs Linux and root');
   const { quick, members: [size = 5] = [], rounds = quick ? 1 : 3 } = options;
   const usable = yield* usableSystems(options, ['hearsay', 'hearsay-lost', 'serf']);
-  const on = `${size} agents, ${rounds} round${rounds === 1 ? '' : 's'}`;
+  const on = `${size} daemons, ${rounds} round${rounds === 1 ? '' : 's'}`;
   for (const fault of FAULTS) {
     const systems = usable.filter((system) => system !== 'serf' || fault.needsNode !== true);
     const [times, survivals] = [systems.map((): number[] => []), systems.map(() => 0)];

@@ -36,10 +36,10 @@ async function measure(machine: Machine): Promise<Figures> {
   const cachedMs = cpuMs(await machine.agent('cached', 'cached'));
   const cold = await machine.agent('cold', 'cold');
   const times = {
-    'an agent starts and joins, with a cache folder': cachedMs,
-    'an agent starts and joins, without one': cpuMs(cold),
+    'a daemon starts and joins, with a cache folder': cachedMs,
+    'a daemon starts and joins, without one': cpuMs(cold),
     '`hearsay members`, without a cache folder': machine.members('cold'),
-    'an agent starts without one, and answers its first request': cpuMs(cold),
+    'a daemon starts without one, and answers its first request': cpuMs(cold),
     '`import` and `joinCluster()`': cpuMs(await machine.start(LIBRARY)),
   };
   const minimalMs = (beforeMs + (await minimal())) / 2;

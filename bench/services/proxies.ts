@@ -20,9 +20,9 @@ const STEPS: readonly Step[] = [
   { what: 'kill a server', change: (site) => site.killServer(1), serving: [2] },
   { what: 'restart that server', change: (site) => site.startServer(1), serving: [1, 2] },
   { what: 'withdraw a server', change: (site) => site.setOffered(2, false), serving: [1] },
-  { what: 'add a server and its agent', change: (site) => site.addServer(3), serving: [1, 3] },
+  { what: 'add a server and its daemon', change: (site) => site.addServer(3), serving: [1, 3] },
   {
-    what: "restart the balancer's agent, which missed an offer",
+    what: "restart the balancer's daemon, which missed an offer",
     async prepare(site) {
       await site.stopBalancerAgent();
       await site.setOffered(2, true);
@@ -31,7 +31,7 @@ const STEPS: readonly Step[] = [
     serving: [1, 2, 3],
   },
   {
-    what: 'reconnect that agent after a minute, in which it missed a withdrawal',
+    what: 'reconnect that daemon after a minute, in which it missed a withdrawal',
     async prepare(site, { quick }) {
       await site.setCutOff(true);
       await sleep(quick ? 6000 : 60_000);
