@@ -5,7 +5,7 @@ name: api-1
 cluster: prod
 
 # Address for UDP and TCP, and members to join. All nodes can have the same seeds, and start in any
-# order: with `retry` the agent waits for a seed, unless it's one itself.
+# order: with `retry` the daemon waits for a seed, unless it's one itself.
 bind: 127.0.0.1:7946
 seeds:
   - 127.0.0.1:7946
@@ -22,7 +22,7 @@ tags:
   role: worker
   rack: 1
 
-# Keeps most traffic among the agents with the same zone.
+# Keeps most traffic among the daemons with the same zone.
 # zone: eu-1
 
 # Keeps members and state across restarts.

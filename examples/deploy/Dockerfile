@@ -1,4 +1,4 @@
-# Image of an agent. Build it in a checkout of hearsay:
+# Image of a daemon. Build it in a checkout of hearsay:
 #   npm pack && docker build -f examples/deploy/Dockerfile -t hearsay .
 FROM node:26-alpine
 

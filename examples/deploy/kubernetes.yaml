@@ -1,4 +1,4 @@
-# Three agents that find each other by DNS. First create their key and the image (Dockerfile):
+# Three daemons that find each other by DNS. First create their key and the image (Dockerfile):
 #   secret=$(hearsay keygen) &&
 #     kubectl create secret generic hearsay --from-literal=cluster.key="$secret"
 #   kubectl apply -f kubernetes.yaml
@@ -51,7 +51,7 @@ spec:
       labels: { app: hearsay }
     spec:
       enableServiceLinks: false # Its variables would look like options.
-      terminationGracePeriodSeconds: 15 # The agent leaves the cluster within 7 s.
+      terminationGracePeriodSeconds: 15 # The daemon leaves the cluster within 7 s.
       securityContext:
         runAsNonRoot: true
         fsGroup: 1000 # Makes the volume writable. OpenShift sets its own: leave this out there.

@@ -1,5 +1,5 @@
 # Collects the metrics of all nodes: prometheus --config.file=prometheus.yml
-# An agent needs `--http`. An application needs `clusterRoutes(cluster, { metrics: true })` on a
+# A daemon needs `--http`. An application needs `clusterRoutes(cluster, { metrics: true })` on a
 # private port.
 # Paths are relative to this file.
 

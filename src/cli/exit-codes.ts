@@ -28,12 +28,12 @@ Exit codes:
   0  success
   1  failed; the message gives the reason
   2  invalid option, argument or configuration
-  3  no agent is responding on the control socket
-  4  the agent was evicted by an operator
+  3  no daemon is responding on the control socket
+  4  the daemon was evicted by an operator
   5  another live member has this name
   6  the --bind address is in use or does not belong to this machine
   7  no node is reachable or usable (TCP blocked, or wrong cluster or key)
-  8  another agent is using the control socket
+  8  another daemon is using the control socket
   9  another process is using the data directory
   10 the data directory cannot be read or written
   11 no member answered the query

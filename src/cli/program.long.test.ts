@@ -42,9 +42,9 @@ test('without --name, an error says which agent was assumed and lists the others
   await agent('m 2');
   const { code, error } = run(['info']);
   expect(code).toBe(3);
-  expect(error).toMatch(/^hearsay: several agents are running/);
+  expect(error).toMatch(/^hearsay: several daemons are running/);
   expect(error).toContain(
-    `"${hostname()}"; other agents on this machine: m 2, m1; choose one with --name`,
+    `"${hostname()}"; other daemons on this machine: m 2, m1; choose one with --name`,
   );
 });
 

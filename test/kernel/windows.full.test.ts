@@ -51,7 +51,7 @@ test('an agent answers commands, and starts again after a kill', async () => {
   await hearsay('map', 'set', 'colour', 'blue');
   expect(await hearsay('map', 'get', 'colour', '--name=a')).toContain('blue');
   expect(await hearsay('query', 'hello', '--timeout=60')).toContain('from Windows_NT');
-  expect((await start().ended).text).toContain('another agent is using');
+  expect((await start().ended).text).toContain('another daemon is using');
   await first.kill();
   expect(await wine.hearsay('info').ended).toMatchObject({ code: ExitCode.NoAgent });
   const second = start();

@@ -114,5 +114,5 @@ test('a write that reaches no agent names the address', async (context) => {
   a!.kill();
   await notice(page).waitFor();
   await page.keyboard.press('Enter');
-  await page.getByText(`no agent is responding at ${a!.http}: `).waitFor();
+  await page.getByText(`no daemon is responding at ${a!.http}: `).waitFor();
 });

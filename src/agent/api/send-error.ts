@@ -21,7 +21,7 @@ export function errorResponse(error: Error, status = httpStatus(error)): Respons
 
 export function errorFields(error: Error): ErrorFields {
   if (!(error instanceof HearsayError))
-    return { code: 'FAILED', message: 'internal error: see the agent log for the cause' };
+    return { code: 'FAILED', message: 'internal error: see the daemon log for the cause' };
   const { cause, code, message } = error;
   // Other causes are local errors, which clients must not see.
   return code === 'HANDLER_FAILED' ? { code, message, cause } : { code, message };

@@ -9,7 +9,7 @@ import type { Role } from '../../membership/trust/certificate.ts';
 import type { ZoneSummary } from '../../membership/zones/zones.ts';
 import type { Trouble } from '../../cluster/trouble-causes.ts';
 
-/** Information about an agent and its node. */
+/** Information about a daemon and its node. */
 export interface AgentInfo {
   readonly name: string;
   readonly cluster: string;
@@ -50,7 +50,7 @@ export interface AgentInfo {
   readonly version: string;
   /** URL of the HTTP API; null unless the `http` option is set. */
   readonly http: string | null;
-  /** The agent's signed identity; null if it has none. */
+  /** The daemon's signed identity; null if it has none. */
   readonly identity: IdentityInfo | null;
   /**
    * Expiry time of the member-to-member TLS certificate or its CA, in ms since 1970; null without
@@ -71,7 +71,7 @@ export interface AgentInfo {
   readonly compress: boolean;
   /** Simulated network faults; null if there are none. */
   readonly impairments: ImpairmentSettings | null;
-  /** The agent's data directory; null if it has none. */
+  /** The daemon's data directory; null if it has none. */
   readonly dataDir: DataDirInfo | null;
   /** Outcomes of the shell commands configured with `--on`. */
   readonly handlers: CommandCounts;
@@ -81,7 +81,7 @@ export interface AgentInfo {
   readonly counters: HostCounters;
 }
 
-/** An agent's signed identity. */
+/** A daemon's signed identity. */
 export interface IdentityInfo {
   readonly publicKey: string;
   readonly role: Role;
@@ -89,7 +89,7 @@ export interface IdentityInfo {
   readonly expires: number | null;
 }
 
-/** An agent's data directory. */
+/** A daemon's data directory. */
 export interface DataDirInfo {
   readonly path: string;
   readonly logBytes: number;

@@ -1,4 +1,4 @@
-/** Requests and answers of an agent. */
+/** Requests and answers of a daemon. */
 import type { RotatedKeys, RotationProgress } from '../../cluster/key-rotation.ts';
 import type { ErrorCode } from '../../core/index.ts';
 import type { AnswerError, QuerySummary } from '../../features/queries/api/answers.ts';
@@ -15,9 +15,9 @@ import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 
 export type { ShownProcess as MissingProcess } from '../../cluster/discovery/port-watches.ts';
 
-/** A member as listed by an agent. */
+/** A member as listed by a daemon. */
 export interface ListedMember extends Omit<Member, 'rttMs'> {
-  /** Smoothed round-trip time of the agent's direct pings; null before the first reply. */
+  /** Smoothed round-trip time of the daemon's direct pings; null before the first reply. */
   readonly rttMs: number | null;
   /** Time of the last status change, in ms since 1970; null if no longer recorded. */
   readonly since: number | null;
@@ -47,7 +47,7 @@ export interface JsonContent<V = Json> {
   readonly base64?: string | undefined;
 }
 
-/** An error as the agent sends it. `cause` is a handler's `message` and `code`. */
+/** An error as the daemon sends it. `cause` is a handler's `message` and `code`. */
 export interface ErrorFields {
   readonly code: ErrorCode;
   readonly message: string;
@@ -72,7 +72,7 @@ export type WatchNotice =
   | Overflow;
 
 /**
- * An event from an agent: first a snapshot, then every cluster event. Changes to the state and the
+ * An event from a daemon: first a snapshot, then every cluster event. Changes to the state and the
  * map are included only on request.
  */
 export type AgentEvent =
@@ -140,7 +140,7 @@ export interface KeyChanged {
 
 /** A client's permissions. Each role includes the ones before it. */
 export interface Access {
-  /** `none` if the agent requires a token. */
+  /** `none` if the daemon requires a token. */
   readonly role: 'none' | 'read' | 'write' | 'admin';
   /** True if the client may simulate network faults. */
   readonly mayImpair: boolean;
@@ -152,13 +152,13 @@ export type RotationNotice =
   | ({ readonly type: 'rotated' } & RotatedKeys)
   | { readonly type: 'stopped'; readonly code: ErrorCode; readonly message: string };
 
-/** An agent's lock status, with the holders and waiters across the cluster. */
+/** A daemon's lock status, with the holders and waiters across the cluster. */
 export interface LockReport extends LockStatus {
   /** The locks currently held. Null if no leader is known, since only the leader has this list. */
   readonly locks: readonly ListedLock[] | null;
 }
 
-/** A held lock, as an agent lists it. */
+/** A held lock, as a daemon lists it. */
 export interface ListedLock extends LockInfo {
   /** When the lock was granted, in ms since 1970. Absent if the holder hasn't reported it. */
   readonly since?: number;

@@ -1,8 +1,8 @@
 /**
- * Holds a lock through an agent.
+ * Holds a lock through a daemon.
  *
  * The client renews its lease each second, and counts the answer from sending the request. So it
- * stops in time even if the agent is frozen, or if answers are late.
+ * stops in time even if the daemon is frozen, or if answers are late.
  */
 import { HearsayError } from '../../core/index.ts';
 import type { Lease } from '../../features/locks/api/lock-queue.ts';
@@ -12,8 +12,8 @@ import { SILENCE_MS_MAX, type AgentConnection } from './agent-connection.ts';
 import type { LockNotice } from './messages.ts';
 
 /**
- * Options for `client.lock`. There's no `leaseMs`: the agent renews the lease as long as the client
- * does.
+ * Options for `client.lock`. There's no `leaseMs`: the daemon renews the lease as long as the
+ * client does.
  */
 export type LockOptions = Omit<NodeLockOptions, 'holdMsMax' | 'leaseMs'>;
 
@@ -57,7 +57,7 @@ export class RemoteLock {
       silenceMsMax: SILENCE_MS_MAX,
     });
     try {
-      // The agent reports a timeout with its cause, unless it is frozen.
+      // The daemon reports a timeout with its cause, unless it is frozen.
       if (timeoutMs !== undefined) this.#expectAnswer(timeoutMs + ANSWER_MS_MAX);
       const { value: first } = await Promise.race([notices.next(), this.#failed]);
       if (first === undefined) throw this.#silentAgentError();
@@ -117,7 +117,7 @@ export class RemoteLock {
     else this.#lose('closed the connection');
   }
 
-  /** Never fails, because the agent also releases the lock when the lease has ended. */
+  /** Never fails, because the daemon also releases the lock when the lease has ended. */
   async #release(route: string): Promise<void> {
     await new Promise((resolve) => {
       this.#deadline = setTimeout(resolve, ANSWER_MS_MAX);
@@ -132,12 +132,12 @@ export class RemoteLock {
   }
 
   #silentAgentError(): HearsayError {
-    const text = `${this.#what}: the agent at ${this.#connection.url} has stopped responding`;
+    const text = `${this.#what}: the daemon at ${this.#connection.url} has stopped responding`;
     return new HearsayError('NO_AGENT', text);
   }
 
   #lose(why: string): void {
-    const text = `${this.#what} was lost: the agent at ${this.#connection.url} ${why}`;
+    const text = `${this.#what} was lost: the daemon at ${this.#connection.url} ${why}`;
     this.#fail(new HearsayError('LOCK_LOST', text));
   }
 
@@ -154,7 +154,7 @@ export class RemoteLock {
 
 /** A tenth of a lease, so that some renewals can fail. */
 const RENEW_MS = 1000;
-/** Longest wait for an answer that an agent gives at once. */
+/** Longest wait for an answer that a daemon gives at once. */
 const ANSWER_MS_MAX = 5000;
 /** A longer timer would fire at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;

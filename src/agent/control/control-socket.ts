@@ -153,7 +153,7 @@ async function removeStaleSocket(path: string): Promise<void> {
 }
 
 function takenError(path: string): UsageError {
-  const text = `another agent is using ${path}: stop it or choose another path with --socket`;
+  const text = `another daemon is using ${path}: stop it or choose another path with --socket`;
   // The socket of another user cannot be asked whether its agent has ended.
   const owner = ownerText(path);
   return new UsageError(

@@ -114,7 +114,7 @@ export class DnsServer {
     if (this.#limitWarnings.add(now) > 0) {
       this.#logger.warn(
         `DNS queries from ${ip} exceed the UDP rate limit (${CLIENT_ANSWERS_PER_SECOND} a ` +
-          `second per client, ${ANSWERS_PER_SECOND} in total): use TCP, or a local agent`,
+          `second per client, ${ANSWERS_PER_SECOND} in total): use TCP, or a local daemon`,
       );
     }
     return decision === 'redirect' ? redirectToTcp(query) : undefined;
@@ -143,7 +143,7 @@ export class DnsServer {
     const domain = lookup.rcode === 'REFUSED' && /\.service\.([\w.-]+)$/.exec(name)?.[1];
     if (domain && this.#domainWarnings.isFirst()) {
       this.#logger.warn(
-        `refused a DNS query for a service in the domain ${domain}, because this agent serves ` +
+        `refused a DNS query for a service in the domain ${domain}, because this daemon serves ` +
           `${this.#domain}: change the query, or set --serve-dns-domain`,
       );
     }

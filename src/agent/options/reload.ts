@@ -134,7 +134,7 @@ function checkReloadedKeys(secrets: readonly string[], keys: Keys, members: numb
   if (members === 1 && own[0] === NO_ENCRYPTION.fingerprint) return; // The first key of a cluster.
   throw new UsageError(
     'BAD_KEY',
-    `secret: none of these keys match, so this agent (using ${usedKey(keys)}) would be ` +
+    `secret: none of these keys match, so this daemon (using ${usedKey(keys)}) would be ` +
       'cut off: include the current key too, or change it with `hearsay keys`',
   );
 }

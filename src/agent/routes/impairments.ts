@@ -47,6 +47,6 @@ export const impairmentRoutes = [
 /** @throws HearsayError NO_ACCESS */
 function checkPermission({ env }: ApiContext): void {
   if (env.caller.mayImpair) return;
-  const text = 'simulated network faults are off: start the agent with --allow-impairments';
+  const text = 'simulated network faults are off: start the daemon with --allow-impairments';
   throw new HearsayError('NO_ACCESS', text);
 }

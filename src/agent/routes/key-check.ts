@@ -22,7 +22,7 @@ export async function checkUse(parts: CheckedParts, fingerprint: string): Promis
   if (failed.length === 0) return unknown;
   throw new UsageError(
     'BAD_KEY',
-    `${listedNames(failed)} would be unable to decrypt this agent's messages without the key ` +
+    `${listedNames(failed)} would be unable to decrypt this daemon's messages without the key ` +
       `${fingerprint}: add it there first with \`hearsay keys add\` (or, in a program, ` +
       'as an additional `secret`), or set `force`',
   );
@@ -42,7 +42,7 @@ export async function checkRemoval(parts: CheckedParts, fingerprint: string): Pr
   if (failed.length === 0) return unknown;
   throw new UsageError(
     'BAD_KEY',
-    `this agent would reject messages from ${listedNames(failed)}, where the key ` +
+    `this daemon would reject messages from ${listedNames(failed)}, where the key ` +
       `${fingerprint} is in use: switch keys there first with \`hearsay keys use\` (or, in a ` +
       'program, by changing the first `secret`), or set `force`',
   );

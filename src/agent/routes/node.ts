@@ -20,7 +20,7 @@ export const nodeRoutes = [
   }),
   route('GET', '/v1/info', {
     role: 'read',
-    summary: "Show the agent's status",
+    summary: "Show the daemon's status",
     answer: answers.agentInfo,
     handle: ({ agent }) => agent.info(),
   }),
@@ -44,7 +44,7 @@ export const nodeRoutes = [
   }),
   route('POST', '/v1/leave', {
     role: 'admin',
-    summary: 'Leave the cluster and stop the agent',
+    summary: 'Leave the cluster and stop the daemon',
     answer: z.object({ undelivered: z.record(z.string(), z.unknown()).optional() }),
     handle: async ({ agent }) => ({ undelivered: (await agent.cluster.leave()).undelivered }),
   }),
@@ -57,7 +57,7 @@ export const nodeRoutes = [
       const evicted = cluster.evict(name);
       if (evicted || context.env.caller.isLocal) return { evicted };
       memberOf(cluster, name);
-      throw new UsageError('BAD_OPTION', 'an agent cannot evict itself: tell it to leave instead');
+      throw new UsageError('BAD_OPTION', 'a daemon cannot evict itself: tell it to leave instead');
     },
   }),
   route('GET', '/v1/tags', {

@@ -89,7 +89,7 @@ test('a configured service is out of reach, and displaces registrations', async 
   const web = { name: 'web', port: 80 };
   const { agent, listed, options, send, warn } = await start({ services: [web] });
   for (const request of ['PUT web/80', 'PUT web/81', 'DELETE web/80'])
-    expect(await send(request, {}, 'admin')).toMatch(/^403 .*in this agent's config file/);
+    expect(await send(request, {}, 'admin')).toMatch(/^403 .*in this daemon's config file/);
   for (let port = 1; port <= 255; port++)
     await send(`PUT ${port > 1 ? 'job' : 'db'}/${port}`, LONG);
   expect(await send('PUT job/256', LONG)).toMatch(/^400 .*at most 256 instances/);

@@ -48,7 +48,7 @@ export const serviceRoutes = [
       const doubt = targets.length === 0 ? viewDoubt(cluster) : undefined;
       if (doubt === undefined) return targets;
       // Prometheus keeps its targets after an error, but drops them after an empty list.
-      const text = `the targets are unknown, because this agent ${doubt}`;
+      const text = `the targets are unknown, because this daemon ${doubt}`;
       return errorResponse(new HearsayError('NO_SUCH_MEMBER', text), 503);
     },
   }),

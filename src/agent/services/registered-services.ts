@@ -92,13 +92,13 @@ export class RegisteredServices {
   #checkAllowed(service: string): void {
     const { identity, phase } = this.#cluster;
     if (phase === 'leaving' || phase === 'stopped')
-      throw new HearsayError('NOT_RUNNING', 'this agent is leaving, with all its services');
+      throw new HearsayError('NOT_RUNNING', 'this daemon is leaving, with all its services');
     // Before the join, an offer wouldn't check this yet.
     if (identity !== undefined) checkRole(identity.role, 'adapters', SERVICE_PREFIX + service);
     if (!this.#configured.includes(service)) return;
     throw new HearsayError(
       'NOT_PERMITTED',
-      `the service ${JSON.stringify(service)} is defined in this agent's config file: change it ` +
+      `the service ${JSON.stringify(service)} is defined in this daemon's config file: change it ` +
         'there, or use another name',
     );
   }

@@ -76,7 +76,7 @@ export async function withAgentOptions<R>(
   const { ConfigFile } = await import('../../agent/options/config-file.ts');
   const file = new ConfigFile(flags.config);
   if (isReload && Object.keys(file.config).length === 0) {
-    const text = `${flags.config} sets no options: restart the agent to use the defaults`;
+    const text = `${flags.config} sets no options: restart the daemon to use the defaults`;
     throw new UsageError('BAD_OPTION', text);
   }
   try {
@@ -172,7 +172,7 @@ function checkUnusedSources(
   if (ignored.length > 0) throw new UsageError('BAD_OPTION', ignored.join('; '));
   // It may be meant for an application beside the agent.
   if (process.env['HEARSAY_REFEREE'])
-    logger.warn('the variable HEARSAY_REFEREE has no effect on an agent');
+    logger.warn('the variable HEARSAY_REFEREE has no effect on a daemon');
   for (const text of repeatedFlagWarnings(command)) logger.warn(text);
   if (flags.config !== undefined && Object.keys(file).length === 0) {
     logger.warn(`${flags.config} sets no options: using the defaults`);
@@ -252,7 +252,7 @@ export async function reloadAgent(
     const { applied, needRestart, warning } = await withAgentOptions(command, flags, reload, true);
     const text = `reloaded: ${applied.join(', ') || 'nothing'} changed`;
     const restart =
-      needRestart.length > 0 && `restart the agent to change ${needRestart.join(', ')}`;
+      needRestart.length > 0 && `restart the daemon to change ${needRestart.join(', ')}`;
     const warnings = [restart, warning].filter(Boolean);
     log.result(warnings.length === 0 ? 'info' : 'warn', [text, ...warnings].join('; '));
   } catch (error) {

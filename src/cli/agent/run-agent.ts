@@ -128,6 +128,6 @@ function notifySystemd(logger: Logger): void {
   if (process.env['NOTIFY_SOCKET'] === undefined) return;
   execFile('systemd-notify', ['--ready'], (error) => {
     if (error !== null)
-      logger.warn(`could not notify systemd that the agent is ready: ${error.message}`);
+      logger.warn(`could not notify systemd that the daemon is ready: ${error.message}`);
   });
 }

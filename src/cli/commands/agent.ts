@@ -110,7 +110,7 @@ const OPTIONS: readonly Option[] = [
   variableOption('--secret-file <path>', 'file with one key per line'),
   new Option(
     '--insecure',
-    'generate no secret or token: anyone who can reach the agent controls it',
+    'generate no secret or token: anyone who can reach the daemon controls it',
   ),
   variableOption('--tls-cert <path>', 'X.509 certificate for TLS between nodes'),
   variableOption('--tls-key <path>', 'private key for --tls-cert'),
@@ -136,7 +136,7 @@ const OPTIONS: readonly Option[] = [
 ];
 
 const HELP = `
-Without --join the agent starts a new cluster.
+Without --join the daemon starts a new cluster.
 
 Environment variables for the options:
   HEARSAY_ADVERTISE HEARSAY_CLUSTER HEARSAY_CONFIG HEARSAY_DATA_DIR

@@ -16,7 +16,7 @@ export function registerDashboard(program: Command): void {
 
 const HELP = `
 Joins the cluster as a read-only guest, invisible to the application. The URL
-contains a token to keep out other users on this machine. An agent has its own
+contains a token to keep out other users on this machine. A daemon has its own
 dashboard: see \`hearsay agent --http\`. To set a minimum there, add ?expect=3
 to its URL.
 

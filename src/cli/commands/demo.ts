@@ -42,7 +42,7 @@ export function registerDemo(
     .addHelpText(
       'after',
       `
-Starts agents on free UDP and TCP ports of 127.0.0.1, and prints the URL of a
+Starts daemons on free UDP and TCP ports of 127.0.0.1, and prints the URL of a
 dashboard where you can kill, restart and partition them. Press Ctrl-C to stop.
 
 --json prints nodes, loss, falseSuspicions (of running, reachable nodes) and:

@@ -20,7 +20,7 @@ interface ImpairFlags extends ControlFlags {
 export function registerImpair(program: Command): void {
   const command = addControlOptions(program.command('impair'));
   command
-    .description('inject packet loss, latency or a partition on one agent')
+    .description('inject packet loss, latency or a partition on one daemon')
     .option('--loss <p>', 'fraction of packets to drop, below 1', parseFraction)
     .option('--delay <time>', 'delay each packet', parseMilliseconds)
     .option('--jitter <time>', 'maximum random extra delay', parseMilliseconds)
@@ -40,7 +40,7 @@ export function registerImpair(program: Command): void {
       `
 New settings replace all earlier ones. Run without options to see the current
 settings. A cut breaks TCP connections, while loss only slows them down.
-Restarting the agent clears all impairments.
+Restarting the daemon clears all impairments.
 
 Examples:
   hearsay impair --name web-2 --loss 0.1 --delay 20ms

@@ -5,11 +5,11 @@ import { terminalColumns, writeError } from '../output.ts';
 
 export function registerInfo(program: Command): void {
   addClusterOptions(program.command('info'))
-    .description("show an agent's phase, health and counters")
+    .description("show a daemon's phase, health and counters")
     .addHelpText(
       'after',
       `
-Counters reset when the agent starts. Selected rows:
+Counters reset when the daemon starts. Selected rows:
   zones           live members per zone; its relays gossip with other zones
   declared dead   failed members, grouped by who declared them dead
   declared later  verdicts postponed because this node was unhealthy

@@ -26,19 +26,19 @@ interface RotateFlags extends ChangeFlags {
 
 export function registerKeys(program: Command): void {
   registerKeygen(program);
-  const keys = program.command('keys').description("manage an agent's encryption keys");
+  const keys = program.command('keys').description("manage a daemon's encryption keys");
   keys.addHelpText(
     'after',
     `
 \`keys rotate\` changes the key of the whole cluster, and rewrites each member's
 --secret-file. To do it by hand:
-  1. Run \`keys add\` with the new key on every agent.
-  2. Then run \`keys use\` on every agent.
-  3. Then run \`keys remove\` with the old key on every agent.
-  4. Update the key in each agent's configuration for its next start.
+  1. Run \`keys add\` with the new key on every daemon.
+  2. Then run \`keys use\` on every daemon.
+  3. Then run \`keys remove\` with the old key on every daemon.
+  4. Update the key in each daemon's configuration for its next start.
 Steps 2 and 3 fail until all other members are ready for them.
 
-An unencrypted agent has the key \`none\`. Follow the same steps to turn on
+An unencrypted daemon has the key \`none\`. Follow the same steps to turn on
 encryption.
 
 Fingerprints identify keys and reveal nothing about them.

@@ -26,7 +26,7 @@ export function registerMembers(program: Command): void {
     .addHelpText(
       'after',
       `
-"rtt" is the agent's typical ping time, and "since" is the time since the status
+"rtt" is the typical ping time, and "since" is the time since the status
 changed. "dead" means declared failed (the member-failed event). An "unsound"
 member is running but degraded: it is often suspected ("quality" in JSON).
 --status sound lists the other live members.
@@ -35,7 +35,7 @@ Dead members, and running processes that haven't joined, are noted on stderr.
 Pass a name to see a member's history, why it was last suspected, and what to
 check. With --watch, members that fail or leave stay in the list.
 
-If no agent is running, this shows the application in this folder, taking the
+If no daemon is running, this shows the application in this folder, taking the
 history and "since" from its oldest processes.
 
 Examples:
@@ -65,7 +65,7 @@ async function listMembers(
 ): Promise<void> {
   const known = await client.members(true);
   if (known.length === 0) {
-    writeError('the agent has no members yet because no seed has accepted it');
+    writeError('the daemon has no members yet because no seed has accepted it');
     if (flags.json !== true) return;
   }
   const members = known.filter((member) => filter(member));

@@ -19,7 +19,7 @@ export function registerMembership(program: Command): void {
 
 function registerJoin(program: Command): void {
   addControlOptions(program.command('join'))
-    .description('tell a running agent to join a cluster')
+    .description('tell a running daemon to join a cluster')
     .argument('<host:port...>', 'members of the cluster; one reachable address is enough')
     .addHelpText(
       'after',
@@ -44,11 +44,11 @@ function withoutFieldName(error: unknown): never {
 
 function registerLeave(program: Command): void {
   addControlOptions(program.command('leave'))
-    .description('gracefully leave the cluster and stop the agent')
+    .description('gracefully leave the cluster and stop the daemon')
     .addHelpText(
       'after',
       `
-The agent first hands off any data that only it has. Other members then see it
+The daemon first hands off any data that only it has. Other members then see it
 as "left" rather than failed. SIGTERM does the same.
 
 Example:
@@ -68,7 +68,7 @@ function registerEvict(program: Command): void {
     .addHelpText(
       'after',
       `
-An evicted agent exits with code 4, and can rejoin after a restart. An agent
+An evicted daemon exits with code 4, and can rejoin after a restart. A daemon
 cannot evict itself: use \`hearsay leave\`. If a name is unknown, the other
 members are still evicted, and the exit code is 1.
 
@@ -109,7 +109,7 @@ async function reportNotEvicted(client: HearsayClient, member: string): Promise<
   const { name } = await client.info();
   writeError(
     name === member
-      ? 'an agent cannot evict itself: use `hearsay leave`'
+      ? 'a daemon cannot evict itself: use `hearsay leave`'
       : `no member is named ${member}; \`hearsay members --all\` lists the names`,
   );
   process.exitCode = ExitCode.Failed;
@@ -121,14 +121,14 @@ interface TagsFlags extends ControlFlags {
 
 function registerTags(program: Command): void {
   addControlOptions(program.command('tags'))
-    .description("show or change an agent's tags, which are visible to all members")
+    .description("show or change a daemon's tags, which are visible to all members")
     .argument('[key=value...]', 'tags to set; others are unchanged')
     .option('--remove <key>', 'tag to remove; repeatable', collectKeys)
     .addHelpText(
       'after',
       `
 Prints the resulting tags. Other members see changes in about a second.
-Restarting the agent restores the tags from \`hearsay agent --tag\`. Exits with
+Restarting the daemon restores the tags from \`hearsay agent --tag\`. Exits with
 code 1 if a tag to remove doesn't exist.
 
 Examples:
@@ -149,7 +149,7 @@ Examples:
       const lines = Object.entries(tags).map(([key, value]) => `${key}=${value}`);
       print(flags, tags, lines.sort());
       if (missing.length === 0) return;
-      writeError(`the agent has no tag ${missing.join(', ')}`);
+      writeError(`the daemon has no tag ${missing.join(', ')}`);
       process.exitCode = ExitCode.Failed;
     });
 }

@@ -37,7 +37,7 @@ Exits once all members have replied. The exit code is 0 if every member with a
 handler answered, 11 if none did (or every handler failed), and 12 if some
 answered but others failed or timed out.
 
-All agents answer "info". An application answers only the names that it passes
+All daemons answer "info". An application answers only the names that it passes
 to cluster.answer().
 
 Examples:

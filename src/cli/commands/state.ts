@@ -29,7 +29,7 @@ type ScopeOf = (flags: ReadFlags) => DataScope;
 
 export function registerState(program: Command): void {
   const stateScope: ScopeOf = (flags) => (flags.of === undefined ? 'state' : { member: flags.of });
-  const member = ['--of <member>', "read this member's state (default: the agent's own)"] as const;
+  const member = ['--of <member>', "read this member's state (default: the daemon's own)"] as const;
   addGet(program, stateScope, "print a member's state, or one key of it")
     .option(...member)
     .option('--all', 'print the state of all live members')
@@ -37,9 +37,9 @@ export function registerState(program: Command): void {
   addSet(
     program,
     'state',
-    "set a key in the agent's state, which all members can read",
+    "set a key in the daemon's state, which all members can read",
   ).addHelpText('after', SET_HELP);
-  addDelete(program, 'state', "delete a key from the agent's state");
+  addDelete(program, 'state', "delete a key from the daemon's state");
   addWatch(program, stateScope, "print a member's state, then stream changes").option(...member);
   addAggregate(program);
 
@@ -127,7 +127,7 @@ function addSet(to: Command, scope: 'state' | 'map', description: string): Comma
     .argument('<key>', 'name of the key, 1 to 256 bytes', parseKey)
     .argument('[value]', 'text or JSON')
     .option('--file <path>', 'read the value from this file, or - for stdin')
-    .addHelpText('after', '\nAn agent with --data-dir writes the value to disk within a second.')
+    .addHelpText('after', '\nA daemon with --data-dir writes the value to disk within a second.')
     .action(async (key: string, value: string | undefined, flags: WriteFlags) => {
       const content = await readValue(value, flags);
       await withClient(flags, async (client) => client.set(scope, key, content));
@@ -182,7 +182,7 @@ false, null and numbers such as 0.7 as JSON. Anything else, including 1.10, is a
 string, as is any value set with --as text.
 
 Other members see changes in about a second. Without --data-dir, the state is
-lost when the agent stops.
+lost when the daemon stops.
 
 Examples:
   hearsay set load 0.7
@@ -193,8 +193,8 @@ Examples:
 const MAP_HELP = `
 Every member can read and write the map. If two writes to a key conflict, the
 later one wins, based on the writers' clocks. Writes from a clock more than five
-minutes ahead are rejected. If no agent is running, this uses the application in
-this folder.
+minutes ahead are rejected. If no daemon is running, this uses the application
+in this folder.
 
 Examples:
   hearsay map set flags/dark true

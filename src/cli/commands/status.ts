@@ -48,7 +48,7 @@ export function registerStatus(program: Command): void {
 
 /** A frozen agent still accepts connections, so the request would wait forever. */
 function giveUp(): never {
-  writeError(`no answer after ${GIVE_UP_MS / 1000} s: the agent may be frozen, so try another one`);
+  writeError(`no answer after ${GIVE_UP_MS / 1000} s: the daemon may be frozen, so try another`);
   return process.exit(ExitCode.NoAgent);
 }
 
@@ -83,7 +83,7 @@ async function watchStatus(
   display.show(first);
   for (;;) {
     await sleep(REFRESH_MS);
-    const overdue = setTimeout(showProblem, OVERDUE_MS, 'the agent is not responding').unref();
+    const overdue = setTimeout(showProblem, OVERDUE_MS, 'the daemon is not responding').unref();
     try {
       display.show(await readStatus(client, flags));
     } catch (error) {

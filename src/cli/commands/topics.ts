@@ -34,7 +34,7 @@ export function registerTopics(program: Command): void {
     .option('--file <path>', 'read the value from this file, or - for stdin')
     .option('--key <key>', 'replace unsent events that have the same key')
     .option('--trace', 'record the path to each member, for `hearsay trace`')
-    .option('--follow', "print the topic's events until the agent stops")
+    .option('--follow', "print the topic's events until the daemon stops")
     .option('--replay', 'with --follow: first print the events the cluster has retained')
     .addHelpText('after', EVENT_HELP)
     .action(async (topic: string, value: string | undefined, flags: EventFlags) => {
@@ -57,7 +57,7 @@ export function registerTopics(program: Command): void {
       "the event's sequence number for that publisher",
       integerBetween(1, 2 ** 52),
     )
-    .option('--list', 'list the traced events that the agent has kept')
+    .option('--list', 'list the traced events that the daemon has kept')
     .addHelpText('after', TRACE_HELP)
     .action(async (origin: string | undefined, seq: number | undefined, flags: TraceFlags) => {
       await withAgent(flags, async (client) => {
@@ -92,7 +92,7 @@ const EVENT_HELP = `
 Members receive each publisher's events once and in order, and fetch missed
 events after a network failure. The cluster retains the last 4,096 events or
 8 MB per publisher.
-If no agent is running, this uses the application in this folder.
+If no daemon is running, this uses the application in this folder.
 
 Examples:
   hearsay event deploy '{"sha":"5f0c1a2b"}'

@@ -29,10 +29,10 @@ export async function choiceText(
   const [{ name, cluster }, members] = await Promise.all([client.info(), client.members()]);
   const addresses = processes.flat().map(({ address }) => address);
   if (members.some(({ address }) => addresses.includes(address))) return undefined;
-  const agent = `the agent ${JSON.stringify(name)} in the cluster ${cluster}`;
+  const agent = `the daemon ${JSON.stringify(name)} in the cluster ${cluster}`;
   const application = `the application in this folder (cluster ${clusterNameOf(other)})`;
   if (role !== undefined) return `pass --name to use ${agent}, or --app to use ${application}`;
-  const advice = 'this command needs an agent; pass --name to hide this note';
+  const advice = 'this command needs a daemon; pass --name to hide this note';
   return `using ${agent}, not ${application}: ${advice}`;
 }
 

@@ -22,16 +22,16 @@ export interface ControlFlags extends RemoteFlags {
 export function addControlOptions(command: Command): Command {
   return command
     .addOption(
-      variableOption('--socket <path>', "the agent's control socket").argParser(expandHome),
+      variableOption('--socket <path>', "the daemon's control socket").argParser(expandHome),
     )
     .addOption(
       variableOption(
         '--name <name>',
-        'agent name (default: the only local agent, otherwise the host name)',
+        'daemon name (default: the only local daemon, otherwise the host name)',
       ),
     )
     .addOption(
-      variableOption('--agent <url>', 'HTTP API of an agent, for example on another machine'),
+      variableOption('--agent <url>', 'HTTP API of a daemon, for example on another machine'),
     )
     .addOption(variableOption('--token-file <path>', 'file with the token for --agent'))
     .addOption(variableOption('--ca <path>', 'CA certificate for --agent'))
@@ -43,7 +43,7 @@ export function addControlOptions(command: Command): Command {
 export function addClusterOptions(command: Command): Command {
   return addControlOptions(command).option(
     '--app',
-    'use the application in this folder instead of an agent',
+    'use the application in this folder instead of a daemon',
   );
 }
 
@@ -57,7 +57,7 @@ function preferFlags(command: Command): void {
   const given = ['agent', 'socket'].filter(isGiven);
   if (given.length === 0) return;
   if (given.length > 1) {
-    throw new UsageError('BAD_OPTION', '--agent and --socket each select an agent: pass only one');
+    throw new UsageError('BAD_OPTION', '--agent and --socket each select a daemon: pass only one');
   }
   for (const key of ['agent', 'socket', 'name']) {
     if (command.getOptionValueSource(key) === 'env') command.setOptionValue(key, undefined);
@@ -71,7 +71,7 @@ async function checkName(client: HearsayClient, flags: ControlFlags): Promise<He
   if (name === flags.name) return client;
   const source =
     flags.agent === undefined ? '--socket or HEARSAY_SOCKET' : '--agent or HEARSAY_AGENT';
-  const problem = `the agent at ${client.url} is "${name}", not "${flags.name}"`;
+  const problem = `the daemon at ${client.url} is "${name}", not "${flags.name}"`;
   throw new UsageError('BAD_OPTION', `${problem}: remove ${source} to select by name`);
 }
 
@@ -139,7 +139,7 @@ export async function withCluster<T>(
   const explain = (error: unknown): never => {
     const isMissing = error instanceof HearsayError && error.code === 'NO_AGENT';
     if (wantsApp || !isMissing) throw withMemberAdvice(error);
-    throw new HearsayError('NO_AGENT', `no agent is running, and ${error.message}`, {
+    throw new HearsayError('NO_AGENT', `no daemon is running, and ${error.message}`, {
       cause: error,
     });
   };

@@ -36,9 +36,11 @@ export async function noAgentText(
 ): Promise<string> {
   const others = (await runningSockets()).filter((other) => other !== path).map(agentName);
   const isDefault = socket === undefined && name === undefined;
-  const choice = `other agents on this machine: ${others.join(', ')}; choose one with --name`;
-  if (isDefault && others.length > 1 && !existsSync(path))
-    return `several agents are running, but none has the host name "${agentName(path)}"; ${choice}`;
+  const choice = `other daemons on this machine: ${others.join(', ')}; choose one with --name`;
+  if (isDefault && others.length > 1 && !existsSync(path)) {
+    const host = agentName(path);
+    return `several daemons are running, but none has the host name "${host}"; ${choice}`;
+  }
   const hints = [problem];
   if (isDefault) {
     const { hasRunHere } = await import('./clusters-here.ts');
@@ -49,7 +51,7 @@ export async function noAgentText(
   hints.push(others.length === 0 ? 'start one with `hearsay agent`, or pass its --socket' : choice);
   if (others.length === 0 && socket === undefined && !existsSync(path)) {
     hints.push(
-      'a program that calls `joinCluster()` needs no agent: start it, and run `hearsay members` ' +
+      'a program that calls `joinCluster()` needs no daemon: start it, and run `hearsay members` ' +
         'or `hearsay status` in its folder',
     );
   }
@@ -57,7 +59,7 @@ export async function noAgentText(
 }
 
 const APPLICATION_HINT =
-  'a new agent would not join the application in this folder; while the application is ' +
+  'a new daemon would not join the application in this folder; while the application is ' +
   'running, you can pass --app to commands such as members, event, map and evict; for other ' +
   'tasks, use the API in the application, or in a script with `joinCluster({ guest: true })`';
 

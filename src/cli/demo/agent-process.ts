@@ -81,7 +81,7 @@ export class AgentProcess {
     const early = this.ended.then(({ code, signal, stderr }) => {
       throw new StartError(
         code,
-        stderr || `an agent stopped before it had joined: ${signal ?? `exit code ${code}`}`,
+        stderr || `a daemon stopped before it had joined: ${signal ?? `exit code ${code}`}`,
       );
     });
     return Promise.race([line, early]);

@@ -30,7 +30,7 @@ export function infoLines(info: AgentInfo, columns: number): StyledLine[] {
 /** Leaves out the guest's own name, uptime and counters, which aren't the application's. */
 export function applicationLines({ cluster, members }: AgentInfo, columns: number): StyledLine[] {
   const advice =
-    'This is an application, not an agent. For its processes, run `hearsay status` or ' +
+    'This is an application, not a daemon. For its processes, run `hearsay status` or ' +
     '`hearsay members`. Each process has its own counters, in `cluster.counters()`.';
   return [
     ...paragraph('cluster  ', cluster, columns),

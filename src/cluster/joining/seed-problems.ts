@@ -76,7 +76,7 @@ const COMPARE_TLS = 'compare the TLS options of this node and the seeds';
 function clusterHint(cluster: string): string {
   return (
     `this node is in the cluster "${cluster}": check the seed addresses, or set the ` +
-    '`cluster` option to the name that `hearsay info` shows on a seed (agents and applications ' +
+    '`cluster` option to the name that `hearsay info` shows on a seed (daemons and applications ' +
     'have different default names)'
   );
 }

@@ -18,7 +18,7 @@ export interface Unanswered {
    * - `no-answer`: they didn't answer in time.
    * - `old-release`: they run 0.8, which can't report calls.
    * - `partial`: they have more skills than fit in an answer.
-   * - `not-asked`: the agent isn't running, or has too many open queries.
+   * - `not-asked`: the daemon isn't running, or has too many open queries.
    */
   readonly why: 'no-answer' | 'old-release' | 'partial' | 'not-asked';
   readonly count: number;

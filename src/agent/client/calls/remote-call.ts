@@ -1,4 +1,4 @@
-/** Reads the result or the stream of a call that the agent makes. */
+/** Reads the result or the stream of a call that the daemon makes. */
 import { fromBase64 } from '../../../core/bytes/from-base64.ts';
 import { HearsayError, textBytes, UsageError } from '../../../core/index.ts';
 import type { Content } from '../../../features/kit/content.ts';
@@ -22,7 +22,7 @@ export async function* remoteCall(
     query.append('tag', `${name}=${value}`.replaceAll(',', '\\,'));
   checkSize(body);
   const route = `/v1/calls/${skill}?${query.toString()}`;
-  // By then, an agent that isn't frozen has reported the timeout.
+  // By then, a daemon that isn't frozen has reported the timeout.
   const waitMs = (timeoutMs ?? TIMEOUT_MS) + GRACE_MS;
   const stop = new AbortController();
   const timer = setTimeout(() => stop.abort(), waitMs);
@@ -48,11 +48,11 @@ export async function* remoteCall(
     unlisten();
   }
   if (signal?.aborted) throw new HearsayError('ABORTED', `the call was cancelled; ${MAY_HAVE_RUN}`);
-  const text = `the agent at ${connection.url} stopped responding during the call`;
+  const text = `the daemon at ${connection.url} stopped responding during the call`;
   throw new HearsayError('NO_AGENT', `${text}; ${MAY_HAVE_RUN}`);
 }
 
-/** The agent would close the connection on a large body, and its refusal could be lost. */
+/** The daemon would close the connection on a large body, and its refusal could be lost. */
 function checkSize(body: Content | object | undefined): void {
   const { bytesMax, code } = PAYLOAD_LIMIT;
   const bytes = body instanceof Uint8Array ? body.length : textBytes(JSON.stringify(body) ?? '');
