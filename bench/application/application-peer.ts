@@ -42,9 +42,10 @@ const report = {
   jobs: [] as number[],
   loads: 0,
 };
-/** Number of the next message of each process. */
-const received = { event: new Uint32Array(processes), write: new Uint32Array(processes) };
-/** Messages that arrived out of turn. A listener cannot throw, because hearsay would catch it. */
+const setPerProcess = () => Array.from({ length: processes }, () => new Set<number>());
+/** Numbers of the messages that have arrived from each process. */
+const received = { event: setPerProcess(), write: setPerProcess() };
+/** Repeated or reordered messages. A listener cannot throw, because hearsay would catch it. */
 const faults: string[] = [];
 let calls: Record<Kind, (number: number, draw: number, due: number) => Promise<unknown>>;
 let isSingleton = false;
@@ -99,7 +100,9 @@ const steps = {
     };
     await Promise.all((Object.keys(PER_SECOND) as Kind[]).map(repeat));
     for (const kind of ['event', 'write'] as const)
-      await until(`each ${kind} arrives`, () => received[kind].every((n) => n >= countOf(kind)));
+      await until(`each ${kind} arrives`, () =>
+        received[kind].every(({ size }) => size >= countOf(kind)),
+      );
     assert.deepEqual(faults, []);
   },
 
@@ -120,7 +123,11 @@ serve(steps);
 
 function listener(kind: 'event' | 'write') {
   return ({ from, number, sentMs }: Message): void => {
-    if (number !== received[kind][from]!++) faults.push(`${kind} ${number} of process ${from}`);
+    const numbers = received[kind][from]!;
+    // Only events have an order: a write can overtake one to another key.
+    const isWrong = kind === 'event' ? number !== numbers.size : numbers.has(number);
+    if (isWrong) faults.push(`${kind} ${number} of process ${from}`);
+    numbers.add(number);
     if (from !== index) record(kind, nowMs() - sentMs!);
   };
 }
