@@ -44,7 +44,7 @@ test('members without tags', () => {
                    alive  suspect     dead
     all members        3        –        2
 
-    · Crashes of members that came back are only known for the last 2 s."
+    · Crashes and restarts under the same name are only known for the last 2 s."
   `);
 });
 

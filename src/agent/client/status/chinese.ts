@@ -50,7 +50,7 @@ export const chinese: StatusTexts = {
     `另有 ${countText(count)} 个服务受到影响` +
     `${down > 0 ? `，其中 ${countText(down)} 个没有健康的实例` : ''}。`,
   earlier: (count, recentMs) => `${members(count)}已故障超过 ${time(recentMs)}，尚未恢复。`,
-  shortHistory: (ms) => `崩溃后又恢复的成员，只有最近 ${time(ms)} 的记录。`,
+  shortHistory: (ms) => `崩溃后以同名恢复的成员，只有最近 ${time(ms)} 的记录。`,
 };
 
 function which(group: MemberGroup): string {

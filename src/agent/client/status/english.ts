@@ -74,7 +74,7 @@ export const english = {
   earlier: (count: number, recentMs: number): string =>
     `${counted(count, 'member')} failed more than ${time(recentMs)} ago and didn't come back.`,
   shortHistory: (ms: number): string =>
-    `Crashes of members that came back are only known for the last ${time(ms)}.`,
+    `Crashes and restarts under the same name are only known for the last ${time(ms)}.`,
 };
 
 function which(group: MemberGroup): string {
