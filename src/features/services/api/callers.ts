@@ -66,7 +66,7 @@ export class Callers {
     this.#host = callerHostOf(parts);
     parts.node.events.on('instance-ended', () => {
       for (const queue of this.#dispatcher?.queues() ?? [])
-        queue.failAll(stoppedError('services.send'));
+        queue.failAll(stoppedError(`service "${queue.supply.service}"`));
       this.#dispatcher = undefined;
       this.#host.isLeaving = false;
     });
@@ -168,7 +168,8 @@ class TurnRoute implements Route {
   }
 
   #nextTurn(): Promise<string> {
-    if (this.#instance!.phase !== 'running') return Promise.reject(stoppedError('services.send'));
+    if (this.#instance!.phase !== 'running')
+      return Promise.reject(stoppedError(`service "${this.#plan.service}"`));
     if (this.#signal?.aborted) return Promise.resolve('');
     return new Promise((resolve, reject) => {
       const unlisten = onAbort(this.#signal, () =>
