@@ -81,11 +81,17 @@ test('a member that is cut off is named, avoids old entries, and later drops the
 test.for([
   { ageMs: 1000, count: 0 },
   { ageMs: 11_000, count: 1 },
-])('a busy member of $ageMs ms is unconfirmed, with $count warnings', async ({ ageMs, count }) => {
+  { ageMs: 1000, count: 0, hasRestarted: true },
+])('a busy member is unconfirmed, with a warning if old: %o', async (row) => {
+  const { ageMs, count, hasRestarted } = row;
   const { a, settle, world, warnings } = await caches();
   world.start('e', ({ joinCluster }) =>
     joinCluster({ name: 'e', seeds: ['a'] }).then((e) => e.cache('x')),
   );
+  if (hasRestarted) {
+    await world.run(20_000);
+    world.restart('e');
+  }
   await world.run(ageMs);
   world.apply({ type: 'pause', node: 'e' });
   expect(await settle(a.delete('k'))).toMatchObject([{ unconfirmed: ['e'] }]);
