@@ -6,6 +6,7 @@ import { ExitCode } from '../../src/cli/exit-codes.ts';
 import { sampleWith, withoutTypes } from '../manual/samples.ts';
 import { BUILD_MS_MAX } from '../support/ensure-built.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+import { freePorts } from '../systems/live/program-process.ts';
 import { Wine } from './wine.ts';
 
 const wine = new Wine(temporaryFolder());
@@ -31,8 +32,15 @@ test('the program of the README runs twice, and the second takes over after a ki
 });
 
 test('`hearsay lock` runs npm with awkward arguments, and returns its exit code', async () => {
-  // Without `%`, because the cmd.exe of Wine expands the arguments of a batch file again.
-  const values = ['two words', 'say "hi"', 'a&b|c>d', '^!(x);', 'C:\\my folder\\', '你好'];
+  const values = [
+    'two words',
+    'say "hi"',
+    'a&b|c>d',
+    '^!(x);',
+    '50%OS%',
+    'C:\\my folder\\',
+    '你好',
+  ];
   const pairs = values.map((value, i) => `config.v${i}=${value}`);
   await hearsay('lock', 'deploy', '--', 'npm', 'pkg', 'set', ...pairs);
   const { config } = JSON.parse(fs.readFileSync(join(wine.project, 'package.json'), 'utf8'));
@@ -92,4 +100,22 @@ test('a data directory stays with a process that hangs, and survives its kill', 
 test('the demo plays all of its steps', async () => {
   const result = JSON.parse(await hearsay('demo', '--once', '--json', '--nodes=3'));
   expect(result).toMatchObject({ lockPassedMs: expect.any(Number), healedMs: expect.any(Number) });
+});
+
+test('a lost lock ends the children of its command', async () => {
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const daemon = wine.hearsay('agent', '--name=a', `--bind=${address}`, `--join=${address}`);
+  await daemon.line(/control socket/);
+  wine.write(
+    'child.mjs',
+    `console.log('child', process.pid, 'runs'); setInterval(() => {}, 1000);`,
+  );
+  wine.write('parent.cmd', '@node child.mjs\r\n');
+  const lock = wine.hearsay('lock', 'deploy', '--name=a', '--', 'parent');
+  const [, pid] = await lock.line(/child (\d+) runs/);
+  const probe = async () => (await wine.node('-e', `process.kill(${pid}, 0)`).ended).text;
+  expect(await probe()).toBe('');
+  await daemon.kill();
+  expect(await lock.ended).toMatchObject({ code: ExitCode.LockLost });
+  expect(await probe()).toContain('ESRCH');
 });
