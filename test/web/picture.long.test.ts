@@ -44,10 +44,12 @@ async function watchTexts(page: Page): Promise<void> {
 
 /** Waits for the first picture to fit its place. Until then, it's drawn at a default size. */
 async function sized(page: Page): Promise<void> {
-  await page.waitForFunction(`{
+  const fits = `{
     const { width, height, parentElement } = document.querySelector('[role=application]');
     width === parentElement.clientWidth && height === parentElement.clientHeight;
-  }`);
+  }`;
+  // Not `waitForFunction`: its retries call `eval`, which the page's security policy forbids.
+  await expect.poll(async () => page.evaluate(fits), PATIENT).toBe(true);
 }
 
 async function textsOn(page: Page, canvas = '.overlay'): Promise<Text[]> {
