@@ -55,12 +55,12 @@ export class PackageProject {
     return version === '7' ? join(root, 'node_modules', '.bin', 'tsc') : this.tool('tsc');
   }
 
-  /** Adds the optional peers that the checkout has, and their types. */
+  /** Adds the optional peers that only the checkout has, and their types. */
   linkPeers(...others: string[]): void {
     for (const name of [...PEERS, ...others].flatMap((peer) => [peer, `@types/${peer}`])) {
       const target = join(root, 'node_modules', name);
       const link = join(this.folder, 'node_modules', name);
-      if (!existsSync(target)) continue;
+      if (!existsSync(target) || existsSync(link)) continue;
       mkdirSync(dirname(link), { recursive: true });
       symlinkSync(target, link);
     }

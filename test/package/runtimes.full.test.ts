@@ -17,12 +17,24 @@ describe.for([
   testRuntime(project, runtime);
 });
 
-test('jest with its defaults loads all import paths, and runs simulated and real nodes', () => {
-  project.run('npm', 'install', '--prefer-offline', '--ignore-scripts', 'jest@30.5.2');
-  project.linkPeers();
-  project.write('paths.json', JSON.stringify(ENTRIES.map(({ name }) => name)));
-  project.write('app.test.js', readFileSync(new URL('jest-app.cjs', import.meta.url), 'utf8'));
-  const cache = `--cacheDirectory=${join(project.folder, 'cache')}`;
-  const { numPassedTests } = JSON.parse(project.run(project.tool('jest'), '--json', cache));
-  expect(numPassedTests).toBe(ENTRIES.length + 5);
+/** Hono 5 and NestJS 12 are ESM-only, so jest can't load them with its defaults. */
+const COMMONJS_PEERS = [
+  'hono@4',
+  ...['common', 'core', 'platform-socket.io', 'websockets'].map((name) => `@nestjs/${name}@11`),
+];
+
+describe.for([
+  { setup: 'its defaults', flags: [], peers: COMMONJS_PEERS },
+  { setup: 'ES modules', flags: ['--experimental-vm-modules'], peers: [] },
+])('jest with $setup', ({ flags, peers }) => {
+  const app = new PackageProject();
+  test('loads all import paths, and runs simulated and real nodes', () => {
+    app.install('jest@30.5.2', ...peers);
+    app.linkPeers();
+    app.write('paths.json', JSON.stringify(ENTRIES.map(({ name }) => name)));
+    app.write('app.test.js', readFileSync(new URL('jest-app.cjs', import.meta.url), 'utf8'));
+    const jest = [app.tool('jest'), '--json', `--cacheDirectory=${join(app.folder, 'cache')}`];
+    const { numPassedTests } = JSON.parse(app.run(process.execPath, ...flags, ...jest));
+    expect(numPassedTests).toBe(ENTRIES.length + 5);
+  });
 });
