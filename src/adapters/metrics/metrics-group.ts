@@ -35,8 +35,8 @@ const groups = new WeakMap<LiveCluster, Map<string, MetricsGroup>>();
 
 /** Returns the same group for the same name, because an application may have several routes. */
 export function groupOf(live: LiveCluster, name: string): MetricsGroup {
-  const byName = groups.get(live) ?? groups.set(live, new Map()).get(live)!;
-  return byName.get(name) ?? byName.set(name, new MetricsGroup(live, name)).get(name)!;
+  const byName = groups.getOrInsertComputed(live, () => new Map());
+  return byName.getOrInsertComputed(name, () => new MetricsGroup(live, name));
 }
 
 export class MetricsGroup {

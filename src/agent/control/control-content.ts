@@ -7,7 +7,7 @@ import type { JsonContent, WatchNotice } from '../client/messages.ts';
 export function encodeContent(content: Content | undefined): JsonContent {
   if (content === undefined) return {};
   if (!(content instanceof Uint8Array)) return { value: content };
-  return { base64: Buffer.from(content).toString('base64') };
+  return { base64: content.toBase64() };
 }
 
 /** Encodes a change of the state or the map, without the previous value. */

@@ -68,9 +68,9 @@ export class ClientLock {
   /** Settles when the node neither waits for the lock nor holds it. */
   readonly ended: Promise<unknown>;
   readonly #renews: boolean;
-  readonly #granted = new Deferred<Lease>();
-  readonly #lost = new Deferred<unknown>();
-  readonly #released = new Deferred<void>();
+  readonly #granted = Promise.withResolvers<Lease>();
+  readonly #lost = Promise.withResolvers<unknown>();
+  readonly #released = Promise.withResolvers<void>();
   /** Aborted when the stream of the client has ended. */
   readonly #closed = new AbortController();
   #lease: Lease | undefined;
@@ -146,12 +146,6 @@ export class ClientLock {
       this.release();
     }, validForMs + STOP_MS).unref();
   }
-}
-
-/** Promise that another method resolves. */
-class Deferred<T> {
-  resolve!: (value: T) => void;
-  readonly promise = new Promise<T>((resolve) => (this.resolve = resolve));
 }
 
 function reasonOf(error: unknown): Pick<HearsayError, 'code' | 'message'> {

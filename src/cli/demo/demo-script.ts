@@ -62,8 +62,7 @@ export class DemoScript {
   /** True from the start of the partition until all nodes know each other again. */
   #isSplit = false;
   #isTakenOver = false;
-  readonly #prepared: Promise<void>;
-  #markPrepared = (): void => {};
+  readonly #prepared = Promise.withResolvers<void>();
   readonly #options: DemoScriptOptions;
   readonly #startMs = performance.now();
   readonly #steps: StepWaiter;
@@ -77,7 +76,6 @@ export class DemoScript {
   constructor(options: DemoScriptOptions) {
     this.#options = options;
     this.#steps = new StepWaiter(options.texts.summary.failed);
-    this.#prepared = new Promise((resolve) => (this.#markPrepared = resolve));
     this.result = {
       nodes: options.nodes,
       loss: options.loss,
@@ -112,7 +110,7 @@ export class DemoScript {
   async play(): Promise<void> {
     await this.#converge();
     await this.#showFeatures();
-    this.#markPrepared();
+    this.#prepared.resolve();
     try {
       const victim = this.#killVictim(await this.#chooseVictim());
       await this.#awaitDetection(victim);
@@ -127,7 +125,7 @@ export class DemoScript {
   /** Ends the script, because a person controls the nodes. Waits for the features first. */
   async takeOver(): Promise<void> {
     this.#isTakenOver = true;
-    await this.#prepared;
+    await this.#prepared.promise;
     this.#steps.cancel();
     this.#showCurrentState();
   }

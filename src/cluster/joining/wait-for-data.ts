@@ -14,8 +14,8 @@ export async function waitForData(
   joined: Promise<NodeInstance>,
   { timeoutMs, retry, signal, onIncomplete }: WaitOptions,
 ): Promise<void> {
-  let giveUp = (): void => {};
-  const givenUp = new Promise<'incomplete'>((resolve) => (giveUp = () => resolve('incomplete')));
+  const { promise: givenUp, resolve } = Promise.withResolvers<'incomplete'>();
+  const giveUp = (): void => resolve('incomplete');
   let stopTimer = retry ? undefined : platform.after(timeoutMs, giveUp);
   signal?.addEventListener('abort', giveUp);
   try {

@@ -17,6 +17,16 @@ export class BoundedMap<K, V> extends Map<K, V> {
     return this;
   }
 
+  /** The built-in methods insert without calling `set`, and so would ignore the limit. */
+  override getOrInsertComputed(key: K, create: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, create(key));
+    return this.get(key)!;
+  }
+
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
   /** Sets a key, and makes it the newest one. */
   setNewest(key: K, value: V): this {
     this.delete(key);

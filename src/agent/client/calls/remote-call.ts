@@ -1,5 +1,4 @@
 /** Reads the result or the stream of a call that the daemon makes. */
-import { fromBase64 } from '../../../core/bytes/from-base64.ts';
 import { HearsayError, textBytes, UsageError } from '../../../core/index.ts';
 import type { Content } from '../../../features/kit/content.ts';
 import { PAYLOAD_LIMIT } from '../../../features/send/messages.ts';
@@ -39,7 +38,7 @@ export async function* remoteCall(
       if (notice.type === 'end') return;
       if (notice.type === 'failed') throw errorOf(notice.error);
       const { base64, value } = notice;
-      yield base64 === undefined ? value : fromBase64(base64);
+      yield base64 === undefined ? value : Uint8Array.fromBase64(base64);
     }
   } catch (error) {
     if (!stop.signal.aborted) throw error;

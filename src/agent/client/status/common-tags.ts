@@ -22,7 +22,7 @@ export function groupingKeys(members: readonly Tagged[]): string[] {
   const holders = new Map<string, Tagged[]>();
   for (const member of members) {
     for (const key of Object.keys(member.tags)) {
-      (holders.get(key) ?? holders.set(key, []).get(key)!).push(member);
+      holders.getOrInsertComputed(key, () => []).push(member);
     }
   }
   return Array.from(holders, ([key, some]) => ({ key, some, values: tally(some, key).size }))

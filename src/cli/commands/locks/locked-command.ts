@@ -5,7 +5,7 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { constants } from 'node:os';
+import { convertProcessSignalToExitCode } from 'node:util';
 import { setTimeout as wait } from 'node:timers/promises';
 import { spawn as spawnCommand } from 'cross-spawn';
 import { HAS_GROUPS, signalGroup } from '../../../agent/hooks/process-group.ts';
@@ -47,7 +47,7 @@ export class LockedCommand {
       if (this.#child.pid !== undefined) guard?.stdin?.write(`${this.#child.pid}\n`);
       const [code, signal] = (await once(this.#child, 'exit')) as [number | null, NodeJS.Signals];
       if (this.#wasSignalled) await this.#endGroup();
-      return code ?? exitCodeAfter(signal);
+      return code ?? convertProcessSignalToExitCode(signal);
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const isMissing = code === 'ENOENT';
@@ -86,11 +86,6 @@ function startGuard(): ChildProcess | undefined {
   return guard.on('error', ({ message }) =>
     writeError(`the command would outlive a SIGKILL of hearsay: ${message}`),
   );
-}
-
-/** Returns the exit code with which shells report a signal. */
-export function exitCodeAfter(signal: NodeJS.Signals): number {
-  return 128 + constants.signals[signal];
 }
 
 export const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];

@@ -1,5 +1,6 @@
 /** Waits for a lock, and runs a command while it holds the lock. */
 import { setTimeout as wait } from 'node:timers/promises';
+import { convertProcessSignalToExitCode } from 'node:util';
 import type { HearsayClient } from '../../../agent/client/hearsay-client.ts';
 import { HearsayError } from '../../../core/index.ts';
 import type { Lease } from '../../../features/locks/api/lock-queue.ts';
@@ -8,7 +9,7 @@ import { outerLocks } from '../../../live/outer-locks.ts';
 import { ExitCode } from '../../exit-codes.ts';
 import { writeError } from '../../output.ts';
 import { waitText } from '../../text/lock-text.ts';
-import { exitCodeAfter, LockedCommand, STOP_SIGNALS } from './locked-command.ts';
+import { LockedCommand, STOP_SIGNALS } from './locked-command.ts';
 
 /** Resolves to the exit code. */
 export async function runLocked(
@@ -28,7 +29,8 @@ export async function runLocked(
   const run = async ({ signal, token }: Lease): Promise<number> => {
     waiting.abort();
     if (signal.aborted) throw signal.reason;
-    if (interrupted.signal.aborted) return exitCodeAfter(interrupted.signal.reason);
+    if (interrupted.signal.aborted)
+      return convertProcessSignalToExitCode(interrupted.signal.reason);
     for (const other of OTHER_SIGNALS) process.on(other, onSignal);
     // A paused process could not stop the command in time.
     process.on('SIGTSTP', () => writeError('Ctrl-Z would lose the lock: stop the command instead'));
@@ -53,7 +55,7 @@ export async function runLocked(
     return code ?? ExitCode.LockTaken;
   } catch (error) {
     if (!(error instanceof HearsayError && error.code === 'ABORTED')) throw error;
-    return exitCodeAfter(interrupted.signal.reason);
+    return convertProcessSignalToExitCode(interrupted.signal.reason);
   } finally {
     waiting.abort();
     // A further signal ends the process while its node leaves.

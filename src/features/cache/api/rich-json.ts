@@ -4,7 +4,6 @@
  * tree, so a hit can copy it without checks.
  */
 import { isObject } from '../../../core/arguments.ts';
-import { fromBase64 } from '../../../core/bytes/from-base64.ts';
 import { unusableObject } from '../../kit/json-loss.ts';
 
 /** @throws Error that names the first part that has no such form */
@@ -26,9 +25,8 @@ export function toRichJson(given: unknown): unknown {
   const convertObject = (value: object, path: string): unknown => {
     const name = Array.isArray(value) ? 'Array' : classOf(value);
     if (name === 'Date') return ['D', String(Number(value))];
-    if (name === 'Uint8Array') return ['B', toBase64(value as Uint8Array)];
-    // Not a letter of its own: 0.8 would decode that as undefined, but reads this as a Uint8Array.
-    if (name === 'Buffer') return ['B', (value as NodeBuffer).toString('base64'), name];
+    if (name === 'Uint8Array') return ['B', (value as Uint8Array).toBase64()];
+    if (name === 'Buffer') return ['B', (value as Uint8Array).toBase64(), name];
     if (['Array', 'Map', 'Set'].includes(name) && Symbol.iterator in value)
       return [
         name[0],
@@ -59,8 +57,10 @@ export function fromRichJson(json: unknown): unknown {
   switch (type) {
     case 'A':
       return items;
-    case 'B':
-      return (items[1] === 'Buffer' ? toBuffer : fromBase64)(items[0] as string);
+    case 'B': {
+      const bytes = Uint8Array.fromBase64(items[0] as string);
+      return items[1] === 'Buffer' ? Buffer.from(bytes.buffer) : bytes;
+    }
     case 'D':
       return new Date(Number(items[0]));
     case 'I':
@@ -87,28 +87,7 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
   return Uint8Array.prototype.slice.call(bytes);
 }
 
-function toBase64(bytes: Uint8Array): string {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
-    text += btoa(
-      Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + CHUNK_BYTES)),
-    );
-  return text;
-}
-
-/** Copied, because a small Buffer would keep a whole block of Node.js's pool alive. */
-function toBuffer(base64: string): Uint8Array {
-  return copyBytes(Buffer.from(base64, 'base64'));
-}
-
-interface NodeBuffer {
-  toString(encoding: 'base64'): string;
-}
-
 /** Only a runtime that has Buffers writes them. */
-declare const Buffer: { from(text: string, encoding: 'base64'): Uint8Array };
-declare function btoa(text: string): string;
+declare const Buffer: { from(memory: ArrayBuffer): Uint8Array };
 /** Stays far below the size of the stack. */
 const DEPTH_MAX = 500;
-/** Fits the arguments of one call. A multiple of 3, so that only the last chunk is padded. */
-const CHUNK_BYTES = 3 * 2048;

@@ -16,11 +16,9 @@ export class Reading {
   readonly #errors: HearsayError[] = [];
   #clusterSize: number;
   #isOver = false;
-  #tellFirst!: () => void;
+  readonly #first = Promise.withResolvers<void>();
   /** Resolves when the first node has answered. */
-  readonly firstView = new Promise<void>((resolve) => {
-    this.#tellFirst = resolve;
-  });
+  readonly firstView = this.#first.promise;
 
   /** @param clusterSize number of members in the last reading */
   constructor(clusterSize: number) {
@@ -38,7 +36,7 @@ export class Reading {
   addView(view: ClusterView): void {
     this.#views.set(view.from, view);
     this.#clusterSize = Math.max(this.#clusterSize, view.nodes.size);
-    this.#tellFirst();
+    this.#first.resolve();
   }
 
   addError(error: HearsayError): void {
