@@ -3,7 +3,6 @@ import { converge, experiment } from '../../src/entries/lab.ts';
 import { World } from '../../src/entries/testing.ts';
 import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { openTrial } from '../../src/lab/designs/trial.ts';
-import { LISTEN_MS } from '../../src/membership/list/missing-process.ts';
 import { missInBlip } from '../../test/membership/blip.ts';
 import { JoinStory, KEYS, warnsOfData } from '../../test/membership/join-story.ts';
 import { failSeedInCrowd, SEED_FAILURES } from '../../test/membership/seed-failures.ts';
@@ -26,8 +25,6 @@ interface Figure {
   /** With `s`, the values are in milliseconds. */
   readonly unit: string;
   readonly max?: number;
-  /** Added to the figure of the last release. */
-  readonly allowance?: number;
 }
 
 interface Case {
@@ -69,7 +66,7 @@ async function* measure(
     const columns = (values: Float64Array, of = ''): string =>
       `${of}median: ${text(median(values))}; ${of}worst: ${text(values.at(-1)!)}`;
     const released = before ? `; ${columns(before[i]!, `${SYSTEMS.released.title} `)}` : '';
-    const max = figure.max ?? RATIO_MAX * (median(before![i]!) + (figure.allowance ?? 0));
+    const max = figure.max ?? RATIO_MAX * median(before![i]!);
     yield {
       what: `${on}: ${what}`,
       on: `${rounds} seeds`,
@@ -216,8 +213,7 @@ function joinCase(on: string, members: number, joining: number, preset?: 'wan'):
 function firstStart(preset: 'lan' | 'wan'): Case {
   return {
     on: `a first start of 10 with three seeds and a stale address, ${preset}`,
-    // The last release doesn't listen for members that no list shows.
-    figures: [{ ...JOIN_FIGURES[0]!, allowance: LISTEN_MS }, JOIN_FIGURES[1]!],
+    figures: JOIN_FIGURES.slice(0, 2),
     async run({ World }, seed) {
       const world = new World({ seed, ...(preset === 'wan' && { network: WAN }) });
       const story = new JoinStory(world, { preset, seeds: ['new0', 'new1', 'new2', '10.9.9.9'] });

@@ -136,7 +136,7 @@ test('a join by HTTP ends with its client, and its seeds are forgotten', async (
   expect(join).toHaveBeenCalledWith(expect.objectContaining({ keepSeeds: false }));
 });
 
-test('a failed join by the control socket goes on, as in version 0.1.0', async () => {
+test('a failed join by the control socket goes on', async () => {
   const { agent, client } = await agents.start({ name: 'a' });
   const join = vi.spyOn(agent.cluster, 'join').mockResolvedValue();
   await client.join(['127.0.0.1:7946']);

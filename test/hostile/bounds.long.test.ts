@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { QUEUED_JOINS_MAX } from '../../src/membership/joining/join-server.ts';
 import type { MemberUpdate } from '../../src/membership/members/member-info.ts';
-import { IsolatedNode, timersSet } from '../support/isolated-node.ts';
+import { IsolatedNode, SYNCING, timersSet } from '../support/isolated-node.ts';
 
 const CALM = {
   probeIntervalMs: 100_000,
@@ -49,7 +49,9 @@ test('limits open and queued join requests', () => {
   for (const i of range(1500 + QUEUED_JOINS_MAX)) {
     const peer = world.book.peer(`10.9.${i >> 8}.${i & 255}:1`, ID);
     const info = world.info('new', { peer });
-    world.command((node, env) => node.receive(env, peer, { type: 'join', info: info }));
+    world.command((node, env) =>
+      node.receive(env, peer, { type: 'join', info, announcement: SYNCING }),
+    );
   }
   const { joinRequests, turnedAway } = world.node.load;
   expect([joinRequests, turnedAway.joinRequests]).toEqual([1024, 476]);

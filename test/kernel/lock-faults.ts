@@ -41,9 +41,8 @@ type Outage = keyof typeof OUTAGES;
 export type Fault = Outage | (typeof PROCESS_FAULTS)[number];
 
 /** Log lines of a node that has become the leader. */
-/** Release 0.4 says "leads the locks". */
-export const ELECTION = /is the lock leader|leads the locks/;
-export const FOUNDING = /(is the lock leader|leads the locks).*all listed/;
+export const ELECTION = /is the lock leader/;
+export const FOUNDING = /is the lock leader.*all listed/;
 
 /** The processes must run `lock-user.mjs`. */
 export class LockFaults {

@@ -23,7 +23,7 @@ export function report(error) {
 }
 
 function debug(text) {
-  if (/is the lock leader|leads the locks/.test(text)) console.log(text);
+  if (text.includes('is the lock leader')) console.log(text);
 }
 
 function postgresOptions() {

@@ -106,7 +106,16 @@ export const JOIN_BUGS: readonly SearchBug[] = [
   },
 ];
 
+export const LOCK_IGNORES_MAP = {
+  id: 'lock-ignores-map',
+  what: 'a write under a lock is an ordinary one, which the next holder does not wait for',
+  file: 'features/state/api/locked-map.ts',
+  text: 'if (held.size === 0) return undefined;',
+  instead: 'if (held.size >= 0) return undefined;',
+} as const;
+
 export const COUNTER_BUGS: readonly SearchBug[] = [
+  { ...LOCK_IGNORES_MAP, checkers: ['stale-read'], firstSeed: 1 },
   {
     id: 'holder-does-not-catch-up',
     what: 'a holder starts without the writes that its grant names',

@@ -1,7 +1,6 @@
 /** Looks at the calls of a cluster in which some members run the last release. */
 import { expect, test } from 'vitest';
 import { SILENT } from '../../src/core/logger.ts';
-import { findings } from '../../src/agent/client/status/findings.ts';
 import { drawSecret } from '../../src/live/net/secret.ts';
 import { Agents } from '../agent/agents.ts';
 import { Program } from '../support/program.ts';
@@ -11,7 +10,7 @@ const now = new Program();
 const released = releasedProgram();
 const agents = new Agents();
 
-test('a member that cannot report its calls is named, and is no trouble', async () => {
+test('a member of the last release reports its calls', async () => {
   const secret = drawSecret();
   const old = await released.agent('old', ['--secret', secret]);
   const { agent, client } = await agents.start({
@@ -21,17 +20,13 @@ test('a member that cannot report its calls is named, and is no trouble', async 
     logger: SILENT,
   });
   agent.cluster.services.serve('think', () => {});
-  const unanswered = [{ why: 'old-release', count: 1, names: ['old'] }];
-  await expect.poll(() => client.calls()).toMatchObject({ unanswered });
-  await expect.poll(() => client.status()).toMatchObject({ verdict: 'ok', unanswered });
-  expect(findings(await client.status())).toContainEqual({
-    level: 'info',
-    text: 'Calls are unknown for 1 member running 0.8: old.',
-  });
+  const report = { unanswered: [], skills: [{ name: 'think', instances: [{ member: 'new' }] }] };
+  await expect.poll(() => client.calls()).toMatchObject(report);
+  await expect.poll(() => client.status()).toMatchObject({ verdict: 'ok', unanswered: [] });
 });
 
-test('the command lists the services of a daemon without figures', async () => {
+test('the commands show the services and calls of its daemon', async () => {
   const { socket } = await released.agent('old');
-  expect(now.run(['services', '--socket', socket])).toMatchObject({ code: 0, error: '' });
-  expect(now.run(['calls', '--socket', socket]).error).toContain('upgrade it');
+  for (const command of ['services', 'calls'])
+    expect(now.run([command, '--socket', socket])).toMatchObject({ code: 0, error: '' });
 });

@@ -5,6 +5,7 @@
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test, type TestContext } from 'vitest';
+import { buildWith, LOCK_IGNORES_MAP } from '../mutations/controls.ts';
 import { Machine } from '../recipes/machine.ts';
 import type { AppProcess } from '../support/app-process.ts';
 import { LAST_RELEASE } from './build.ts';
@@ -21,7 +22,7 @@ const timeout = 120_000 + 20_000 * ROUNDS;
 
 requireRelease();
 
-test('no increment is lost once the last release has gone', { timeout }, async (context) => {
+test('no increment is lost during and after an upgrade', { timeout }, async (context) => {
   const counters = new Counters(context);
   await counters.start({ RELEASE: LAST_RELEASE.build() });
   for (let i = 0; i < SIZE; i++) await counters.replaceOldest('SIGTERM');
@@ -32,13 +33,13 @@ test('no increment is lost once the last release has gone', { timeout }, async (
     await counters.replaceOldest('SIGKILL');
     await counters.until(() => since().length >= (INCREMENTS * (round + 1)) / ROUNDS);
   }
-  context.expect(lostOf(since())).toEqual([]);
+  context.expect(lostOf(counters.increments)).toEqual([]);
   process.stdout.write(`${since().length} increments, through ${ROUNDS} kills and pauses\n`);
 });
 
-test('the last release loses increments, even without a fault', async (context) => {
+test('a lock that ignores the map loses increments, even without a fault', async (context) => {
   const counters = new Counters(context);
-  await counters.start({ RELEASE: LAST_RELEASE.build() });
+  await counters.start({ RELEASE: buildWith(context, LOCK_IGNORES_MAP) });
   await counters.until(() => lostOf(counters.increments).length > 0);
 });
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const { RELEASE, PGHOST } = process.env;
 const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
-const debug = (text) => /leads the locks|is the lock leader/.test(text) && console.log(text);
+const debug = (text) => text.includes('is the lock leader') && console.log(text);
 const logger = { debug, info: console.log, warn: console.warn, error: console.error };
 const cluster = await load('hearsay').joinCluster({
   logger,

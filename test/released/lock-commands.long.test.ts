@@ -91,15 +91,7 @@ test.concurrent.for([
     const { hearsay, locks } = openShell(context);
     const seeds = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
     const startAgent = async (version: Version, bind: string) => {
-      const flags = [
-        '--insecure',
-        '--bind',
-        bind,
-        '--start-alone-after',
-        '0.2',
-        '--join',
-        ...seeds,
-      ];
+      const flags = ['--bind', bind, '--start-alone-after', '0.2', '--join', ...seeds];
       const agent = hearsay(version, ['agent', '--name', version, '--json', ...flags]);
       const { socket } = JSON.parse((await agent.line(/^\{.*"socket".*/))[0]) as { socket: string };
       return { agent, env: { HEARSAY_SOCKET: socket }, client: new ControlClient(socket) };

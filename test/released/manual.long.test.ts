@@ -5,14 +5,12 @@
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { once } from 'node:events';
-import { request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { GROUP_METRICS } from '../../src/adapters/metrics/metrics-group.ts';
 import * as library from '../../src/entries/hearsay.ts';
+import * as lab from '../../src/entries/lab.ts';
 import * as metrics from '../../src/entries/metrics.ts';
-import { drawSecret, drawSecretBeside, parseSecret } from '../../src/live/net/secret.ts';
 import { Nodes } from '../live/security/nodes.ts';
 import { compileSamples, sampleFilesOf } from '../support/compile-samples.ts';
 import { BUILD_MS_MAX, root } from '../support/ensure-built.ts';
@@ -38,18 +36,7 @@ type Kind =
  * changelog's top section must contain `step`. Empty this table after a release.
  */
 const BREAKS: readonly (readonly [kind: Kind, item: string, step: string])[] = [
-  ['import', 'hearsay/core', 'hearsay/core'],
-  ['import', 'hearsay/net', 'hearsay/net'],
-  ['import', 'hearsay/designs/*', 'hearsay/designs'],
-  ['tuning', 'certificateMs', 'Rename `tuning.certificateMs`'],
-  ['tuning', 'certificatesMax', '`certificatesMax` to `tombstonesMax`'],
-  ['tuning', 'channels', 'Remove `tuning.channels`'],
-  ...['false-event-ranges', 'answers-to-ended-queries', 'queries-of-non-members'].map(
-    (value) => ['metric', `hearsay_ignored_total{of="${value}"}`, value] as const,
-  ),
-  ['behavior', 'an unknown option only warns', 'warns about an unknown option'],
-  ['behavior', 'the control socket forces key changes', 'change keys over the control socket'],
-  ['behavior', 'the modes of `sim converge --json`', '`sim converge` measures the same'],
+  ['behavior', 'a measure that remembers an earlier run', 'remembers an earlier run'],
 ];
 
 const now = new Program();
@@ -245,43 +232,31 @@ test('its example scenarios pass their checks', { timeout: 600_000 }, () => {
   expectBreaks('scenario', broken, madeUp);
 });
 
-type Build = { readonly program: Program; readonly joinCluster: typeof library.joinCluster };
+type Build = { readonly program: Program; readonly simulate: typeof lab.simulate };
 
 /** Behavior that no name or flag reveals. Each function must return the same for both builds. */
 const BEHAVIORS: Readonly<Record<string, (build: Build) => unknown>> = {
   'made-up': ({ program }) => program === now,
 
-  async 'an unknown option only warns'({ joinCluster }) {
-    const node = await nodes.join('a', {}, joinCluster);
-    const publish = async () => node.topic('t').publish(1, { madeUp: true } as object);
-    const [{ status }] = await Promise.allSettled([publish()]);
-    await node.leave();
-    return status;
-  },
-
-  'the modes of `sim converge --json`'({ program }) {
-    const { out } = program.run(['sim', 'converge', '--nodes', '6', '--json']);
-    return [JSON.parse(out)].flat().map(({ mode }) => mode);
-  },
-
-  async 'the control socket forces key changes'({ program }) {
-    const secret = drawSecret();
-    const a = await program.agent('a', ['--secret', secret]);
-    await program.agent('b', ['--secret', secret, '--join', a.address]);
-    const add = ['keys', 'add', drawSecretBeside([parseSecret(secret)]), '--json'];
-    const { fingerprint } = JSON.parse(program.run([...add, '--socket', a.socket]).out);
-    const headers = { 'content-type': 'application/json' };
-    const use = request({ socketPath: a.socket, method: 'POST', path: '/v1/keys/use', headers });
-    const [response] = await once(use.end(JSON.stringify({ fingerprint })), 'response');
-    return (response as IncomingMessage).resume().statusCode;
+  async 'a measure that remembers an earlier run'({ simulate }) {
+    let calls = 0;
+    const design = {
+      default: () => ({ receive() {}, state: () => 0 }),
+      measure: () => ({ calls: ++calls }),
+    };
+    const run = async () => simulate({ design, nodes: 2, rounds: 2 });
+    return (await Promise.allSettled([run().then(run)]))[0].status;
   },
 };
 
 test('its defaults behave the same', async () => {
   const broken: string[] = [];
   for (const [name, observe] of Object.entries(BEHAVIORS)) {
-    const before = await observe({ program: released, ...LAST_RELEASE.library() });
-    const after = await observe({ program: now, ...library });
+    const before = await observe({
+      program: released,
+      ...(LAST_RELEASE.load('hearsay/lab') as typeof lab),
+    });
+    const after = await observe({ program: now, ...lab });
     if (JSON.stringify(before) !== JSON.stringify(after)) broken.push(name);
   }
   expectBreaks('behavior', broken, 'made-up');

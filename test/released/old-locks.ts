@@ -5,7 +5,8 @@ import type { LockFeature } from '../../src/features/locks/protocol.ts';
 import { skipWithout } from '../support/required-tool.ts';
 import { LAST_RELEASE } from './build.ts';
 
-const SYNC_FLAG = { hasSessions: true };
+/** The lab passes objects, which lack this flag of our codec. */
+const CODEC_FLAG = { coversMap: true };
 
 export function skipWithoutOldLocks(context: TestContext): void {
   skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
@@ -16,11 +17,10 @@ export function oldLocks(): (members: LockMembers) => LockFeature {
   const { LockFeature: Old } = LAST_RELEASE.load('./dist/features/locks/protocol.js') as {
     LockFeature: typeof LockFeature;
   };
-  // It looks for older releases. The lab passes objects, which lack the flag that our codec sets.
   class Adapted extends Old {
     override handleMessage(...[env, from, message]: Parameters<LockFeature['handleMessage']>) {
-      super.handleMessage(env, from, { ...message, ...SYNC_FLAG });
+      super.handleMessage(env, from, { ...message, ...CODEC_FLAG });
     }
   }
-  return (members) => new Adapted({ ...members, isOutdated: () => false } as LockMembers);
+  return (members) => new Adapted(members);
 }

@@ -1,13 +1,16 @@
-/** This build merges the `--out` files of the last release, but adds no runs to them. */
+/** This build merges the `--out` files of the last release, but adds runs only within a version. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { version } from '../../src/live/version.ts';
 import { hearsay, scratch } from '../support/sim-command.ts';
 import { LAST_RELEASE } from './build.ts';
 import { requireRelease } from './required-release.ts';
 
 requireRelease();
 
+/** The version only changes when the next release is prepared. */
+const isNewVersion = version !== LAST_RELEASE.version;
 const linesOf = (file: string): string[] => readFileSync(file, 'utf8').trim().split('\n');
 
 test.for([
@@ -36,12 +39,16 @@ test.for([
   const merge = ['merge', ...shards, '--json', '--csv'];
   const { error, out } = await hearsay('sim', ...merge, path('new.csv'));
   expect(JSON.parse(out)).toMatchObject(JSON.parse(released(...merge, path('old.csv'))));
-  expect(error).toContain(LAST_RELEASE.version);
+  expect(error.includes(LAST_RELEASE.version)).toBe(isNewVersion);
   const rows = linesOf(path('old.csv'));
   expect(linesOf(path('new.csv')).map((row, i) => row.slice(0, rows[i]?.length))).toEqual(rows);
 
   const resume = ['dist/cli/main.js', 'sim', ...words, '--out', shards[0]!, '--resume'];
   const { status, stderr } = spawnSync(process.execPath, resume, { encoding: 'utf8' });
-  expect([status, stderr]).toEqual([2, expect.stringContaining(LAST_RELEASE.version)]);
-  expect(linesOf(shards[0]!)).toEqual([head, first]);
+  expect([status, stderr.includes(LAST_RELEASE.version)]).toEqual([
+    isNewVersion ? 2 : 0,
+    isNewVersion,
+  ]);
+  const added = isNewVersion ? [] : others.map(() => expect.any(String));
+  expect(linesOf(shards[0]!)).toEqual([head, first, ...added]);
 });

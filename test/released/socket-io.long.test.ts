@@ -19,7 +19,7 @@ async function start(name: string) {
   const isOld = name === 'old';
   const cluster = await nodes.join(
     name,
-    { insecure: true },
+    {},
     isOld ? LAST_RELEASE.library().joinCluster : undefined,
   );
   const { createAdapter } = isOld

@@ -23,6 +23,7 @@ import { postgresReferee } from '../../src/entries/postgres.ts';
 import { parseScenario } from '../../src/entries/sim.ts';
 import { parseRecord } from '../../src/features/locks/contract/referee-record.ts';
 import { drawSecret } from '../../src/live/net/secret.ts';
+import { version } from '../../src/live/version.ts';
 import { hasPostgres, PostgresServer } from '../adapters/postgres-server.ts';
 import { eventually, Nodes } from '../live/security/nodes.ts';
 import { root } from '../support/ensure-built.ts';
@@ -36,7 +37,7 @@ const SECRET = Buffer.alloc(32, 7).toString('base64');
 /** Years after the directories were written, and before the first of their certificates expires. */
 const OPENED_AT = new Date('2035-01-01');
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
-/** The hashes cover all keys and values of the state and the map, as 0.8 reads them. */
+/** The hashes cover all keys and values of the state and the map, as 0.9 reads them. */
 const DIRECTORIES = [
   { release: '0.1', part: 'd', keys: 3, hash: '2f9421c1937092c7' },
   { release: '0.2', part: 'd', keys: 2054, hash: '00fa719504e461a4' },
@@ -45,6 +46,9 @@ const DIRECTORIES = [
   { release: '0.8', part: 'd', keys: 2058, hash: 'a64f39dec1e88070' },
   { release: '0.8', part: 'signed/d', keys: 154, hash: '96101be10ae24a64' },
   { release: '0.8', part: 'fetched', keys: 3, hash: '8eacd50ccb977724' },
+  { release: '0.9', part: 'd', keys: 2058, hash: 'a64f39dec1e88070' },
+  { release: '0.9', part: 'signed/d', keys: 154, hash: '96101be10ae24a64' },
+  { release: '0.9', part: 'fetched', keys: 3, hash: '8eacd50ccb977724' },
 ];
 const APP = `
 import { createRequire } from 'node:module';
@@ -183,7 +187,7 @@ test.for(filesLike(/-1\.jsonl$/))('$release: $path merges with its pair', ({ rel
 });
 
 // The head of a file from 0.5 has no `releases`.
-test.for(filesLike(/detect-1\.jsonl$/))(
+test.for(filesLike(/detect-1\.jsonl$/).filter(({ release }) => !version.startsWith(`${release}.`)))(
   '$release: $path names its release',
   ({ release, path }) => {
     const cwd = unpack(release);

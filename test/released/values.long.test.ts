@@ -46,11 +46,7 @@ function start(version: 'old' | 'new', name: string): Promise<Cluster> {
   const { joinCluster } = version === 'old' ? LAST_RELEASE.library() : library;
   const dataDir = join(nodes.folder, name);
   const tuning = { compareIntervalMs: 200 };
-  return nodes.join(
-    name,
-    { dataDir, insecure: true, startAloneAfterMs: 1000, tuning },
-    joinCluster,
-  );
+  return nodes.join(name, { dataDir, startAloneAfterMs: 1000, tuning }, joinCluster);
 }
 
 async function write({ map }: Cluster, written: Map<string, string>): Promise<void> {

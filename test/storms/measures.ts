@@ -166,7 +166,7 @@ export async function measureCalls(storm: Storm) {
       if (started.has(id)) counts.wrong++;
       started.add(id);
       await io.sleep(io.random() * 8000);
-      signal!.throwIfAborted();
+      signal.throwIfAborted();
       return [id, 'x'.repeat(io.random() < 0.1 ? 200_000 : 0)];
     });
     const ring = cluster.ring('keys');

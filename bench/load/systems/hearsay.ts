@@ -47,8 +47,7 @@ export async function connect(options: ClientOptions): Promise<Client> {
       cluster.on('map-changed', ({ value }) => receive(value as unknown as Message));
       await allJoined();
       const { awaits } = options.work;
-      // The last release confirms nothing by default, and is slower with any option.
-      const given = awaits === 'none' && options.system === 'hearsay' ? { replicas: 0 } : undefined;
+      const given = awaits === 'none' ? { replicas: 0 } : undefined;
       return (message) => {
         const written = cluster.map.set(`key/${message.number % KEYS}`, message, given);
         return awaits || (message.number + 1) % PIPELINE_MESSAGES === 0 ? written : undefined;

@@ -31,7 +31,7 @@ export const skillTrouble = z
 export const unanswered = z
   .array(
     z.object({
-      why: z.enum(['no-answer', 'old-release', 'partial', 'not-asked']),
+      why: z.enum(['no-answer', 'partial', 'not-asked']),
       count,
       names: z.array(z.string()),
     }),

@@ -24,7 +24,6 @@ export const clusterStatus: z.ZodType<ClusterStatus> = z.object({
   verdict: z.enum(['ok', 'warning', 'failing', 'cut-off', 'not-joined']),
   recentMs: z.number(),
   historyMs: z.number().describe('How far back the failure history goes'),
-  isComplete: z.literal(true),
   members: z.object(counts),
   expected: z
     .array(

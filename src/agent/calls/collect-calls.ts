@@ -33,8 +33,7 @@ export async function collectCalls(
   const byCause = Map.groupBy(asked, (member): Unanswered['why'] | undefined => {
     if (answers === undefined) return 'not-asked';
     if (reports.has(member)) return reports.get(member)!.lacksSkills ? 'partial' : undefined;
-    if (cluster.members.get(member)?.status === 'left') return undefined;
-    return answers.unhandled.has(member) ? 'old-release' : 'no-answer';
+    return cluster.members.get(member)?.status === 'left' ? undefined : 'no-answer';
   });
   const unanswered = [...byCause].flatMap(([why, names]) =>
     why ? { why, count: names.length, names } : [],

@@ -7,5 +7,5 @@ export function mediaTypeOf(header: string | null | undefined): string {
   return (header ?? '').split(';')[0]!.trim().toLowerCase();
 }
 
-/** The `Prefer` header of RFC 7240. Unlike a parameter, an older daemon ignores it. */
+/** The value of the `Prefer` header (RFC 7240) that asks for a status without calls. */
 export const MINIMAL = 'return=minimal';

@@ -25,8 +25,7 @@ export function registerServices(program: Command): void {
     .action(async (name: string | undefined, flags: ServiceFlags) => {
       const where = parseTags(flags.tag ?? []);
       const instances = await withCluster(flags, async (client) => {
-        // A daemon running 0.8 has no figures, and lists its services anyway.
-        const report = await client.skills(name).catch(() => undefined);
+        const report = await client.skills(name);
         const listed = withCalls(await client.services(), report)
           .filter(({ service }) => name === undefined || service === name)
           .filter(({ tags }) => hasTags(tags, where))

@@ -12,7 +12,7 @@ import { paragraph, shortened } from './width.ts';
 export function serviceLines(
   instances: readonly InstanceWithCalls[],
   columns: number,
-  report?: SkillReport,
+  report: SkillReport,
 ): StyledLine[] {
   const { servers = [], skills = [] } = Object.groupBy(instances, ({ calls }) =>
     calls === undefined ? 'servers' : 'skills',
@@ -20,8 +20,8 @@ export function serviceLines(
   return sections(
     instances.length === 0 ? [[span('No instances are listed.')]] : serverTable(servers, columns),
     instanceTable(skills, columns),
-    skillTable(report?.skills ?? [], columns),
-    report?.skills.length ? troubleLines(report, columns) : [],
+    skillTable(report.skills, columns),
+    report.skills.length > 0 ? troubleLines(report, columns) : [],
   );
 }
 

@@ -49,6 +49,16 @@ const dead: MemberUpdate = { info: plain, status: 'dead', accusers: [], ageMs: 9
 const left: MemberUpdate = { info: plain, status: 'left', accusers: [], ageMs: 1 };
 const evicted: MemberUpdate = { info: plain, status: 'evicted', accusers: [], ageMs: 0 };
 
+const SYNCING = { level: 4, phase: 'syncing', hasData: false } as const;
+const READY = { level: 4, phase: 'ready', hasData: true } as const;
+const WELCOME = {
+  type: 'admit',
+  outcome: 'welcome',
+  generation: 0,
+  streams: 'unknown',
+  wallMs: 0,
+} as const;
+
 function factOf(of: Omit<MemberInfo, 'nodeId' | 'slot' | 'bytes' | 'hash'>): MemberInfo {
   const whole = { ...of, nodeId: book.nodeIdOf(of.peer), slot: -1 };
   return makeMemberInfo({ ...whole, bytes: memberInfoBytes(whole, book.addressOf(of.peer)) });
@@ -76,19 +86,18 @@ test.each<[HearsayMessage, string]>([
     { type: 'probe', seq: 4, updates: [left, evicted] },
     `25 00000004 02 8b ${PLAIN} 01 0c ${PLAIN}`,
   ],
-  [{ type: 'join', info: full }, `26 30 ${FULL}`],
+  [{ type: 'join', info: full, announcement: SYNCING }, `26 b0 ${FULL} 20`],
   [
-    { type: 'admit', outcome: 'welcome', generation: 1_700_000_000_000, streams: 'no', wallMs: 1 },
-    '27 04 018bcfe56800 000000000001',
+    { ...WELCOME, generation: 1_700_000_000_000, streams: 'no', wallMs: 1, announcement: READY },
+    '27 04 018bcfe56800 000000000001 23',
   ],
   [
-    { type: 'admit', outcome: 'name-taken', generation: 0, streams: 'unknown', wallMs: 0 },
-    '27 01 000000000000 000000000000',
+    { ...WELCOME, outcome: 'name-taken', announcement: SYNCING },
+    '27 01 000000000000 000000000000 20',
   ],
   [{ type: 'sync', checksum: 0xdeadbeef }, '28 deadbeef'],
   [{ type: 'page', updates: [alive], last: true, wantsReply: true }, `29 03 01 08 ${PLAIN}`],
   [{ type: 'page', updates: [], last: false, wantsReply: false }, '29 00 00'],
-  [{ type: 'digest-offer' }, '38 00'],
   [{ type: 'digest', hashes: [1, 0xdeadbeef] }, '38 01 02 00000001 deadbeef'],
   [{ type: 'digest-want', hashes: [] }, '38 02 00'],
   [{ type: 'bucket-checksums', byPacket: true, checksums: [7] }, '38 48 01 01 00000007'],
@@ -118,4 +127,46 @@ test.each<[HearsayMessage, string]>([
   codec.encode(message, to, book);
   expect(Buffer.from(to.view()).toString('hex')).toBe(hex.replaceAll(' ', ''));
   expect(codec.decode(new ByteReader(to.copy()), book)).toEqual(message);
+});
+
+const decode = (hex: string) =>
+  codec.decode(new ByteReader(Uint8Array.fromHex(hex.replaceAll(' ', ''))), book);
+
+test('a join or a reply without an announcement has level 0', () => {
+  const announcement = { level: 0 };
+  expect(decode(`26 30 ${FULL}`)).toMatchObject({ type: 'join', info: full, announcement });
+  expect(decode('27 00 000000000000 000000000000')).toMatchObject({ ...WELCOME, announcement });
+});
+
+/** Numbers of 6 and of 8 bytes. */
+const [N, LONG] = ['000000000001', '4000000000000000'];
+/** A batch with two messages, of which the second was dropped. */
+const inBatch = (hex: string): string => `3810 00 03 04 04 02 400000000005 ${hex} 00`;
+
+test.for([
+  ['the time in a batch', '3810 02 03 04 04 00 400000000005', '3810 02 03 04 04 00 000000000005'],
+  [
+    'lock-sync',
+    inBatch(`44 ${N} ${N} ${N} 0b ${LONG} ${N} 0000`),
+    inBatch(`44 ${N} ${N} ${N} 03 ${LONG} ${N}`),
+  ],
+  ['lock-grant', inBatch(`45 ${N} ${N} 05 0000`), inBatch(`45 ${N} ${N} 0d`)],
+  ['lock-request', `3829 ${N} 02 ${N} 00 00 00 03 01 03`, `3829 ${N} 02 ${N} 00 00 00 01 01 03`],
+  [
+    'lock-reply',
+    `382a ${N} 01 02 ${N} ${N} 04 00 01 02 01 00 04 ${LONG} ${N} ${N}`,
+    `382a ${N} 01 02 ${N} ${N} 04 00 01 00 01 00 04 ${LONG} ${N} ${N}`,
+  ],
+  [
+    'a cache sync',
+    `3830 01 00 00 00 01 ${LONG} 87808080808018 00`,
+    `3830 01 00 00 00 01 ${LONG} 87808080808010 00`,
+  ],
+] as const)('%s means the same without the mark that 0.9 writes', ([, marked, plain]) => {
+  expect(decode(marked)).toBeDefined();
+  expect(decode(plain)).toEqual(decode(marked));
+});
+
+test('a grant without a position in the map is invalid, and not taken for a current one', () => {
+  expect(decode(`382a ${N} 01 02 ${N} ${N} 04 00 01 00 01 00 04 ${LONG} ${N}`)).toBeUndefined();
 });

@@ -71,6 +71,12 @@ const news: fc.Arbitrary<MemberUpdate> = fc.record({
   accusers: fc.array(accuser, { maxLength: 5 }).map((all) => mergeAccusations([], all, 17)),
   ageMs: fc.oneof(fc.constant(0), fc.nat(), fc.constant(AGE_MS_MAX)),
 });
+const announcement = fc.record({
+  level: fc.integer({ min: 1, max: 127 }),
+  phase: fc.constantFrom('syncing', 'ready', 'leaving'),
+  hasData: fc.boolean(),
+});
+const UNANNOUNCED_ADMIT_BYTES = 14;
 const list = fc.array(news, { maxLength: 4 });
 const seq = fc.oneof(fc.nat(), fc.constant(0xffffffff));
 
@@ -84,16 +90,16 @@ const message: fc.Arbitrary<HearsayMessage> = fc.oneof(
     updates: list,
   }),
   fc.record({ type: fc.constant('gossip'), updates: list }),
-  fc.record({ type: fc.constant('join'), info: fact }),
+  fc.record({ type: fc.constant('join'), info: fact, announcement }),
   fc.record({
     type: fc.constant('admit'),
     outcome: fc.constantFrom('welcome', 'name-taken'),
     generation: fc.oneof(fc.nat(), fc.constant(GENERATION_MAX)),
     streams: fc.constantFrom('unknown', 'yes', 'no'),
     wallMs: fc.oneof(fc.nat(), fc.constant(GENERATION_MAX)),
+    announcement,
   }),
   fc.record({ type: fc.constant('sync'), checksum: seq }),
-  fc.record({ type: fc.constant('digest-offer') }),
   fc.record({
     type: fc.constantFrom('digest', 'digest-want', 'join-digest'),
     hashes: fc.array(seq),
@@ -178,6 +184,8 @@ test('truncated messages and trailing bytes are rejected', async () => {
     fc.property(message, (one) => {
       const bytes = encode(one);
       for (let length = 0; length < bytes.length; length++) {
+        // The oldest releases end this reply before its announcement.
+        if (one.type === 'admit' && length === UNANNOUNCED_ADMIT_BYTES) continue;
         expect(decode(bytes.subarray(0, length))).toBe(undefined);
       }
       expect(decode(Uint8Array.of(...bytes, 0))).toBe(undefined);
@@ -341,15 +349,15 @@ test('rejected: an age above its limit', () => {
 test('rejected: tags above 512 bytes and names above 128 bytes', () => {
   const tagged = (length: number): MemberInfo =>
     factOf({ ...plain, tags: { k: 'v'.repeat(length) } });
-  expect(decode(encode({ type: 'join', info: tagged(509) }))).toBeDefined();
-  expect(decode(encode({ type: 'join', info: tagged(510) }))).toBe(undefined);
+  expect(decode(encodeJoin(tagged(509)))).toBeDefined();
+  expect(decode(encodeJoin(tagged(510)))).toBe(undefined);
   const named = (length: number): MemberInfo => factOf({ ...plain, name: 'n'.repeat(length) });
-  expect(decode(encode({ type: 'join', info: named(128) }))).toBeDefined();
-  expect(decode(encode({ type: 'join', info: named(129) }))).toBe(undefined);
+  expect(decode(encodeJoin(named(128)))).toBeDefined();
+  expect(decode(encodeJoin(named(129)))).toBe(undefined);
 });
 
 test('rejected: the tag __proto__', () => {
-  const bytes = [...encode({ type: 'join', info: factOf({ ...plain, tags: { __prot__: 'v' } }) })];
+  const bytes = [...encodeJoin(factOf({ ...plain, tags: { __prot__: 'v' } }))];
   const at = bytes.indexOf(8, 20);
   bytes.splice(at, 9, 9, ...new Uint8Array([...'__proto__'].map((one) => one.charCodeAt(0))));
   expect(decode(Uint8Array.from(bytes))).toBe(undefined);
@@ -362,3 +370,8 @@ test('a known member info is decoded as the same object', () => {
   expect(read?.type === 'gossip' && read.updates[0]?.info).toBe(held);
   roster.delete(roster.slot('a'));
 });
+
+function encodeJoin(info: MemberInfo): Uint8Array {
+  const ready = { level: 4, phase: 'ready', hasData: true } as const;
+  return encode({ type: 'join', info, announcement: ready });
+}

@@ -33,20 +33,20 @@ test.each([
     { kind: 'invalidate', origin: 7, seq: 3, cache: 'c', scope: 'tag', name: 't' },
   ],
   [
-    '0100000000000000008580808080802800',
+    '0100000000000000008580808080802000',
     { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: false },
   ],
   [
-    '0100000000000000008580808080801800',
+    '0100000000000000008580808080801000',
     { kind: 'synced', askedMs: 0, known: 5, caches: [], lease: true },
   ],
   [`0a00000000000000000500${ID}`, { kind: 'sync', askedMs: 0, known: 5, caches: [], digest: ID }],
   [
-    `0b000000000000000085808080808018000203ff00${ID}`,
+    `0b000000000000000085808080808010000203ff00${ID}`,
     { ...synced, ages: { members: ID, steps: Uint8Array.of(3, 255) } },
   ],
   [
-    `0b00000000000000008580808080801800010301${ID}`,
+    `0b00000000000000008580808080801000010301${ID}`,
     { ...synced, ages: { members: [ID], steps: Uint8Array.of(3) } },
   ],
   [

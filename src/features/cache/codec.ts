@@ -16,7 +16,7 @@
  * | copy         | form 1 (none, text, bytes), ageMs, leftMs, list of tags, value        |
  *
  * `failed` and `unshared` look like `done`. `lease` adds a multiple of 2^46 to `known`. A reply
- * also adds 2^45, without which a member running 0.8 doesn't ask for ages.
+ * of 0.9 also adds 2^45, which means nothing.
  */
 import { TIMEOUT_MS_MAX } from '../../core/arguments.ts';
 import {
@@ -179,9 +179,10 @@ function readBody(from: Reader): Body {
 
 function writeSync(sync: Sync, to: Writer): void {
   const { ages, askedMs, caches, digest, kind, known, lease } = sync;
-  const marks = LEASES.indexOf(lease) * LEASE_UNIT + (kind === 'synced' ? RELAY_UNIT : 0);
   to.f64(askedMs);
-  to.varint(lease === undefined ? known : (known % RELAY_UNIT) + marks);
+  to.varint(
+    lease === undefined ? known : (known % RELAY_UNIT) + LEASES.indexOf(lease) * LEASE_UNIT,
+  );
   to.varint(caches.length);
   for (const { name, movedMs } of caches) {
     to.text(name);

@@ -162,20 +162,20 @@ export class Channel {
    *
    * @param bytesMax a larger message is dropped
    */
-  next(type: Batch['type'], now: number, room: number, bytesMax = Infinity): Batch {
+  next(now: number, room: number, bytesMax = Infinity): Batch {
     const seq = this.#sentEnd;
     const hasParked = seq > Math.max(this.#oldest, this.#parkedFrom);
     if (!this.#awaitsAck) this.#awaitingMs = now;
     const messages = this.#take(now, room, bytesMax);
     if (this.#ack !== 'delayed' || !this.#areReplies(messages)) this.#parkedFrom = this.#sentEnd;
     const batch: Batch = {
-      type,
+      type: 'channel-batch',
       ack: this.#expected,
       hasGap: this.#ack === 'gap',
       wantsAck: this.#wantsAck || (hasParked && messages.length === 0),
       oldest: this.#oldest,
       seq,
-      sentMs: type === 'channel-batch' ? Math.floor(now) : 0,
+      sentMs: Math.floor(now),
       messages,
     };
     this.#ack = 'sent';

@@ -121,8 +121,7 @@ export class ChannelCodec implements FeatureCodec<ChannelMessage> {
     const seq = from.varint();
     const count = from.varint();
     if (flags > HAS_GAP + WANTS_ACK || oldest > seq || seq > SEQ_MAX) from.fail();
-    const sentMs = type === 'channel-batch' ? from.u48() - READS_LARGE : 0;
-    if (sentMs < 0) from.fail();
+    const sentMs = type === 'channel-batch' ? from.u48() % READS_LARGE : 0;
     const implied = type === 'channel-batch' ? undefined : this.#byType.get(FRAGMENT_TYPE)!.number;
     const messages: (Message | undefined)[] = [];
     for (let i = 0; i < count && from.ok; i++) {
@@ -162,7 +161,7 @@ function readPart(from: Reader): ChannelPart {
 
 const TYPE_BYTES = 2;
 /**
- * Marks a sender that reads `channel-part`. Members running 0.8 open no channel without it.
+ * Members running 0.9 reject a batch without this mark. This release doesn't need it.
  * It is 2,200 years in ms, which no monotonic clock reaches.
  */
 const READS_LARGE = 2 ** 46;

@@ -6,7 +6,7 @@ export type ChannelMessage = Batch | ChannelHello | ChannelDial | ChannelRelay |
 
 /** Sequenced messages and an acknowledgement. Sent over a stream. */
 export interface Batch {
-  /** `direct-fragments` is used during the handshake, and carries only fragments of `send`. */
+  /** Only 0.9 sends `direct-fragments`, until it gets a hello. It carries only fragments. */
   readonly type: 'channel-batch' | 'direct-fragments';
   /** Next sequence number that the sender expects. */
   readonly ack: number;
@@ -55,7 +55,7 @@ export interface ChannelPart {
 /** A value of 1 MiB, with room for its fields and signatures. */
 export const MESSAGE_BYTES_MAX = 2 ** 20 + 2 ** 16;
 
-/** The only message that `direct-fragments` carries. */
+/** The only message that is queued before its channel is open. */
 export const FRAGMENT_TYPE = 'direct-fragment' as const;
 
 /** The messages that a batch carries; any other message itself. For observers of the network. */

@@ -136,11 +136,11 @@ export class Sender {
       if (this.#isHurried && channel.hasMessages) channel.requestAck(false);
       if (relay !== undefined) {
         const room = hasRoom ? RELAYED_BYTES_MAX : 0;
-        const batch = channel.next('channel-batch', env.now, room, RELAYED_BYTES_MAX);
+        const batch = channel.next(env.now, room, RELAYED_BYTES_MAX);
         this.relays.sendVia(env, relay, remote, batch);
         continue;
       }
-      const batch = channel.next(remote.batchType, env.now, hasRoom ? BATCH_BYTES_MAX : 0);
+      const batch = channel.next(env.now, hasRoom ? BATCH_BYTES_MAX : 0);
       env.sendReliably(peer, batch, token, 'bulk');
       remote.hostBytes += channel.batchBytes;
     }
@@ -258,13 +258,16 @@ export class Sender {
     const { channel, way } = remote;
     const info = this.#remotes.infoOf(remote);
     if (info === undefined) return this.flush(env, remote);
+    const { view } = this.#node;
     const silentMs = remote.silentMs(env.now);
     remote.askedMs = env.now;
-    if (silentMs >= remote.patienceMs) this.#node.view.reportSilence(env, info.peer);
+    if (silentMs >= remote.patienceMs) view.reportSilence(env, info.peer);
+    // The cause may be an unsupported release, which drops the batches that it can't read.
+    if (way.isStalled && !view.phases.of(info.peer)) view.sendPhase(env, info.peer, 'ask');
     env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });
-    if (remote.handshake === 'unanswered' && silentMs > 0) this.#node.view.checkUdp(env, info.peer);
+    if (remote.handshake === 'unanswered' && silentMs > 0) view.checkUdp(env, info.peer);
     // Before its hello, a member gets a batch only if fragments are queued for it.
-    if (remote.batchType === 'channel-batch' || channel.queuedBytes > 0) {
+    if (remote.handshake !== 'unanswered' || channel.queuedBytes > 0) {
       if (silentMs >= ASK_MS && info.streams !== 'yes')
         env.send(info.peer, { type: 'direct-dial' });
       if (silentMs >= RELAY_MS && way.relay) way.close(); // The relay may have failed.

@@ -86,12 +86,12 @@ export class Way<Relay> {
     this.#heardMs = now;
   }
 
-  handleDirectBatch(now: number, hasOpened: boolean): void {
+  handleDirectBatch(now: number): void {
     this.#unblock();
     this.#batchMs = this.#heardMs = now;
     this.hasFailed = false;
-    this.#state = hasOpened ? DIRECT : CLOSED;
-    if (hasOpened) this.endSearch();
+    this.#state = DIRECT;
+    this.endSearch();
   }
 
   handleRelayedBatch(now: number, relay: Relay): void {

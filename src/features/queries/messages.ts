@@ -59,7 +59,7 @@ export type QueryOutcome = 'acknowledged' | 'answered' | Refusal;
  */
 export type Refusal = 'failed' | 'no-handler' | 'busy' | 'too-large';
 
-/** Largest payload or answer that every release accepts. It usually fits in one packet. */
+/** Largest payload or answer that needs no channel. It usually fits in one packet. */
 export const QUERY_BYTES_MAX = 1024;
 /** Limit of the value in a payload or an answer. */
 export const PAYLOAD_BYTES_MAX = 64 * 1024;

@@ -9,6 +9,7 @@ import {
 } from '../../../test/topics/topic-cluster.ts';
 import type { HearsayEvent } from '../../cluster/protocol/features.ts';
 import { makePublishedEvent } from './events/published-event.ts';
+import { READY } from '../../../test/support/isolated-node.ts';
 
 test('with 20 % packet loss every node receives all events, in order and once', () => {
   const world = new TopicCluster(1, 0.2);
@@ -272,7 +273,7 @@ test.each(['another seed', 'the same seed'])('a later greeting of %s is no repla
   publish(origin, '1');
   joining.call((protocol, env) => {
     const reply = { type: 'admit', outcome: 'welcome', generation: 0, streams: 'yes' } as const;
-    protocol.receive(env, from, { ...reply, wallMs: Math.floor(env.wallMs) });
+    protocol.receive(env, from, { ...reply, wallMs: Math.floor(env.wallMs), announcement: READY });
     const ranges = [{ nodeId, first: 1, last: 1 }];
     protocol.receive(env, from, { type: 'topic-digest', purpose: 'greeting', checksum: 1, ranges });
   });

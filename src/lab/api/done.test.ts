@@ -88,18 +88,17 @@ test('a done that remembers an earlier run is refused, unless it resets itself',
   expect(await roundsOf(idle, resetting, { nodes: [4, 5] })).toEqual([3, 3]);
 });
 
-test('simulate warns when measure remembers an earlier run', async () => {
-  const { named, warnings } = watchWarnings('latching');
+test('simulate refuses a measure that remembers an earlier run', async () => {
   let doneIn = 0;
   const measure = ({ round, states }: GossipWorld) => {
     if (doneIn === 0 && round === Object.keys(states).length) doneIn = round;
     return { doneIn };
   };
-  const design = { default: named, measure };
+  const design = { default: idle, measure };
   expect((await simulate({ design, nodes: 2, rounds: 5 })).measures[5]!.doneIn).toBe(2);
-  expect(warnings()).toBe('');
-  await simulate({ design, nodes: 3, rounds: 5 });
-  expect(warnings()).toMatch(/measure\(\).*earlier run/);
+  await expect(simulate({ design, nodes: 3, rounds: 5 })).rejects.toThrow(
+    withCode('BAD_OPTION', /measure\(\).*earlier run/),
+  );
 });
 
 test('a measure that collects its rounds gets no extra calls', async () => {

@@ -61,14 +61,9 @@ export function designOf(
       throw Object.assign(new FileError(placeOf(cause), thrownText(cause), moment), { cause });
     }
   };
-  // An imported module can't be reloaded. `measure` only warns, because released programs do this.
-  const onMemory: OwnFile['onMemory'] = (problem, where) => {
-    if (where === 'done()') throw new Error(problem);
-    warnOnce(`${name}: ${where}: ${problem}`);
-  };
   const exported = { program, check, done, faults, measure };
-  // Only the CLI and the playground show logs.
-  const file = { name, ...exported, guard, onMemory, placeOf, format: () => '' };
+  // An imported module can't be reloaded. Only the CLI and the playground show logs.
+  const file = { name, ...exported, guard, isReused: true, placeOf, format: () => '' };
   const own = new OwnDesign(file, options, topology);
   if (!own.hasRepeatableState)
     warnOnce(`${name}: state() differs between runs with the same seed: ${KEEP_STATE_INSIDE}`);

@@ -13,7 +13,7 @@ export interface OwnFile extends Omit<GossipModule, 'default'> {
    */
   guard(moment: Moment, run: () => void): void;
   /** Set if the platform may reuse `measure` and `done` for several runs without reloading them. */
-  readonly onMemory?: ((problem: string, name: string) => void) | undefined;
+  readonly isReused?: boolean;
   /** Returns `file:line` for something that the file threw, or just the file. */
   placeOf(thrown: unknown): string;
   /** Formats the arguments of `node.log`. */

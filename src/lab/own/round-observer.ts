@@ -87,11 +87,11 @@ export class RoundObserver {
     world: GossipWorld,
     problemOf: (result: R) => string | undefined,
   ): R {
-    const [{ now, round }, { onMemory }] = [world, this.#file];
+    const { now, round } = world;
     let result!: R;
     this.#file.guard({ name, now, round }, () => {
       try {
-        result = onMemory ? callWatched(call, world, (what) => onMemory(what, name)) : call(world);
+        result = this.#file.isReused ? callWatched(call, world) : call(world);
       } catch (thrown) {
         throw asMutation(thrown) ?? thrown;
       }

@@ -17,12 +17,8 @@ interface PreviousRun {
 
 const previousRuns = new WeakMap<RoundFunction, PreviousRun>();
 
-/** Calls the function. In round 0, calls `onMemory` if it depends on an earlier run. */
-export function callWatched<R>(
-  call: RoundFunction<R>,
-  world: GossipWorld,
-  onMemory: (problem: string) => void,
-): R {
+/** Calls the function. In round 0, throws if it depends on an earlier run. */
+export function callWatched<R>(call: RoundFunction<R>, world: GossipWorld): R {
   const previous = previousRuns.get(call);
   const result = call(world);
   const answer = answerOf(result);
@@ -36,7 +32,7 @@ export function callWatched<R>(
     cachesValue(call) ||
     (continues(previous, answer) && answersDifferently(call, previous, world))
   )
-    onMemory('it keeps state from an earlier run: reset its variables in round 0');
+    throw new Error('it keeps state from an earlier run: reset its variables in round 0');
   return result;
 }
 

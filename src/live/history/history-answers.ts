@@ -36,7 +36,7 @@ export function answerView(history: readonly HistoryEntry[]): [number, Status][]
     .map(({ at, status }) => [at, status]);
 }
 
-/** An answer that all releases read has at most 1,023 bytes. */
+/** An answer of at most 1,023 bytes needs no channel. */
 const CHANGES_MAX = 30;
 /** So many entries, and so many names, fit the 64 kB of a query even if all names are long. */
 const ENTRIES_MAX = 32;

@@ -113,7 +113,6 @@ const SYNC_MESSAGES: Readonly<Record<string, readonly string[]>> = {
   members: [
     'sync',
     'page',
-    'digest-offer',
     'digest',
     'digest-want',
     'bucket-checksums',

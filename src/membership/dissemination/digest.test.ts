@@ -14,7 +14,7 @@ function listWith(changed: number): MemberTable {
   return roster;
 }
 
-test.for(STATUSES)('the hash of a member that is %s is the same as in 0.5', (status) => {
+test.for(STATUSES)('the hash of a member that is %s never changes', (status) => {
   const roster = new MemberTable(world.shared.interner);
   const info = world.info('m0');
   roster.set(info, status);

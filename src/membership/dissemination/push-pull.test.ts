@@ -199,7 +199,6 @@ function amongMany(): IsolatedNode {
 
 /** The digest that this node sends. */
 function digestOf(world: IsolatedNode): readonly number[] {
-  world.receive('m0', { type: 'digest-offer' });
   world.receive('m0', { type: 'sync', checksum: 1 });
   const { hashes } = world.sentOf('digest', 'm0')[0]!.message;
   world.run(100);
@@ -207,7 +206,7 @@ function digestOf(world: IsolatedNode): readonly number[] {
   return hashes;
 }
 
-test('of a long member list, a responder sends hashes, with or without an offer', () => {
+test('of a long member list, a responder sends hashes', () => {
   const world = amongMany();
   expect(new Set(digestOf(world)).size).toBe(131);
   world.receive('m0', { type: 'sync', checksum: 1 });

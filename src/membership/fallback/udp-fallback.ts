@@ -5,7 +5,7 @@
  * it. The last step is an ack by stream, so a member that is dead, paused or cut off is never
  * marked. A check tests a round trip, so both nodes stop using UDP if one direction is blocked.
  *
- * Its messages are ordinary pings with reserved sequence numbers, which all releases answer.
+ * Its messages are ordinary pings with reserved sequence numbers.
  */
 import { coverageMark, isStreamed, NOBODY, type Peer } from '../../core/index.ts';
 import type { MembershipEnv, PacketChecks } from '../contract/env.ts';

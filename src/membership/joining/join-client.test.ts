@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { report } from '../../../test/membership/discovery.ts';
 import { GENERATION_MAX } from '../members/member-info.ts';
 import type { Peer } from '../../core/index.ts';
-import { IsolatedNode, timersSet } from '../../../test/support/isolated-node.ts';
+import { IsolatedNode, SYNCING, timersSet } from '../../../test/support/isolated-node.ts';
 import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joining-node.ts';
 import { encodeAddress, encodeGeneration, loadSaved } from '../contract/saved-records.ts';
 
@@ -170,7 +170,7 @@ test('a join completes with the last page of the seed that accepted the node', (
 test('a node that is one of its seeds, at another address, joins through the others', () => {
   const world = newcomer();
   const acceptItself = (): void => {
-    const reply = { generation: 0, streams: 'yes', wallMs: 0 } as const;
+    const reply = { generation: 0, streams: 'yes', wallMs: 0, announcement: SYNCING } as const;
     const messages = [
       { type: 'admit', outcome: 'welcome', ...reply },
       { type: 'page', updates: [], last: true, wantsReply: false },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { GENERATION_MAX, type MemberInfo } from '../members/member-info.ts';
 import type { Peer, Status } from '../../core/index.ts';
-import { IsolatedNode } from '../../../test/support/isolated-node.ts';
+import { IsolatedNode, SYNCING } from '../../../test/support/isolated-node.ts';
 
 const CALM = {
   probeIntervalMs: 100_000,
@@ -258,7 +258,9 @@ test('a request of a node that advertises the address of the seed is reported an
   const world = seed();
   const peer = world.book.peer('10.0.0.1:7946', '00000000000000bb');
   const info = world.info('new', { peer });
-  world.command((node, env) => node.receive(env, peer, { type: 'join', info }));
+  world.command((node, env) =>
+    node.receive(env, peer, { type: 'join', info, announcement: SYNCING }),
+  );
   expect(world.events).toEqual([{ type: 'own-address-claimed', name: 'new' }]);
   expect(world.sent).toEqual([]);
 });

@@ -1,5 +1,6 @@
-/** A member is outdated if it announces a lower level, or nothing in a join or an acceptance. */
+/** A member is outdated if it announces a lower level than the last release has. */
 import { expect, test } from 'vitest';
+import { STALL_MS } from '../../features/channel/way.ts';
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../wire/announcement.ts';
 import {
   lastPage,
@@ -10,7 +11,8 @@ import {
 } from '../../../test/membership/joining-node.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 
-const OUTDATED = { ...READY, level: 2 };
+const OUTDATED = { ...READY, level: 3 };
+const UNANNOUNCED = { ...READY, level: 0 };
 
 const outdatedAt = (world: IsolatedNode): string[] => [
   ...new Set(world.eventsOf('member-outdated').map(({ name }) => name)),
@@ -18,20 +20,20 @@ const outdatedAt = (world: IsolatedNode): string[] => [
 
 test('a seed names a newcomer that announces nothing', () => {
   const world = new IsolatedNode({}).startAmong('b');
-  world.receive('old', { type: 'join', info: world.info('old') });
+  world.receive('old', { type: 'join', info: world.info('old'), announcement: UNANNOUNCED });
   world.receive('new', { type: 'join', info: world.info('new'), announcement: SYNCING });
   expect(outdatedAt(world)).toEqual(['old']);
 });
 
 test('a seed names a newcomer at a lower level', () => {
   const world = new IsolatedNode({}).startAmong('b');
-  const announcement = { ...SYNCING, level: 2 };
+  const announcement = { ...SYNCING, level: 3 };
   world.receive('old', { type: 'join', info: world.info('old'), announcement });
   expect(outdatedAt(world)).toEqual(['old']);
 });
 
 test.for([
-  { announcement: undefined, named: ['s1'] },
+  { announcement: UNANNOUNCED, named: ['s1'] },
   { announcement: OUTDATED, named: ['s1'] },
   { announcement: READY, named: [] },
 ])('a newcomer whose seed announces $announcement names $named', ({ announcement, named }) => {
@@ -52,7 +54,8 @@ test('a newcomer names an outdated seed that was not the first to accept it', ()
 
 test.for([
   { level: 2, named: ['b'] },
-  { level: 3, named: [] },
+  { level: 3, named: ['b'] },
+  { level: 4, named: [] },
   { level: 200, named: [] },
 ])('acks that announce level $level name $named', ({ level, named }) => {
   const world = new IsolatedNode({}).startAmong('b');
@@ -68,4 +71,21 @@ test('messages that need no announcement do not mark their sender as outdated', 
   world.receive('b', welcome(world)); // A time correction.
   lastPage(world, 'b');
   expect(outdatedAt(world)).toEqual([]);
+});
+
+test('a member that has announced nothing is asked once its channel has stalled', () => {
+  const world = new IsolatedNode({ probeIntervalMs: 60_000 }).startAmong('b');
+  const request = { id: 1, to: 'b', name: 'n', payload: new Uint8Array(), timeoutMs: 60_000 };
+  world.command((node, env) => node.direct.send(env, request));
+  const questions = (): number =>
+    world.sentOf('ack', 'b').filter(({ message }) => message.seq >= ANNOUNCEMENT_SEQ).length;
+  world.run(STALL_MS - 100);
+  expect(questions()).toBe(0);
+  world.run(1500);
+  const asked = questions();
+  expect(asked).toBeGreaterThan(0);
+  const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(OUTDATED);
+  world.receive('b', { type: 'ack', seq, updates: [] });
+  world.run(3000);
+  expect([outdatedAt(world), questions()]).toEqual([['b'], asked]);
 });

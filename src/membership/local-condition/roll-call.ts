@@ -5,7 +5,7 @@
  * fault. A majority can: each healthy member reaches one, and no member of a cut-off minority does.
  *
  * A roll call pings the members in rounds, for one period at most. It ends as soon as a majority
- * has answered enough of the rounds. Its pings are ordinary ones, which all releases answer.
+ * has answered enough of the rounds.
  */
 import { coverageMark, type Peer } from '../../core/index.ts';
 import type { MembershipEnv } from '../contract/env.ts';

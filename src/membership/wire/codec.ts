@@ -64,8 +64,7 @@ export function isMembershipMessage(message: Message): message is MembershipMess
 
 export function membershipBytes(message: MembershipMessage, book: Book): number {
   let bytes = MESSAGE_BYTES[message.type];
-  if ('announcement' in message && message.announcement)
-    bytes += varintBytes(encodeAnnouncement(message.announcement));
+  if ('announcement' in message) bytes += varintBytes(encodeAnnouncement(message.announcement));
   if (message.type === 'join') return bytes + message.info.bytes;
   if (message.type === 'ping-request')
     bytes += addressBytes(book.addressOf(message.target)) - ADDRESS_BYTES;
@@ -93,7 +92,7 @@ export function writeMembership(message: MembershipMessage, to: Writer, book: Bo
       to.u8(PROBE_FAILURES.indexOf(message.failure));
       break;
     case 'join': {
-      const ageMs = message.announcement ? encodeAnnouncement(message.announcement) : 0;
+      const ageMs = encodeAnnouncement(message.announcement);
       writeUpdate({ ...aliveUpdate(message.info), ageMs }, to, book);
       break;
     }
@@ -101,7 +100,7 @@ export function writeMembership(message: MembershipMessage, to: Writer, book: Bo
       to.u8(STREAMS.indexOf(message.streams) * 2 + (message.outcome === 'name-taken' ? 1 : 0));
       to.u48(message.generation);
       to.u48(message.wallMs);
-      if (message.announcement) to.varint(encodeAnnouncement(message.announcement));
+      to.varint(encodeAnnouncement(message.announcement));
       break;
     case 'sync':
       to.u32(message.checksum);
@@ -157,17 +156,16 @@ function readDraft(type: MessageDraft['type'], from: Reader): MessageDraft {
       return { type, updates: readUpdates(from) };
     case 'join': {
       const { info, ageMs } = readUpdate(from);
-      return { type, info, ...announcementField(ageMs) };
+      return { type, info, announcement: decodeAnnouncement(ageMs) ?? UNANNOUNCED_JOIN };
     }
     case 'admit': {
       const bits = from.u8();
       const streams = decodeChoice(STREAMS, bits >> 1, from);
       const outcome = bits & 1 ? 'name-taken' : 'welcome';
       const reply = { type, outcome, generation: from.u48(), streams, wallMs: from.u48() } as const;
-      if (from.left === 0) return reply;
-      const field = announcementField(from.varint());
-      if (field === undefined) from.fail();
-      return { ...reply, ...field };
+      const announcement = from.left === 0 ? UNANNOUNCED_SEED : decodeAnnouncement(from.varint());
+      if (announcement === undefined) from.fail();
+      return { ...reply, announcement: announcement ?? UNANNOUNCED_SEED };
     }
     case 'sync':
       return { type, checksum: from.u32() };
@@ -179,10 +177,9 @@ function readDraft(type: MessageDraft['type'], from: Reader): MessageDraft {
   }
 }
 
-function announcementField(code: number): { announcement: Announcement } | undefined {
-  const announcement = decodeAnnouncement(code);
-  return announcement && { announcement };
-}
+/** The oldest releases announce nothing. Level 0 gets them reported as unsupported. */
+const UNANNOUNCED_JOIN: Announcement = { level: 0, phase: 'syncing', hasData: false };
+const UNANNOUNCED_SEED: Announcement = { level: 0, phase: 'ready', hasData: true };
 
 function internMessage(
   draft: MessageDraft,

@@ -13,13 +13,8 @@ import type { Address, NodeId, Reader, Writer } from '../../core/index.ts';
 import type { FeatureCodec } from './feature-codec.ts';
 
 /** Messages that compare long member lists by hashes, so that only differences are sent. */
-export type MemberDigestMessage = DigestOffer | DigestStep | Referral | JoinDigest;
+export type MemberDigestMessage = DigestStep | Referral | JoinDigest;
 export type DigestStep = MemberDigest | MemberRequest | BucketChecksums | BucketDigest;
-
-/** Ignored. A member running 0.8 sends it before `sync`. */
-export interface DigestOffer {
-  readonly type: 'digest-offer';
-}
 
 /** Reply to `sync`: hashes of all members. Answered by a `page` and a `digest-want`. */
 export interface MemberDigest {
@@ -64,7 +59,7 @@ export interface JoinDigest {
 
 export const digestCodec: FeatureCodec<MemberDigestMessage> = {
   numbers: {
-    'digest-offer': 32,
+    // 32 is retired, so don't reuse it.
     digest: 33,
     'digest-want': 34,
     'bucket-checksums': 104,
@@ -74,8 +69,6 @@ export const digestCodec: FeatureCodec<MemberDigestMessage> = {
   },
   sizeOf(message) {
     switch (message.type) {
-      case 'digest-offer':
-        return TYPE_BYTES;
       case 'referral':
         return TYPE_BYTES + addressBytes(message.address) + NODE_ID_BYTES;
       case 'bucket-checksums':
@@ -88,8 +81,6 @@ export const digestCodec: FeatureCodec<MemberDigestMessage> = {
   },
   write(message, to) {
     switch (message.type) {
-      case 'digest-offer':
-        return;
       case 'referral':
         writeAddress(to, message.address);
         return writeNodeId(to, message.nodeId);
@@ -106,8 +97,6 @@ export const digestCodec: FeatureCodec<MemberDigestMessage> = {
   },
   read(type, from) {
     switch (type) {
-      case 'digest-offer':
-        return { type };
       case 'referral': {
         const referral = { type, address: readAddress(from), nodeId: readNodeId(from) };
         return referral.nodeId === ANYONE ? undefined : referral;

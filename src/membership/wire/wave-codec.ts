@@ -24,7 +24,7 @@ export interface Wave {
   readonly seed: NodeId;
   /** New nodes that have announced that they can pass it on. */
   readonly relays: readonly Route[];
-  /** Other members. They may run any release, so they get an ordinary push-pull. */
+  /** Other members, which get an ordinary push-pull. */
   readonly leaves: readonly Route[];
 }
 

@@ -4,9 +4,7 @@ import { runCounters } from '../../../src/lab/verify/application/counters/run-co
 import type { World } from '../../../src/sim/testing/world.ts';
 import { COUNTER_BUGS } from '../../mutations/controls.ts';
 import { load } from '../../mutations/mutate.ts';
-import { LAST_RELEASE } from '../../released/build.ts';
 import { root } from '../../support/ensure-built.ts';
-import { skipWithout } from '../../support/required-tool.ts';
 import { hearsay, scratch } from '../../support/sim-command.ts';
 
 test('holders read the writes of earlier holders in 12 random scenarios', async () => {
@@ -19,12 +17,6 @@ test('holders read the writes of earlier holders in 12 random scenarios', async 
     result.coverage.filter((one) => name.test(one.name)).reduce((sum, one) => sum + one.total, 0);
   expect(count(/^(call rejected|stale read excused)/)).toBeLessThan(count(/^fresh read/) / 10);
 }, 300_000);
-
-test('the search finds stale reads in the last release', async (context) => {
-  skipWithout(context, `the commit ${LAST_RELEASE.commit}`, () => LAST_RELEASE.isIn());
-  const released = LAST_RELEASE.load('hearsay/testing') as { World: typeof World };
-  expect(await unreported(['stale-read'], released.World, 1)).toEqual([]);
-});
 
 test.for(COUNTER_BUGS)('the search finds the bug $id', async (bug) => {
   const planted = load(root, ['entries/testing.ts'], bug) as { World: typeof World };

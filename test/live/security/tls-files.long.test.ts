@@ -87,7 +87,7 @@ test.each([
     { ...valid, ca: root + valid.ca },
   ];
   await expect(nodes.join('a', { tls: bad })).rejects.toThrow(withCode('BAD_OPTION', reason));
-  // The last release starts with such a chain.
+  // A node with such a chain can't start, so its own check is skipped.
   const trial = vi.spyOn(trialHandshake, 'faultOf').mockReturnValueOnce(undefined);
   await nodes.join('a', { tls: bad });
   trial.mockRestore();

@@ -55,8 +55,8 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     what: 'a channel counts as open too early, so a large query is not cut into parts',
     checker: 'invariants',
     file: 'features/channel/receiver.ts',
-    text: 'way.handleDirectBatch(now, remote.hasOpened)',
-    instead: 'way.handleDirectBatch(now, true)',
+    text: "remote.handshake = 'complete';",
+    instead: "remote.handshake = batch.messages.length > 0 ? 'complete' : 'greeted';",
   },
   {
     id: 'application-deploy-beyond-partition',

@@ -12,24 +12,8 @@ export interface Page {
 /** Names by their import path. */
 export type Names = ReadonlyMap<string, readonly string[]>;
 
-/** Generated API pages, the upgrade page and pages for contributors promise nothing. */
-const NO_PROMISE = /^docs\/(api\/|contributing\/|upgrade\.md)|\.(svg|png)$/;
-
-/** Names and abbreviated paths that the manual shows in its prose, but that no sample imports. */
-const NAMES_IN_PROSE: Readonly<Record<string, string>> = {
-  hearsay: `Answers Cache ClusterEvent Confirmations DiscoveryOptions JoinClusterOptions
-    LockLostError Member Members ProbeFailure ReceivedMessage Ring ServiceInstance ServiceMessage
-    Services Topic UsageError reloadCertificates`,
-  'hearsay/designs/hearsay': '',
-  'hearsay/fastify': 'clusterRoutes',
-  'hearsay/hono': 'clusterRoutes',
-  'hearsay/lab': `GossipDone GossipProgram GossipWorld LabProgram UsageError converge detect
-    estimateConverge rumor`,
-  'hearsay/net': '',
-  'hearsay/postgres': 'postgresReferee postgresSeeds',
-  'hearsay/sim': 'recordReplay runReplay runScenario',
-  'hearsay/testing': 'DataAgreement Fault WorldError memoryReferee',
-};
+/** Generated API pages and pages for contributors promise nothing. */
+const NO_PROMISE = /^docs\/(api\/|contributing\/)|\.(svg|png)$/;
 
 /** Returns its pages and examples. */
 export function readManual(): Page[] {
@@ -61,8 +45,25 @@ export function namesIn(pages: readonly Page[]): Names {
   const imports = /\{([\w\s,:]*)\}\s*(?:from |= (?:require|await import)\()'(hearsay[\w./-]*)'/g;
   for (const { text } of pages)
     for (const [, list, path] of text.matchAll(imports)) add(path!, list!);
-  for (const [path, list] of Object.entries(NAMES_IN_PROSE)) add(path, list);
+  const code = findAll(pages, /`([^`\n]+)`/g).join(' ');
+  const inProse = new Set(code.match(/\w+/g));
+  for (const [path, exported] of exportsOfRelease())
+    add(path, exported.filter((name) => inProse.has(name)).join());
   return names;
+}
+
+/** Returns the values and types of each import path. */
+function exportsOfRelease(): [path: string, names: string[]][] {
+  const folder = join(LAST_RELEASE.build(), 'src', 'entries');
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return files
+    .filter((file) => file.endsWith('.ts') && file !== 'program.ts')
+    .map((file) => {
+      const lists = readFileSync(join(folder, file), 'utf8').match(/(?<=^export [^{]*\{)[^}]*/gm);
+      const names = (lists ?? []).join().replaceAll(/\btype |\w+ as /g, '');
+      const path = `hearsay/${file.slice(0, -'.ts'.length).replaceAll('\\', '/')}`;
+      return [path.replace('hearsay/hearsay', 'hearsay'), names.match(/\w+/g) ?? []];
+    });
 }
 
 /** Returns the words after `hearsay` in each command line, up to any shell syntax. */

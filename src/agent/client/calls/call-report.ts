@@ -16,11 +16,10 @@ export interface SkillReport {
 export interface Unanswered {
   /**
    * - `no-answer`: they didn't answer in time.
-   * - `old-release`: they run 0.8, which can't report calls.
    * - `partial`: they have more skills than fit in an answer.
    * - `not-asked`: the daemon isn't running, or has too many open queries.
    */
-  readonly why: 'no-answer' | 'old-release' | 'partial' | 'not-asked';
+  readonly why: 'no-answer' | 'partial' | 'not-asked';
   readonly count: number;
   /** The cluster's status has up to three, and the other reports have all. */
   readonly names: readonly string[];

@@ -63,8 +63,6 @@ const english = {
   },
   'no-answer': (count: number, names: string): string =>
     `Calls are unknown for ${counted(count, 'member')} that didn't answer: ${names}.`,
-  'old-release': (count: number, names: string): string =>
-    `Calls are unknown for ${counted(count, 'member')} running 0.8: ${names}.`,
   partial: (count: number, names: string): string =>
     `Some calls are unknown for ${counted(count, 'member')} with too many skills: ${names}.`,
   'not-asked': (): string => "Calls are unknown, because the members can't be asked right now.",
@@ -108,7 +106,6 @@ const chinese: typeof english = {
     return chineseWaits(skill, trouble) + (slots > 0 ? `${taken}${cause}${advice}。` : '');
   },
   'no-answer': (count, names) => `${countText(count)} 个成员没有回应，其调用情况未知：${names}。`,
-  'old-release': (count, names) => `${countText(count)} 个成员运行 0.8，其调用情况未知：${names}。`,
   partial: (count, names) => `${countText(count)} 个成员的技能过多，部分调用情况未知：${names}。`,
   'not-asked': () => '目前无法询问各成员，调用情况未知。',
 };

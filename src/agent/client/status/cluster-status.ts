@@ -16,8 +16,6 @@ export interface ClusterStatus {
   readonly recentMs: number;
   /** How far back the failure history goes, in ms. At most an hour. */
   readonly historyMs: number;
-  /** @internal Without it, a client running 0.8 tells the user to upgrade the agent. */
-  readonly isComplete: true;
   /** All known members, including those that failed or left long ago. */
   readonly members: StatusCounts;
   /** Each minimum that the caller passed as `expect`, and how many live members count toward it. */
@@ -47,8 +45,8 @@ export interface ClusterStatus {
   readonly unreachableSeeds: { readonly count: number; readonly addresses: readonly string[] };
   /** Processes that are running, but aren't members. Lists up to three. */
   readonly missing: { readonly count: number; readonly addresses: readonly string[] };
-  /** The seeds that must answer before the map can be read. A 0.8 daemon omits it. */
-  readonly mapAwaits?: { readonly count: number; readonly addresses: readonly string[] };
+  /** The seeds that must answer before the map can be read. */
+  readonly mapAwaits: { readonly count: number; readonly addresses: readonly string[] };
   /** Why locks can't be granted; null if nothing blocks them. */
   readonly locksBlocked: string | null;
   /** Members that are currently suspect. */

@@ -29,7 +29,6 @@ export function summarize(facts: Facts): ClusterStatus {
   const summary = {
     recentMs,
     historyMs: Math.max(0, Math.min(FLAPPING_MS, now - facts.historyFrom)),
-    isComplete: true as const,
     members: statusCounts(members),
     expected,
     ...groups,
@@ -90,7 +89,7 @@ function verdictOf(
   const isDegraded =
     [suspect, unsound, repeating, lost, missing, unreachableSeeds].some((each) => each.count > 0) ||
     isDeserted(status) ||
-    Boolean(status.mapAwaits?.count) ||
+    status.mapAwaits.count > 0 ||
     levels.includes('warning');
   return isFlapping || isDegraded ? 'warning' : 'ok';
 }

@@ -43,7 +43,7 @@ test('JSON with dates keeps its released form', () => {
   );
 });
 
-test('each caller gets its own Buffer, which 0.8 reads as bytes', () => {
+test('each caller gets its own Buffer', () => {
   const row = () => ({ hash: Buffer.from('ab') });
   expect(encoded(row())).toBe('R{"hash":["B","YWI=","Buffer"]}');
   const [hot, entry] = [new HotValues(2 ** 30), new Entry(encoded(row()), [], 0, 0)];

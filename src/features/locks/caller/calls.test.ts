@@ -2,12 +2,14 @@ import { expect, test } from 'vitest';
 import type { LockEnv } from '../contract/env.ts';
 import { Calls } from './calls.ts';
 
+const WRITES = { term: 1, position: 0 };
+
 function granted(leaseMs: number | undefined, sentMs: number, coveredMs: number, now: number) {
   const events: string[] = [];
   const env = { now, emit: ({ type }: { type: string }) => void events.push(type) };
   const calls = new Calls();
   const lock = calls.addLock(0, { id: 7, names: ['x'], leaseMs });
-  calls.grant(env as LockEnv, lock, 1, { sentMs, coveredMs });
+  calls.grant(env as LockEnv, lock, 1, { sentMs, coveredMs }, WRITES);
   return { calls, events, env };
 }
 
@@ -48,6 +50,12 @@ test('a jump of the wall clock counts as a pause, also for replies that were on 
   checkAt(1900, -57_000);
   checkAt(2000, 0);
   const waiter = calls.addLock(0, { id: 8, names: ['y'] });
-  calls.grant({ ...env, now: 2000 } as LockEnv, waiter, 2, { sentMs: 1900, coveredMs: 1900 });
+  calls.grant(
+    { ...env, now: 2000 } as LockEnv,
+    waiter,
+    2,
+    { sentMs: 1900, coveredMs: 1900 },
+    WRITES,
+  );
   expect(events).toEqual(['lock-granted', 'lock-lost']);
 });

@@ -157,7 +157,7 @@ export class Client {
     if (number === session.terms.number) this.#session = undefined;
     if (mandate !== undefined || session.hasEnded) return false;
     session.hasEnded = true;
-    session.coversMap = undefined;
+    session.isAnswered = false;
     session.repliedMs = -Infinity;
     return true;
   }

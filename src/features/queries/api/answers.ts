@@ -51,12 +51,6 @@ export interface QuerySummary extends QueryCounts {
  * for await (const answer of cluster.query('uptime')) console.log(answer);
  */
 export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
-  /**
-   * Names of the members that have no handler.
-   *
-   * @internal
-   */
-  readonly unhandled: Set<string> = new Set();
   readonly #stream: EventStream<Answer<T>>;
   readonly #result: Promise<QuerySummary>;
   readonly #wrapPromise: WrapPromise;
@@ -109,12 +103,6 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
   /** @internal */
   acknowledge(from: string): void {
     this.#acks.add(from);
-  }
-
-  /** @internal */
-  noteUnhandled(from: string): void {
-    this.#acks.add(from);
-    this.unhandled.add(from);
   }
 
   /** @internal */

@@ -73,7 +73,7 @@ export class QueriesApi {
       answersOf(id)?.push({ from: by, value: decodePayload(value) });
     });
     events.on('query-refused', ({ by, id, value, why }) => {
-      if (why === 'no-handler') answersOf(id)?.noteUnhandled(by);
+      if (why === 'no-handler') answersOf(id)?.acknowledge(by);
       else answersOf(id)?.push({ from: by, error: { why, ...decodeError(value) } });
     });
     events.on('query-ended', ({ id, why }) => this.#endQuery(id, why));

@@ -16,9 +16,9 @@ async function pair() {
   const wait = ({ payload, signal }: ReceivedMessage) =>
     new Promise((_, reject) => {
       started.push(payload);
-      signal!.addEventListener('abort', () => {
-        aborted.push(signal!.reason.message.replace(/.*aborted: /, ''));
-        reject(signal!.reason);
+      signal.addEventListener('abort', () => {
+        aborted.push(signal.reason.message.replace(/.*aborted: /, ''));
+        reject(signal.reason);
       });
     });
   all.nodes.b.receive('wait', wait);

@@ -76,10 +76,10 @@ describe('a handler that runs during leave()', () => {
     const reasons: unknown[] = [];
     a.receive('hang', ({ signal }) => {
       return new Promise((_, reject) => {
-        signal!.addEventListener('abort', () => {
-          reasons.push(signal!.reason.code);
+        signal.addEventListener('abort', () => {
+          reasons.push(signal.reason.code);
           void a.map.set('checkpoint', 7);
-          reject(signal!.reason);
+          reject(signal.reason);
         });
       });
     });
@@ -92,7 +92,7 @@ describe('a handler that runs during leave()', () => {
 
   test('can be cancelled, which ends the drain', async () => {
     const { a, c, leave, settle, world } = await fleet();
-    a.receive('wait', ({ signal }) => once(signal!, 'abort').then(() => 0));
+    a.receive('wait', ({ signal }) => once(signal, 'abort').then(() => 0));
     const stop = new AbortController();
     const call = c.send(a.name, 'wait', null, { ...LONG, signal: stop.signal });
     await world.run(100);

@@ -14,7 +14,7 @@ export type TurnQuestion = readonly [
   wanted: number,
   /** How long the instance may hold the question. */
   patienceMs: number,
-  /** The highest comes first. See `WaitingCalls.priorityOf`. 0.8 reads a negative one as 0. */
+  /** The highest comes first. See `WaitingCalls.priorityOf`. */
   priorityMs: number,
   /** 1 if even a resting instance should take the call. */
   isForced: 0 | 1,

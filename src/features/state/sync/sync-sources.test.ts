@@ -53,8 +53,11 @@ describe('copying', () => {
   });
 
   test('a sync counts only if it starts after the statement of its source', () => {
-    const { accept, agree, announce, isSynced, world } = setUp();
-    accept('s1');
+    const { agree, announce, isSynced, world } = setUp();
+    world.receive('s1', welcome(world));
+    world.node['view'].phases.forget(world.info('s1').nodeId);
+    lastPage(world, 's1');
+    world.run(20);
     agree('s1');
     world.run(300);
     announce('s1', READY);

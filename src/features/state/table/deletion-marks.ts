@@ -8,7 +8,7 @@
  *
  * A mark is text in the reserved keys of tombstones. So it takes no room from values, is not
  * restored after a restart, and outlasts the tombstones that it replaces. Those are dropped only
- * while each live member has a mark of its own, if need be an empty one. Members running 0.8 wait
+ * while each live member has a mark of its own, if need be an empty one. Members running 0.9 wait
  * for that too, and would send dropped tombstones again in each sync.
  *
  * | part | text                                                                                  |

@@ -1,7 +1,4 @@
 /** Messages with which a writer learns that other members have its entry. */
-import type { Peer } from '../../../core/index.ts';
-import type { MembershipEnv } from '../../../membership/contract/env.ts';
-import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Entry } from '../entries/entry.ts';
 
 export type ReplicaMessage = ReplicaRequest | ReplicaAck | ReplicaReceipt | ReplicaRefusal;
@@ -30,11 +27,4 @@ export interface ReplicaRefusal {
   readonly type: 'replica-refusal';
   readonly id: number;
   readonly why: 'full' | 'clock';
-}
-
-/** True if a member understands refusals and `locked-write`. Asks one that hasn't said so. */
-export function knowsWriteMessages(env: MembershipEnv, view: FeatureView, peer: Peer): boolean {
-  const level = view.phases.of(peer)?.level;
-  if (level === undefined) view.sendPhase(env, peer, 'ask');
-  return level !== undefined && level >= 4;
 }

@@ -88,7 +88,8 @@ export async function loadFile(design: string, activity = new Activity()): Promi
   };
   const file = { name: basename(path), ...exported, guard, placeOf, format, sourceHash };
   if (!mayRemember(source, exported)) return { ...file, reload: undefined };
-  return { ...file, reload, onMemory: refuseMemory };
+  // Reloading doesn't reach the functions of installed packages.
+  return { ...file, reload, isReused: true };
 }
 
 async function importFile(
@@ -129,11 +130,6 @@ function mayRemember(source: string, { check, done, measure, program }: Exports)
   );
   const variable = /\b(let|var|static|const(?! (check|done|faults|measure) =))\b/;
   return observers.length > 0 && (variable.test(rest) || /\bfrom\s*['"]|\brequire\(/.test(source));
-}
-
-/** Reloading doesn't reach the functions of installed packages. */
-function refuseMemory(problem: string): never {
-  throw new Error(problem);
 }
 
 function sourceOf(path: string): string {

@@ -26,7 +26,7 @@ export class Counter {
   }
 }
 
-/** Not `instanceof`, because the world may come from a released build. */
+/** Not `instanceof`, because the world may come from a build with a planted bug. */
 export function codeOf(error: unknown): string | undefined {
   return (error as { readonly code?: string } | undefined)?.code;
 }

@@ -99,7 +99,7 @@ export class JoinProgram {
     try {
       self.cluster = await io.joinCluster({ ...options, logger: this.#logger(self) });
     } catch (error) {
-      // Not `instanceof`, because the world may come from a released build.
+      // Not `instanceof`, because the world may come from another build.
       const { name, code } = error as HearsayError;
       if (name !== 'HearsayError') throw error;
       self.rejectedMs = this.#run.now();
