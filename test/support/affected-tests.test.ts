@@ -10,16 +10,17 @@ import { temporaryFolder } from './temporary-folder.ts';
 const folder = temporaryFolder();
 const SOURCES = new Map(
   Object.entries({
-    'src/core/ring.ts': "import { hash } from './hash.ts';\nimport type { Key } from './key.ts';",
-    'src/core/ring.test.ts': "import {\n  ring,\n} from './ring.ts';",
-    'src/features/locks/transcripts.test.ts': '',
-    'test/agent/program.ts': 'ensureBuilt();',
+    'src/features/ring/api/ring.ts': "import { hash } from '../../../core/hash.ts';",
+    'src/features/ring/ring.test.ts': "import {\n  ring,\n} from './api/ring.ts';",
+    'src/features/locks/transcripts.test.ts': "import '../../cluster/cluster.ts';",
+    'src/cluster/cluster.ts': "import '../features/ring/api/ring.ts';",
+    'test/agent/program.ts': "import '../../src/cli/main.ts';",
     'test/agent/agent.long.test.ts': "import './program.ts'; start('member.mjs');",
     'test/agent/member.mjs': "import '../support/log.mjs';",
     'test/lab/sweep.long.test.ts': "import '../agent/program.ts'; run('sim sweep');",
-    'test/manual/guide.long.test.ts': 'read(`docs/guide/${page}.md`);',
-    'test/web/site.full.test.ts': "import '../../src/core/ring.ts';",
-    'test/systems/live/akka.peers.test.ts': "import '../../../src/core/ring.ts';",
+    'test/manual/guide.long.test.ts': "read('docs/guide/locks.md');",
+    'test/web/site.full.test.ts': "import '../../src/features/ring/api/ring.ts';",
+    'test/systems/live/akka.peers.test.ts': "import '../../../src/features/ring/api/ring.ts';",
     'test/tidy.test.ts': '',
   }),
 );
@@ -29,10 +30,12 @@ function affectedBy(...changed: string[]): (string | undefined)[] {
 }
 
 test.each([
-  ['an indirect import, even a deleted one', 'src/core/hash.ts', ['ring', 'agent', 'sweep']],
-  ['code that no test loads from its source', 'src/core/key.ts', ['agent', 'sweep']],
-  ['the lab', 'src/lab/sweep/sweep.ts', ['sweep']],
-  ['a test', 'src/core/ring.test.ts', ['ring']],
+  ['a feature that others load', 'src/features/ring/api/ring.ts', ['ring']],
+  ['a deleted file of a feature', 'src/features/ring/owners.ts', ['ring']],
+  ['code that only the product imports', 'src/core/hash.ts', []],
+  ['code that a helper imports', 'src/cli/main.ts', ['agent', 'sweep']],
+  ['a folder whose name is also in test/', 'src/agent/agent.ts', ['agent']],
+  ['a test', 'src/features/ring/ring.test.ts', ['ring']],
   ['a helper', 'test/agent/program.ts', ['agent', 'sweep']],
   ['an import of a child process', 'test/support/log.mjs', ['agent']],
   ['a fixture', 'src/features/locks/transcripts/crash.txt', ['transcripts']],

@@ -1,8 +1,8 @@
 /**
- * Selects the quick and long tests that a change can affect, for `npm test -- --since COMMIT`.
+ * Selects the quick and long tests of the changed folders, for `npm test -- --since COMMIT`.
  *
- * Imports alone aren't enough: many tests run the built program, or read fixtures and the manual.
- * The rules for those are heuristics that prefer selecting too much, and CI still runs everything.
+ * Nearly every test loads nearly all of the product, so its imports aren't followed. A change can
+ * therefore break a test that isn't selected, which `npm test` or CI then finds.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -15,27 +15,18 @@ export type Sources = ReadonlyMap<string, string>;
 const GLOBAL = [
   /^(package(-lock)?\.json|vitest\.config\.ts|(src\/)?tsconfig(\.base)?\.json)$/,
   /^scripts\/(test|checkout)\.mjs$/,
-  /^test\/support\/(seed|exit-code|warnings|equal-bytes|plain-exports)\.ts$/,
+  /^test\/support\/(seed|exit-code|warnings|equal-bytes)\.ts$/,
   /^test\/support\/(build-first|ensure-built|quiet-reporter)\.ts$/,
 ];
-/** The inputs of the build. */
-const BUILT = /^(src|web|scripts|examples\/gossip)\/.*(\.(tsx?|mjs|css|html)|tsconfig.*\.json)$/;
-/** Marks test code that uses the build. */
-const USES_BUILD = /ensureBuilt|packedPackage|['"`/]dist['"`/]|from 'hearsay['/]/;
-/** Tests that use the build without a mark, because `build-first.ts` builds it for them. */
-const BUILT_FIRST = /^test\/(kernel|recipes|web)\/.*\.long\.test\.ts$/;
-/** Tests that inspect or compile all of the product, whichever part they mention. */
-const WHOLE_PRODUCT = /^test\/(package\/|mutations\/|released\/manual|samples\.|new-feature\.)/;
-
-/** Parts that the rest of the product never loads, and how test code mentions each of them. */
-const OPTIONAL_PARTS = [
-  {
-    paths: /^(src\/lab\/|src\/entries\/lab\.|web\/playground\/|examples\/(gossip|scenarios)\/)/,
-    mention: /['"`/ ](sim|playground|lab|demo)['"`/ .]/,
-  },
-  { paths: /^web\/dashboard\//, mention: /dashboard/i },
-  { paths: /^(docs|site|scripts\/docs)\/|\.md$/, mention: /\.md\b|docs['/]/ },
-];
+/** Quick tests that read every source file. */
+const ALWAYS = new Set(['test/tidy.test.ts', 'test/mutations/mutations.test.ts']);
+/** The tests of the folders that have none of their own. */
+const TESTED_BY = [
+  [/^web\//, 'test/web/'],
+  [/^(src\/entries|scripts)\//, 'test/package/'],
+  [/^examples\//, 'test/examples.'],
+  [/^(docs\/(guide|recipes)\/|README)/, 'test/samples.'],
+] as const;
 
 const CODE = /\.(tsx?|[cm]?js)$/;
 const TYPE_IMPORT = /^(import|export) type [^;]*;/gm;
@@ -67,56 +58,40 @@ export function quickAndLongTests(sources: Sources): string[] {
 export function affectedTests(sources: Sources, changed: readonly string[]): string[] {
   const tests = quickAndLongTests(sources);
   if (changed.some((file) => GLOBAL.some((pattern) => pattern.test(file)))) return tests;
-  const references = new Map([...sources].map(([path, text]) => [path, referencesOf(path, text)]));
-  return tests.filter((path) => {
-    const reached = new Set([path]);
+  const references = new Map(
+    [...sources]
+      .filter(([path]) => isTestCode(path))
+      .map(([path, text]) => [path, referencesOf(path, text)]),
+  );
+  return tests.filter((test) => {
+    const reached = new Set([test]);
     for (const file of reached) for (const next of references.get(file) ?? []) reached.add(next);
-    const code = [...reached].filter(isTestCode).map((file) => sources.get(file) ?? '');
-    const test = { path, reached, code: code.join('\n') };
-    return changed.some((file) => affects(file, test));
+    return changed.some((file) => ALWAYS.has(test) || reached.has(file) || isTestOf(file, test));
   });
 }
 
-interface Test {
-  readonly path: string;
-  /** The files that it imports or names, directly or indirectly. Includes deleted files. */
-  readonly reached: ReadonlySet<string>;
-  /** The text of the test and its helpers. */
-  readonly code: string;
+/**
+ * True if the test belongs to the file's *part*: a folder such as `src/features/ring` or
+ * `test/lab`, with all below it. `test/NAME` also belongs to each source part with that name.
+ */
+function isTestOf(file: string, test: string): boolean {
+  if (TESTED_BY.some(([paths, start]) => paths.test(file) && test.startsWith(start))) return true;
+  // Tests and their helpers are imported. Fixtures are often read by a computed path.
+  if (isTestCode(file) && file.endsWith('.ts')) return false;
+  const part = partOf(file);
+  const isSource = file.startsWith('src/');
+  return partOf(test) === part || (isSource && partOf(test) === `test/${posix.basename(part)}`);
 }
 
-function affects(file: string, { path, reached, code }: Test): boolean {
-  if (reached.has(file) || path === 'test/tidy.test.ts') return true;
-  if (file.endsWith('.test.ts')) return false;
-  const part = OPTIONAL_PARTS.find(({ paths }) => paths.test(file));
-  if (BUILT.test(file)) {
-    if (WHOLE_PRODUCT.test(path)) return true;
-    const usesBuild = BUILT_FIRST.test(path) || USES_BUILD.test(code);
-    return usesBuild && (part?.mention.test(code) ?? true);
-  }
-  if (part?.mention.test(code)) return true;
-  // TypeScript helpers are imported. Other files are often read by a computed path.
-  if (/^(test|bench)\/.*\.ts$/.test(file)) return false;
-  const name = posix.extname(file) === '' ? file : posix.basename(file);
-  return code.includes(name) || mayListFolderOf(file, path, code);
+function partOf(path: string): string {
+  const folders = path.split('/').slice(0, -1);
+  return folders.slice(0, folders[0] === 'src' ? 3 : 2).join('/');
 }
 
-/** True if the test is in the same area as a fixture or an example, or mentions its folder. */
-function mayListFolderOf(file: string, testPath: string, code: string): boolean {
-  const [top = '', ...folders] = posix.dirname(file).split('/');
-  if (top === 'examples') return code.includes('examples');
-  if (folders.length === 0) return false;
-  const area = [top, ...folders.slice(0, top === 'src' ? 2 : 1)].join('/');
-  return testPath.startsWith(`${area}/`) || code.includes(`${folders.slice(0, 2).join('/')}/`);
-}
-
-/** Resolves each path in the text from the file's folder and, for test code, from the root. */
+/** Resolves each path in the text from the file's folder, and from the root. */
 function referencesOf(path: string, text: string): string[] {
-  return (text.replaceAll(TYPE_IMPORT, '').match(PATH) ?? []).flatMap((name) => {
-    const nearby = posix.join(path, '..', name);
-    // The product starts its workers by their compiled names.
-    return [nearby, nearby.replace(/\.js$/, '.ts'), ...(isTestCode(path) ? [name] : [])];
-  });
+  const names = text.replaceAll(TYPE_IMPORT, '').match(PATH) ?? [];
+  return names.flatMap((name) => [posix.join(path, '..', name), name]);
 }
 
 function isTestCode(path: string): boolean {
