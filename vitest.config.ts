@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { defineConfig, type Plugin } from 'vitest/config';
+import { defineConfig } from 'vitest/config';
 import { QuietReporter } from './test/support/quiet-reporter.ts';
 
 const all = '{src,test,bench}/**/*.test.ts';
@@ -34,6 +33,9 @@ const full = '{src,test,bench}/**/*.full.test.ts';
 /** Real programs that start slowly or are hard to install: `npm run test:peers`. */
 const peers = 'test/systems/live/*.peers.test.ts';
 
+/** Simulations make many short-lived objects. More room for them saves a seventh of the time. */
+const HEAP_FLAGS = ['--min-semi-space-size=64', '--max-semi-space-size=64'];
+
 const common = {
   setupFiles: ['seed', 'exit-code', 'warnings', 'equal-bytes'].map(
     (name) => `test/support/${name}.ts`,
@@ -47,20 +49,18 @@ const common = {
   expect: { poll: { timeout: 10_000 } },
   // Test files share a worker and its loaded modules, which saves half of the time.
   isolate: false,
-  // Saves each run from transforming the same sources again.
-  fsModuleCache: true,
-  fsModuleCachePath: '.cache/vitest',
+  // Node.js loads the sources itself, which starts and runs faster than Vite's transformed code.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
 };
 const first = {
   ...common,
-  setupFiles: [...common.setupFiles, 'test/support/plain-exports.ts'],
   maxWorkers: 2,
   sequence: { groupOrder: 0 },
-  // Simulations make many short-lived objects. More room for them saves a seventh of the time.
-  execArgv: ['--max-semi-space-size=64'],
+  // Quick tests end before V8's slowest compiler pays off.
+  execArgv: [...HEAP_FLAGS, '--no-turbofan'],
 };
 /** CI gives long simulations only the CPU time that other tests leave. */
-const patient = { ...first, testTimeout: 1_200_000 };
+const patient = { ...first, execArgv: HEAP_FLAGS, testTimeout: 1_200_000 };
 /** Live tests mostly wait for timers of nodes, which the others would delay. */
 const second = {
   ...common,
@@ -86,23 +86,9 @@ const projects = [
   { name: 'peers', include: [peers], ...last },
 ];
 
-/** Compiler options change the transformed code, but vitest's cache key leaves them out. */
-const tsconfigInCacheKey: Plugin = {
-  name: 'tsconfig-in-cache-key',
-  configureVitest({ project, defineCacheKeyGenerator }) {
-    const read = (path: string) => readFileSync(join(project.config.root, path), 'utf8');
-    const folders = ['.', 'src', 'web', 'bench'];
-    const paths = ['tsconfig.base.json', ...folders.map((folder) => `${folder}/tsconfig.json`)];
-    const options = paths.map(read).join('');
-    defineCacheKeyGenerator(() => options);
-  },
-};
-
 export default defineConfig({
   test: {
-    fsModuleCache: common.fsModuleCache,
-    fsModuleCachePath: common.fsModuleCachePath,
     reporters: [new QuietReporter()],
-    projects: projects.map((test) => ({ test, plugins: [tsconfigInCacheKey] })),
+    projects: projects.map((test) => ({ test })),
   },
 });

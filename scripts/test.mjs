@@ -1,7 +1,7 @@
 // `npm test [-- args]`: the tests that take seconds, from their sources; `npm run test:long`: those
 // that take minutes; `npm run test:full`: those that only `.ci/run --full` runs;
 // `npm run test:peers`: those with real programs that are hard to install.
-// `npm test -- --since COMMIT`: the quick and long tests that the changes since COMMIT can affect.
+// `npm test -- --since COMMIT`: the quick and long tests of the folders changed since COMMIT.
 // Other arguments select files by their path, or go to vitest.
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -12,16 +12,6 @@ const becomeAnotherUser = () => void vi.stubEnv('HEARSAY_HOME', fs.mkdtempSync(j
 beforeEach(becomeAnotherUser);
 afterEach(() => void vi.unstubAllEnvs());
 
-test('named nodes without a secret admit only the same user', async () => {
-  const seeds = [(await joinForTest({ name: 'a', bind })).self.address];
-  expect((await joinForTest({ name: 'b', bind, seeds })).members.size).toBe(2);
-  becomeAnotherUser();
-  for (const insecure of [false, true]) {
-    const joining = joinForTest({ name: 'c', bind, seeds, insecure });
-    await expect(joining).rejects.toThrow(withCode('WRONG_KEY'));
-  }
-});
-
 test('only an insecure node joins members without a secret', async () => {
   const seeds = [(await joinForTest({ name: 'a', bind, insecure: true })).self.address];
   expect(fs.readdirSync(process.env['HEARSAY_HOME']!)).toEqual([]);

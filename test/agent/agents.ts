@@ -1,4 +1,4 @@
-/** Agents in this process, each with a client. They stop after each test. */
+/** Agents in this process, each with a client. By default they stop after each test. */
 import { join } from 'node:path';
 import { afterEach } from 'vitest';
 import { Agent } from '../../src/agent/agent.ts';
@@ -12,9 +12,9 @@ export class Agents {
   readonly folder = temporaryFolder();
   readonly #running: Agent[] = [];
 
-  /** Call it at the top of a test file, because it registers hooks of vitest. */
-  constructor() {
-    afterEach(async () => {
+  /** Call it at the top of a test file or suite, because it registers hooks of vitest. */
+  constructor(after: (stop: () => Promise<void>) => void = afterEach) {
+    after(async () => {
       for (const agent of this.#running.splice(0)) {
         await agent.cluster.leave();
         await agent.ended();

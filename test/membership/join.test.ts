@@ -1,7 +1,7 @@
 /** `joinCluster` resolves when the node can be used: members, map and states are there. */
 import { expect, test } from 'vitest';
 import type { TopicNotice } from '../../src/features/topics/api/topic-notice.ts';
-import { World, type Cluster, type Program } from '../../src/entries/testing.ts';
+import { World, type Cluster } from '../../src/entries/testing.ts';
 
 function textOf(notice: TopicNotice<string>): string {
   const text = notice.type === 'event' ? notice.value : notice.type;
@@ -29,21 +29,6 @@ test.each([0, 0.1])('with loss %d a new node has all data, and its seed lists it
     await world.run(10_000);
     expect(found).toEqual([5, 200_000, 'first', 2, 'alive']);
   }
-});
-
-test('nodes with identities that join in a burst agree before their first push-pull', async () => {
-  const world = new World({ seed: 1 });
-  const clusters: Cluster[] = [];
-  for (let node = 0; node <= 40; node++) {
-    const program: Program = async ({ joinCluster, name }) => {
-      clusters.push(await joinCluster({ name, seeds: node === 0 ? [] : ['n0'] }));
-    };
-    world.start(`n${node}`, program, { identity: true });
-    if (node === 0) await world.run(1000);
-  }
-  await world.run(800);
-  expect(clusters.map(({ members }) => members.size)).toEqual(Array.from({ length: 41 }, () => 41));
-  expect(world.log.filter(({ level }) => level === 'warn')).toEqual([]);
 });
 
 test('data that arrives too slowly can be awaited', async () => {

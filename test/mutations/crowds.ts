@@ -12,9 +12,9 @@ export function bugsIn(file: string, testFile: string, ...rows: Row[]): Complain
 
 const VERDICT_TESTS = 'broadcasts/short-verdicts.test.ts';
 const BURST_TESTS = 'dissemination/bursts.test.ts';
-const CROWD_TESTS = 'joining/crowd.test.ts';
+const CROWD_TESTS = 'joining/crowd.long.test.ts';
 
-const MINORITY_TESTS = 'mass-failure/minority.test.ts';
+const MINORITY_TESTS = 'mass-failure/minority.long.test.ts';
 const RETURNS = 'only a returning minority refutes, and the dead stay dead';
 
 export const CROWD_BUGS: readonly Complaint[] = [

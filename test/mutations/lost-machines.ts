@@ -3,7 +3,7 @@ import type { Complaint } from './complaints.ts';
 import { bugsIn } from './crowds.ts';
 
 const TESTS = 'lost-machines/lost-machines.test.ts';
-const SURVIVOR_TESTS = 'mass-failure/last-survivor.test.ts';
+const SURVIVOR_TESTS = 'mass-failure/last-survivor.long.test.ts';
 const SPARED = 'is spared for the rest of a pause, even if its accept queue fills up';
 const RETURNS = 'a member that was only cut off returns, and nobody has to refute';
 

@@ -89,6 +89,8 @@ function liveOptions(): TestUserConfig {
   return {
     ...projects.find(({ test }) => test.name === 'live')?.test,
     testTimeout: TEST_TIMEOUT_MS,
+    // Vite plants the bugs.
+    experimental: { viteModuleRunner: true },
     // Nothing from a run with a planted bug may remain in a worker or a cache.
     isolate: true,
     cache: false,

@@ -133,7 +133,13 @@ export interface Import {
   readonly target: string | undefined;
 }
 
+const importsBySource = new WeakMap<Source, Import[]>();
+
 export function importsOf(source: Source): Import[] {
+  return importsBySource.getOrInsertComputed(source, findImports);
+}
+
+function findImports(source: Source): Import[] {
   const found: Import[] = [];
   walk(source.program, (node) => {
     const named = moduleName(node);

@@ -34,13 +34,21 @@ export function isTest(path: string): boolean {
 
 export function sourceOf(path: string, text: string): Source {
   let program: Node | undefined;
-  if (isCode(path)) {
-    const parsed = parseSync(path, text, { sourceType: 'module' });
-    const error = parsed.errors[0];
-    if (error !== undefined) throw new Error(`${path} does not parse: ${error.message}`);
-    program = parsed.program as unknown as Node;
-  }
-  return { path, text, program, lineAt: (offset) => text.slice(0, offset).split('\n').length };
+  return {
+    path,
+    text,
+    // Most rules only read the text, or only the files of the product.
+    get program() {
+      return isCode(path) ? (program ??= parse(path, text)) : undefined;
+    },
+    lineAt: (offset) => text.slice(0, offset).split('\n').length,
+  };
+}
+
+function parse(path: string, text: string): Node {
+  const { errors, program } = parseSync(path, text, { sourceType: 'module' });
+  if (errors[0] !== undefined) throw new Error(`${path} does not parse: ${errors[0].message}`);
+  return program as unknown as Node;
 }
 
 /** Calls `visit` for a node and its descendants, with the parent and the name of the field. */

@@ -1,14 +1,12 @@
-import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { createServer as createHttpServer } from 'node:http';
+import { mkdtempSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { withCode } from '../../../test/support/with-code.ts';
-import { SILENT } from '../../core/logger.ts';
 import { isListening } from '../../live/disk/local-socket.ts';
-import { ControlSocket, listenOn } from './control-socket.ts';
+import { listenOn } from './control-socket.ts';
 import { socketPaths } from './socket-path.ts';
 
 const folder = temporaryFolder();
@@ -57,20 +55,6 @@ test('of two agents that replace the socket of a killed one, one gets it', async
     reason: { code: 'SOCKET_TAKEN' },
   });
   expect(await isListening(path)).toBe(true);
-});
-
-test('an agent creates a deleted socket again, in another folder if necessary', async () => {
-  const folders = ['first', 'second'].map((name) => mkdtempSync(join(folder, name)));
-  const paths = folders.map((path) => join(path, 'a.sock'));
-  const socket = await ControlSocket.open({ server: createHttpServer(), paths, logger: SILENT });
-  expect(socket.path).toBe(paths[0]);
-  rmSync(paths[0]!);
-  await expect.poll(async () => isListening(paths[0]!), { timeout: 60_000 }).toBe(true);
-  rmSync(folders[0]!, { recursive: true });
-  await expect.poll(async () => isListening(paths[1]!), { timeout: 60_000 }).toBe(true);
-  expect(socket.path).toBe(paths[1]);
-  await socket.close();
-  expect(existsSync(paths[1]!)).toBe(false);
 });
 
 test('a file that is not a socket is not replaced', async () => {

@@ -1,32 +1,17 @@
 /** What DNS clients see of the services of real agents. */
-import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import type { RecordType } from 'dns-packet';
-import { expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
-import { askUdp, connectTcp, framed, queryFor } from '../../../test/agent/dns-client.ts';
-import { silentAddress } from '../../../test/support/silent-address.ts';
+import { startDnsAgent } from '../../../test/agent/dns-agent.ts';
+import { connectTcp, framed, queryFor } from '../../../test/agent/dns-client.ts';
 import { SILENT } from '../../core/logger.ts';
-import { liveClusterOf } from '../../live/live-cluster.ts';
-import { ControlClient } from '../control/control-client.ts';
 import type { AgentOptions } from '../options/agent-options.ts';
 
 const agents = new Agents();
 const WEB = 'web.service.hearsay';
 
-async function start(options: Partial<AgentOptions> = {}) {
-  const tuning = { reconnectIntervalMs: 100, ...options.tuning };
-  const started = await agents.start({ name: 'a', serveDns: '0', http: '0', ...options, tuning });
-  const node = liveClusterOf('test', started.agent.cluster);
-  if (tuning.reconnectIntervalMs === 100) await vi.waitUntil(() => !node.isViewPartial, 10_000);
-  const server = started.agent.info().dns!.address;
-  const resolver = new Resolver();
-  resolver.setServers([server]);
-  const ask = async (name: string, type: RecordType = 'A', udpPayloadSize?: number) =>
-    askUdp(server, queryFor(name, type, udpPayloadSize));
-  return { ...started, services: started.agent.cluster.services, server, resolver, ask };
-}
+const start = async (options?: Partial<AgentOptions>) => startDnsAgent(agents, options);
 
 test('it lists the healthy instances of other members as A, AAAA and SRV records', async () => {
   const { address, resolver, server } = await start();
@@ -58,33 +43,41 @@ test('it lists the healthy instances of other members as A, AAAA and SRV records
   expect(server).toMatch(/^127\.0\.0\.1:/);
 });
 
-test.for([
-  ['WeB.SERVICE.hearsay', 'A', 'NOERROR', 1],
-  ['7F000001.addr.hearsay', 'A', 'NOERROR', 1],
-  [WEB, 'AAAA', 'NOERROR', 0],
-  [WEB, 'TXT', 'NOERROR', 0],
-  ['service.hearsay', 'A', 'NOERROR', 0],
-  ['hearsay', 'SOA', 'NOERROR', 1],
-  ['_web._tcp.hearsay', 'SRV', 'NOERROR', 1],
-  ['_tcp.hearsay', 'A', 'NOERROR', 0],
-  [WEB, 'ANY' as RecordType, 'NOERROR', 1],
-  ['db.service.hearsay', 'A', 'NXDOMAIN', 0],
-  ['x.web.service.hearsay', 'A', 'NXDOMAIN', 0],
-  ['sick.service.hearsay', 'A', 'NXDOMAIN', 0],
-  ['0a000005.addr.hearsay', 'A', 'NXDOMAIN', 0],
-  ['0a000009.addr.hearsay', 'A', 'NXDOMAIN', 0],
-  ['example.com', 'A', 'REFUSED', 0],
-  ['web.service.nothearsay', 'A', 'REFUSED', 0],
-  ['hearsay', 'AXFR', 'REFUSED', 0],
-] as const)('%s %s gives %s', async ([name, type, rcode, count]) => {
-  const { ask, services } = await start();
-  services.offer('web', { port: 80 });
-  services.offer('sick', { port: 80, host: '10.0.0.5', check: () => false });
-  const response = await ask(name, type);
-  expect(response).toMatchObject({ id: 7, rcode, flag_ra: false, questions: [{ name, type }] });
-  expect(response.answers!.map((each) => each.name)).toEqual(Array(count).fill(name));
-  const soa = { name: 'hearsay', type: 'SOA', ttl: 0, data: { minimum: 0 } };
-  expect(response.authorities).toMatchObject(count === 0 && rcode !== 'REFUSED' ? [soa] : []);
+describe('with a healthy and a failing service', () => {
+  const shared = new Agents(afterAll);
+  let agent: Awaited<ReturnType<typeof startDnsAgent>>;
+
+  beforeAll(async () => {
+    agent = await startDnsAgent(shared);
+    agent.services.offer('web', { port: 80 });
+    agent.services.offer('sick', { port: 80, host: '10.0.0.5', check: () => false });
+  });
+
+  test.for([
+    ['WeB.SERVICE.hearsay', 'A', 'NOERROR', 1],
+    ['7F000001.addr.hearsay', 'A', 'NOERROR', 1],
+    [WEB, 'AAAA', 'NOERROR', 0],
+    [WEB, 'TXT', 'NOERROR', 0],
+    ['service.hearsay', 'A', 'NOERROR', 0],
+    ['hearsay', 'SOA', 'NOERROR', 1],
+    ['_web._tcp.hearsay', 'SRV', 'NOERROR', 1],
+    ['_tcp.hearsay', 'A', 'NOERROR', 0],
+    [WEB, 'ANY' as RecordType, 'NOERROR', 1],
+    ['db.service.hearsay', 'A', 'NXDOMAIN', 0],
+    ['x.web.service.hearsay', 'A', 'NXDOMAIN', 0],
+    ['sick.service.hearsay', 'A', 'NXDOMAIN', 0],
+    ['0a000005.addr.hearsay', 'A', 'NXDOMAIN', 0],
+    ['0a000009.addr.hearsay', 'A', 'NXDOMAIN', 0],
+    ['example.com', 'A', 'REFUSED', 0],
+    ['web.service.nothearsay', 'A', 'REFUSED', 0],
+    ['hearsay', 'AXFR', 'REFUSED', 0],
+  ] as const)('%s %s gives %s', async ([name, type, rcode, count]) => {
+    const response = await agent.ask(name, type);
+    expect(response).toMatchObject({ id: 7, rcode, flag_ra: false, questions: [{ name, type }] });
+    expect(response.answers!.map((each) => each.name)).toEqual(Array(count).fill(name));
+    const soa = { name: 'hearsay', type: 'SOA', ttl: 0, data: { minimum: 0 } };
+    expect(response.authorities).toMatchObject(count === 0 && rcode !== 'REFUSED' ? [soa] : []);
+  });
 });
 
 test('an address target exists only while it has an instance', async () => {
@@ -169,69 +162,6 @@ test('Prometheus gets no target for an instance without a server', async () => {
   services.offer('web', { port: 80 });
   const response = await fetch(`${agent.url}/v1/prometheus/targets?all`);
   expect(await response.json()).toMatchObject([{ targets: ['127.0.0.1:80'] }]);
-});
-
-test("an agent that hasn't joined says that it doesn't know", async () => {
-  const client = new ControlClient(agents.socketOf('a'));
-  const starting = start({ seeds: [await silentAddress()], retry: true }).catch(() => {});
-  await expect.poll(async () => (await client.info()).dns).toBeTruthy();
-  const { dns, http } = await client.info();
-  expect((await askUdp(dns!.address, queryFor(WEB, 'A'))).rcode).toBe('SERVFAIL');
-  const response = await fetch(`${http}/v1/prometheus/targets`);
-  expect([response.status, await response.text()]).toEqual([503, expect.stringMatching(/joined/)]);
-  await client.leave();
-  await starting;
-});
-
-test("an agent that started without its seeds says that it doesn't know", async () => {
-  const { ask } = await start({ seeds: [await silentAddress()], startAloneAfterMs: 100 });
-  expect((await ask(WEB)).rcode).toBe('SERVFAIL');
-});
-
-test("a seed that finds none of the members it remembers says that it doesn't know", async () => {
-  const dataDir = join(agents.folder, 'remembers');
-  const first = await start({ dataDir });
-  const other = await agents.start({ name: 'b', seeds: [first.address] });
-  await other.client.impair({ cut: ['127.0.0.1'] });
-  await first.agent.cluster.leave();
-  await first.agent.ended();
-  const { ask } = await start({ dataDir, joinTimeoutMs: 500 });
-  expect((await ask(WEB)).rcode).toBe('SERVFAIL');
-  await other.client.impair({});
-  await expect.poll(async () => (await ask(WEB)).rcode, { timeout: 90_000 }).toBe('NXDOMAIN');
-});
-
-test('an agent that starts alone gives no answer until it has met a member', async () => {
-  const { address, ask, services } = await start({ tuning: { reconnectIntervalMs: 600_000 } });
-  const rcodes = async () => [(await ask(WEB)).rcode, (await ask('none.service.hearsay')).rcode];
-  services.offer('web', { port: 80 });
-  expect(await rcodes()).toEqual(['SERVFAIL', 'SERVFAIL']);
-  await agents.start({ name: 'b', seeds: [address] });
-  await expect.poll(rcodes).toEqual(['NOERROR', 'NXDOMAIN']);
-});
-
-test('a cut-off agent serves only what it knows, until the others are back', async () => {
-  const tuning = { probeIntervalMs: 100, probeTimeoutMs: 50 };
-  const { address, agent, ask, client, services } = await start({ tuning });
-  const other = await agents.start({ name: 'b', seeds: [address], tuning });
-  other.agent.cluster.services.offer('web', { port: 80 });
-  services.offer('own', { port: 80 });
-  const outcome = async (service: string) => {
-    const { status } = await fetch(`${agent.url}/v1/prometheus/targets?service=${service}`);
-    return `${(await ask(`${service}.service.hearsay`)).rcode} ${status}`;
-  };
-  await expect.poll(async () => outcome('web')).toBe('NOERROR 200');
-  expect(await outcome('none')).toBe('NXDOMAIN 200');
-
-  await client.impair({ cut: [other.address] });
-  await expect.poll(async () => outcome('web'), { timeout: 60_000 }).toBe('SERVFAIL 503');
-  expect(await outcome('own')).toBe('NOERROR 200');
-  services.offer('web', { port: 81 });
-  expect(await outcome('web')).toBe('SERVFAIL 503');
-
-  await client.impair({});
-  await expect.poll(async () => outcome('web'), { timeout: 60_000 }).toBe('NOERROR 200');
-  expect(await outcome('none')).toBe('NXDOMAIN 200');
 });
 
 test.for([

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
@@ -13,16 +13,6 @@ const folder = temporaryFolder();
 function run(command: string, options: Partial<CommandOptions> = {}): ShellCommand {
   const sane = { input: '', environment: {}, timeoutMs: 60_000, outputBytesMax: 1000 };
   return new ShellCommand({ command, ...sane, ...options });
-}
-
-/** True if a process with this ID runs. */
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 test('a command gets input and environment, but not the secrets of the agent', async () => {
@@ -56,14 +46,6 @@ test('a failure has the exit code and the last line of standard error', async ()
     why: 'exit',
     message: expect.stringMatching(/^exit code 127: .*no-such-program-here/) as unknown,
   });
-});
-
-test('a command is killed after the timeout, with all its child processes', async () => {
-  const file = join(folder, 'pid');
-  const { output } = run(`sleep 600 & echo $! > ${file}; wait`, { timeoutMs: 1000 });
-  await expect(output).rejects.toMatchObject({ why: 'hung', message: /1 s/ });
-  const pid = Number(readFileSync(file, 'utf8'));
-  await vi.waitUntil(() => !isRunning(pid), 10_000);
 });
 
 test('a command that writes too much is killed', async () => {

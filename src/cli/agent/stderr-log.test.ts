@@ -1,10 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { Program } from '../../../test/support/program.ts';
 import { logEvent } from '../../cluster/events/log-event.ts';
 import { withoutErrors } from '../../cluster/events/logger.ts';
 import { StderrLog } from './stderr-log.ts';
 
-const program = new Program();
 afterEach(() => void vi.restoreAllMocks());
 
 /** Lines of a log in JSON, without their time. */
@@ -70,22 +68,4 @@ test('JSON lines have the keys of state and map, but not their values', () => {
     },
     { level: 'warn', message: 'set --data-dir' },
   ]);
-});
-
-test('the error that ends an agent is a JSON line, too', () => {
-  const flags = ['--bind', '127.0.0.1:0', '--join', '127.0.0.1:1', '--join-timeout', '1'];
-  const { code, error } = program.run([
-    'agent',
-    ...flags,
-    '--log-format',
-    'json',
-    '--log',
-    'silent',
-  ]);
-  expect(code).toBe(7);
-  expect(JSON.parse(error)).toMatchObject({
-    level: 'error',
-    message: expect.stringContaining('--retry'),
-    code: 'JOIN_TIMEOUT',
-  });
 });

@@ -1,19 +1,7 @@
 /** Jobs with named voters. `deciders.test.ts` has what they share with other jobs. */
-import { expect, test, vi } from 'vitest';
-import { worldCluster } from '../../../test/support/world-cluster.ts';
+import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
-
-const voters = ['a', 'b', 'c'];
-const DAY_MS = 86_400_000;
-
-async function four(options = {}, worldOptions = {}) {
-  const all = await worldCluster(['a', 'b', 'c', 'd'], options, worldOptions);
-  const run = vi.fn<() => unknown>();
-  const due = Math.floor(all.nodes.a.wallMs);
-  const call = (name: keyof typeof all.nodes, changes = {}, key = 'job') =>
-    all.nodes[name].runOnce(key, { due, voters, ...changes }, run);
-  return { ...all, run, due, call };
-}
+import { voters, four } from '../../../test/support/run-once-voters.ts';
 
 test('a minority runs nothing, says why, and uses up no vote', async () => {
   const { call, settle, world } = await four();
@@ -116,18 +104,6 @@ test.each([-3_600_000, 3_600_000])(
     expect(await settle(call('a'))).toEqual(['ran']);
   },
 );
-
-test('after a day a job is refused, even if all clocks go back', async () => {
-  const { call, nodes, settle, world } = await four({ preset: 'wan' });
-  await settle(call('a'));
-  await world.run(DAY_MS + 120_000);
-  expect(nodes.a.counters().resources).toContainEqual(
-    expect.objectContaining({ what: 'votes', count: 0 }),
-  );
-  expect(await settle(call('b'))).toEqual(['JOB_TOO_OLD']);
-  for (const node of voters) world.apply({ type: 'wall-jump', node, byMs: -DAY_MS });
-  expect(await settle(call('b'))).toEqual(['no-majority']);
-});
 
 test('another list of voters is refused with both lists, and the others go on', async () => {
   const { call, settle, world } = await four();

@@ -44,6 +44,8 @@ async function close(dir: DataDir): Promise<void> {
   await dir.close();
 }
 
+/** The delay after which a directory writes its records. */
+const FLUSH_MS = 1000;
 /** For `vi.waitFor`. */
 const WAIT = { timeout: 30_000 };
 
@@ -183,6 +185,7 @@ test('after many incomplete writes the ten newest damaged parts are kept', async
 });
 
 test('a log that has grown is compacted, and records saved meanwhile follow', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const dir = await dataDir();
   const state = ['generation', 'neighbour'];
   let during = 0;
@@ -193,6 +196,7 @@ test('a log that has grown is compacted, and records saved meanwhile follow', as
   for (let round = 1; round <= 4; round++) {
     dir.append(new Uint8Array(60_000), false);
     dir.append(new Uint8Array(60_000), true);
+    await vi.advanceTimersByTimeAsync(FLUSH_MS);
     await vi.waitFor(() => expect(dir.info.logBytes).toBeLessThan(200), WAIT);
     dir.append(record('last'), true);
     expect(onDisk()).toEqual([...state, `during ${round}`, 'last']);
@@ -201,6 +205,7 @@ test('a log that has grown is compacted, and records saved meanwhile follow', as
 });
 
 test('a large log is compacted while the process goes on', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const dir = await dataDir();
   const records = Array.from({ length: 800 }, () => new Uint8Array(10_000));
   dir.setSnapshotSource(() => records);
@@ -212,6 +217,7 @@ test('a large log is compacted while the process goes on', async () => {
     pieces++;
     fdatasync(...given);
   });
+  await vi.advanceTimersByTimeAsync(FLUSH_MS);
   await vi.waitFor(() => expect(dir.info.logBytes).toBeGreaterThan(8_000_000), WAIT);
   expect(pieces).toBeGreaterThanOrEqual(8);
 });
@@ -255,6 +261,7 @@ test('a disk that does not answer counts as failed, and leaving does not wait fo
   }) as typeof fs.fdatasync);
   dir.append(new Uint8Array(60_000), false);
   dir.append(new Uint8Array(60_000), false);
+  await vi.advanceTimersByTimeAsync(FLUSH_MS);
   await vi.waitFor(() => expect(answers).toHaveLength(1), WAIT);
   await vi.advanceTimersByTimeAsync(60_000);
   expect(blocked).toEqual([expect.stringMatching(/not responded for 10 s/)]);

@@ -1,4 +1,4 @@
-// Tests for the runner of Node.js. `runners.test.ts` runs them with the built package.
+// Tests for the runner of Node.js. `runners.long.test.ts` runs them with the package.
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 

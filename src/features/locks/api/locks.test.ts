@@ -4,7 +4,7 @@ import { withCode } from '../../../../test/support/with-code.ts';
 import { lockCluster } from '../../../../test/support/world-cluster.ts';
 import { memoryReferee, type Cluster } from '../../../entries/testing.ts';
 import { GUEST_TAG } from '../../../membership/members/guest.ts';
-import { LOCKS_MAX, LONG_LOCKS_MAX } from '../contract/limits.ts';
+import { LONG_LOCKS_MAX } from '../contract/limits.ts';
 import type { Lease } from './lock-queue.ts';
 
 const forever = () => new Promise<never>(() => {});
@@ -258,28 +258,6 @@ test('a list of locks that takes longer than the timeout arrives whole', async (
   expect(await world.until(nodes.b.locks())).toHaveLength(20_000);
   expect(world.elapsedMs - startMs).toBeGreaterThan(3000);
 });
-
-test('100,000 locks outlast their leader, and one more is refused at once', async () => {
-  const { nodes, world } = await lockCluster('referee');
-  const { a, b, c } = nodes;
-  await world.until(c.lock('first', () => {}));
-  const names = (from: number) => Array.from({ length: 250 }, (_, i) => `order/${from + i}`);
-  const lost = vi.fn<() => void>();
-  for (let i = 0; i < LOCKS_MAX; i += 250) {
-    void a.lock(names(i), ({ signal }) => (signal.addEventListener('abort', lost), forever()));
-  }
-  await world.until(() => a.lockStatus.waiting === 0);
-  const refused = withCode('TOO_MANY_LOCKS', `${LOCKS_MAX}`);
-  await expect(world.until(a.lock('more', forever), 1)).rejects.toThrow(refused);
-  await expect(world.until(b.lock('more', forever), 100)).rejects.toThrow(refused);
-  world.crash('c');
-  await world.run(20_000);
-  expect(await world.until(b.lock('order/7', { ifAvailable: true }, () => 'twice'))).toBe(
-    undefined,
-  );
-  expect(await world.until(b.locks())).toHaveLength(LOCKS_MAX);
-  expect(lost).not.toHaveBeenCalled();
-}, 60_000);
 
 test('a singleton whose function returns gives one warning', async () => {
   const { nodes, warnings, world } = await lockCluster('referee');

@@ -1,32 +1,6 @@
-import { getEventListeners } from 'node:events';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
-import { worldCluster } from '../../../../test/support/world-cluster.ts';
-import { SILENT } from '../../../core/logger.ts';
-import type { ReceivedMessage } from '../../kit/received-message.ts';
-
-const LONG = { timeoutMs: 240_000 };
-
-/** The handler `wait` of `b` ends only by its signal. */
-async function pair() {
-  const warn = vi.fn<(text: string) => void>();
-  const all = await worldCluster(['a', 'b', 'c'], { logger: { ...SILENT, warn } });
-  const started: unknown[] = [];
-  const aborted: string[] = [];
-  const wait = ({ payload, signal }: ReceivedMessage) =>
-    new Promise((_, reject) => {
-      started.push(payload);
-      signal.addEventListener('abort', () => {
-        aborted.push(signal.reason.message.replace(/.*aborted: /, ''));
-        reject(signal.reason);
-      });
-    });
-  all.nodes.b.receive('wait', wait);
-  all.nodes.b.receive('echo', ({ payload }) => payload);
-  await all.settle(all.nodes.a.send('b', 'echo'));
-  warn.mockClear();
-  return { ...all, ...all.nodes, aborted, started, warn };
-}
+import { LONG, pair } from '../../../../test/calls/cancel-pair.ts';
 
 type Pair = Awaited<ReturnType<typeof pair>>;
 
@@ -93,25 +67,6 @@ describe("a caller's signal", () => {
     expect(await settle(...calls)).toEqual(['ABORTED', 'ABORTED']);
     await world.run(1000);
     expect(started).toEqual([]);
-  });
-
-  test('has one listener for 10,000 calls, and none afterwards', async () => {
-    const { a, aborted, b, settle, world } = await pair();
-    const stop = new AbortController();
-    const { signal } = stop;
-    const send = (name: string) =>
-      Array.from({ length: 10_000 }, () => a.send('b', name, 0, { ...LONG, signal }));
-    await settle(...send('echo'));
-    expect(getEventListeners(signal, 'abort')).toHaveLength(0);
-    const calls = send('wait');
-    await world.run(1000);
-    expect(getEventListeners(signal, 'abort')).toHaveLength(1);
-    stop.abort();
-    expect(new Set(await settle(...calls))).toEqual(new Set(['ABORTED']));
-    await world.run(2000);
-    expect([aborted.length, getEventListeners(signal, 'abort')]).toEqual([10_000, []]);
-    const open = [a, b].flatMap((node) => node.counters().resources);
-    expect(open.filter(({ count, what }) => what.endsWith(' messages') && count > 0)).toEqual([]);
   });
 
   test('must be one, and notify takes none', async () => {

@@ -2,16 +2,9 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { withCode } from '../../../../test/support/with-code.ts';
 import { Phases } from '../../../membership/list/phases.ts';
+import { pair } from '../../../../test/calls/send-pair.ts';
 
 const MIB = 2 ** 20;
-
-async function pair() {
-  const all = await worldCluster(['a', 'b', 'c']);
-  const got: unknown[] = [];
-  all.nodes.b.receive('echo', ({ payload }) => (got.push(payload), payload));
-  all.nodes.b.receive('hang', async () => new Promise(() => {}));
-  return { ...all, ...all.nodes, got };
-}
 
 test('the sender gets the result, also from its own handler', async () => {
   const { a, b, settle } = await pair();
@@ -153,15 +146,6 @@ test('a refusal and the reply of a running handler need no announcement', async 
   void b.leave();
   expect(await settle(running, a.send('b', 'echo', 1))).toEqual(['done', 'MEMBER_LEAVING']);
   expect(got).toEqual([]);
-});
-
-test('a member that hangs takes only its share of the open requests', async () => {
-  const { a, c, settle } = await pair();
-  c.receive('echo', () => 'healthy');
-  const codes = new Set<string>();
-  for (let i = 0; i < 65_537; i++) a.send('b', 'hang').catch(({ code }) => codes.add(code));
-  expect(await settle(a.send('c', 'echo'))).toEqual(['healthy']);
-  expect([...codes]).toEqual(['QUEUE_FULL']);
 });
 
 test('the time that a message has waited at a blocked member is not left', async () => {

@@ -1,49 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import { withCode } from '../../../../test/support/with-code.ts';
-import { worldCluster } from '../../../../test/support/world-cluster.ts';
-import { SILENT } from '../../../core/logger.ts';
 import { World, type Io } from '../../../entries/testing.ts';
-import type { ServeOptions } from './servers.ts';
 import { TURN_QUESTION } from '../calls/turns.ts';
-
-const LONG = { timeoutMs: 120_000 };
-
-/** `g` and `h` call the workers, whose service `work` takes as long as its payload says. */
-async function fleet<N extends string>(workers: readonly N[], options: ServeOptions = {}) {
-  const all = await worldCluster(['g', 'h', ...workers], { leaveTimeoutMs: 60_000 });
-  const { nodes, sleep, world } = all;
-  const starts: { readonly name: string; readonly atMs: number; readonly ms: number }[] = [];
-  const peak = { running: 0 };
-  const serve = (name: N, own = options) => {
-    let running = 0;
-    const work = async ({ payload: ms }: { payload: number }): Promise<string> => {
-      if (ms < 0) throw new Error('bad input');
-      starts.push({ name, atMs: world.elapsedMs, ms });
-      peak.running = Math.max(peak.running, ++running);
-      await sleep(name, ms);
-      running--;
-      return name;
-    };
-    return nodes[name].services.serve('work', work, own);
-  };
-  const offers = Object.fromEntries(workers.map((name) => [name, serve(name)]));
-  await world.run(1000);
-  const send = (ms: number, own: object = LONG) => nodes.g.services.send<string>('work', ms, own);
-  const many = (count: number, ms: number, own?: object) =>
-    Array.from({ length: count }, () => send(ms, own));
-  /** Resolves to the results or the codes, and the time that they took. */
-  const timed = async (...calls: Promise<unknown>[]) => {
-    const startMs = world.elapsedMs;
-    return { results: await all.settle(...calls), ms: world.elapsedMs - startMs };
-  };
-  return { ...all, many, offers, peak, send, serve, starts, timed };
-}
-
-function tally(values: readonly unknown[]): Record<string, number> {
-  const counts: Record<string, number> = {};
-  for (const value of values) counts[String(value)] = (counts[String(value)] ?? 0) + 1;
-  return counts;
-}
+import { LONG, fleet, tally } from '../../../../test/services/call-fleet.ts';
 
 describe('slots', () => {
   test('calls fill all slots and no more, also beside cluster.send', async () => {
@@ -120,26 +79,6 @@ describe('the order of calls', () => {
     const [light, heavy] = [true, false].map((is) => order.filter((i) => (i % 5 === 0) === is));
     for (const each of [light!, heavy!]) expect(each).toEqual(each.toSorted((a, b) => a - b));
     expect(light!.filter((i) => order.indexOf(i) > i + 1)).toEqual([]);
-  });
-
-  test('under ten times the load, the instances still finish their calls', async () => {
-    const { nodes, send, settle, starts, world } = await fleet(['a', 'b']);
-    const calls: Promise<unknown>[] = [];
-    const bytesBefore = world.counts.counters.bytes;
-    for (let i = 0; i < 1200; i++) {
-      calls.push(send(1000, {}).catch(({ code }) => code));
-      await world.run(50);
-    }
-    const { QUEUE_FULL: refused = 0, SEND_TIMEOUT: wasted = 0 } = tally(await settle(...calls));
-    expect(starts.length).toBeGreaterThan(125);
-    expect([refused, wasted <= 4]).toEqual([1200 - starts.length, true]);
-    expect(world.counts.counters.bytes - bytesBefore).toBeLessThan(200 * 1200);
-    void nodes.h.send('a', 'work', 5000).catch(() => {});
-    void nodes.h.send('b', 'work', 5000).catch(() => {});
-    await world.run(100);
-    await expect(world.until(send(0, { timeoutMs: 500 }))).rejects.toThrow(
-      withCode('QUEUE_FULL', '(2 busy)'),
-    );
   });
 
   test('calls with the same deadline keep their order to the end', async () => {
@@ -233,16 +172,6 @@ describe('faults', () => {
     expect((await timed(send(0))).ms).toBeLessThan(100);
   });
 
-  test('after a long run of bad input, all instances work again', async () => {
-    const { many, send, settle, timed, world } = await fleet(['a', 'b', 'c', 'd']);
-    for (let i = 0; i < 200; i++) {
-      await settle(...many(4, -1));
-      await world.run(200);
-    }
-    await settle(send(0));
-    expect((await timed(...many(8, 1000))).ms).toBeLessThan(2500);
-  });
-
   test('a frozen instance does not send the backlog to a broken one', async () => {
     const { many, nodes, settle, world } = await fleet(['a']);
     nodes.h.services.serve('work', () => Promise.reject(new Error('broken')));
@@ -253,20 +182,6 @@ describe('faults', () => {
     await world.run(2000);
     world.resume('a');
     expect(tally(await settle(...calls))['HANDLER_FAILED']).toBeLessThan(10);
-  });
-
-  test('many lost instances delay a call by about a second', async () => {
-    const names = Array.from({ length: 16 }, (_, i) => `w${i}`);
-    const { send, timed, world } = await fleet(names);
-    for (const name of names.slice(2)) world.powerOff(name);
-    expect((await timed(send(0))).ms).toBeLessThan(1100);
-  });
-
-  test('handlers that reject a third of their input keep their capacity', async () => {
-    const { send, timed } = await fleet(['a', 'b']);
-    const isBad = (i: number): boolean => (i * i * 7 + i * 13) % 31 < 10;
-    const { ms } = await timed(...Array.from({ length: 1500 }, (_, i) => send(isBad(i) ? -1 : 40)));
-    expect(ms).toBeLessThan(1.3 * 500 * 40);
   });
 });
 
@@ -423,25 +338,3 @@ test('wrong use is refused, and leaves nothing behind', async () => {
     new Set(['BAD_OPTION']),
   );
 });
-
-test.each([
-  [12, 1],
-  [4, 0],
-])(
-  '%i members that report their load 20 times a second warn %i times',
-  async (size, count) => {
-    const warn = vi.fn<(text: string) => void>();
-    const names = Array.from({ length: size }, (_, i) => `m${i}`);
-    const { nodes, world } = await worldCluster(names, { logger: { ...SILENT, warn } });
-    const offers = names.map((name) => nodes[name]!.services.offer('web', { port: 80 }));
-    warn.mockClear();
-    for (let i = 1; i < 440; i++) {
-      for (const offer of offers) offer.setLoad(i);
-      await world.run(50);
-    }
-    expect(warn.mock.calls.filter(([text]) => text.includes('flooding'))).toHaveLength(
-      size * count,
-    );
-  },
-  30_000,
-);

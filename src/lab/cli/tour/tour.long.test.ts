@@ -1,10 +1,11 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { load } from '../../../../test/mutations/mutate.ts';
+import { root } from '../../../../test/support/ensure-built.ts';
 import { Program } from '../../../../test/support/program.ts';
 import { widthOf } from '../../../cli/text/width.ts';
 import { AntiEntropy } from '../../../features/state/sync/anti-entropy.ts';
-import * as counts from '../../studies/rumor/random-counts.ts';
 import { STOP_NAMES } from './stops.ts';
 import { describeStop, runStop } from './visit.ts';
 
@@ -31,13 +32,18 @@ test.for(STOP_NAMES)('%s holds, its command repeats it, and sabotage is noticed'
   });
 });
 
-const visit = async (name: 'rumors' | 'quorum') =>
-  describeStop(name, await runStop(name, { lang: 'en', seed: 1, workers: 1 }));
+const visit = async (name: 'rumors' | 'quorum', run = runStop) =>
+  describeStop(name, await run(name, { lang: 'en', seed: 1, workers: 1 }));
 
 test("rumors fails if anti-entropy doesn't pull", async () => {
-  vi.spyOn(counts, 'binomial').mockReturnValue(0);
-  onTestFinished(() => void vi.restoreAllMocks());
-  const { figures, holds } = await visit('rumors');
+  const planted = load(root, ['lab/cli/tour/visit.ts'], {
+    id: 'anti-entropy-does-not-pull',
+    what: 'anti-entropy only pushes',
+    file: 'lab/studies/rumor/anti-entropy.ts',
+    text: 'Math.min(1, informed / limit)',
+    instead: '0',
+  }) as { runStop: typeof runStop };
+  const { figures, holds } = await visit('rumors', planted.runStop);
   expect(holds).toBe(false);
   expect(figures['repairResidue']).toBeGreaterThan(0);
 });

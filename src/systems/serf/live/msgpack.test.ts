@@ -24,19 +24,6 @@ test('a struct keeps its fields, and a missing one is zero', () => {
   expect([struct.number('None'), struct.text('None'), struct.flag('Port')]).toEqual([0, '', false]);
 });
 
-test('all lengths of text, lists and maps survive', () => {
-  for (const length of [0, 15, 16, 31, 32, 65_535, 65_536]) {
-    const names = Array.from({ length }, (_, i) => String(i));
-    const lists = unpack(new ByteReader(packed(names.map(Number))));
-    expect(lists).toEqual(names.map(Number));
-    const map = unpack(
-      new ByteReader(packed(Object.fromEntries(names.map((name) => [name, null])))),
-    );
-    expect(map).toHaveProperty('size', length);
-    expect(unpack(new ByteReader(packed('x'.repeat(length))))).toHaveLength(length);
-  }
-});
-
 test('the forms of newer versions are read: bin, str 8, signed and floating numbers', () => {
   const read = (hex: string) => unpack(new ByteReader(Buffer.from(hex, 'hex')));
   expect([read('c40161'), read('d90161')]).toEqual([Uint8Array.of(97), Uint8Array.of(97)]);

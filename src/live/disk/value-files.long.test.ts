@@ -10,6 +10,9 @@ import { type Content, isContent, type LogRecord } from '../../core/index.ts';
 import { nodeCrypto } from '../net/system-random.ts';
 import { DataDir } from './data-dir.ts';
 
+/** The delays after which a directory writes its records, and tries again. */
+const FLUSH_MS = 1000;
+const RETRY_MS = 10_000;
 let folder = '';
 let damage: string[] = [];
 let blocked: string[] = [];
@@ -23,6 +26,7 @@ beforeEach(() => {
 
 afterEach(async () => {
   vi.restoreAllMocks();
+  vi.useRealTimers();
   for (const dir of open) await close(dir);
   fs.rmSync(folder, { recursive: true });
 });
@@ -159,6 +163,7 @@ test('unused value files are deleted at the start, unless the log was damaged', 
 });
 
 test('a full disk leaves no incomplete file, and all values are written later', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const dir = await openDir();
   dir.append(text('generation'), true);
   dir.setSnapshotSource(() => [value(0), text('k')]);
@@ -173,15 +178,18 @@ test('a full disk leaves no incomplete file, and all values are written later', 
     withCode('DATA_DIR_UNUSABLE', 'is full'),
   );
   expect(files()).toEqual([]);
+  await vi.advanceTimersByTimeAsync(FLUSH_MS);
   await vi.waitFor(() => expect(blocked).toHaveLength(1), 3000);
   full.mockRestore();
   dir.append(text('generation 3'), true);
+  await vi.advanceTimersByTimeAsync(RETRY_MS);
   await vi.waitFor(() => expect(blocked.at(-1)).toBe('again'), { timeout: 30_000 });
   await close(dir);
   expect(words((await openDir()).records, [value(0)])).toEqual(['V0', 'k']);
 });
 
 test('records that wait for a value have a limit', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const dir = await openDir();
   dir.setSnapshotSource(() => []);
   const answers: (() => void)[] = [];
@@ -189,6 +197,7 @@ test('records that wait for a value have a limit', async () => {
     answers.push(done);
   }) as typeof fs.fsync);
   dir.append(value(0), false);
+  await vi.advanceTimersByTimeAsync(FLUSH_MS);
   await vi.waitFor(() => expect(answers).toHaveLength(1), { timeout: 30_000 });
   const record = new Uint8Array(2 ** 16 - 8);
   for (let i = 0; i < 1024; i++) dir.append(record, false);
@@ -197,6 +206,7 @@ test('records that wait for a value have a limit', async () => {
   expect(blocked).toEqual([expect.stringMatching(/64 MB of writes are pending/)]);
   stalled.mockRestore();
   answers[0]!();
+  await vi.advanceTimersByTimeAsync(RETRY_MS);
   await vi.waitFor(() => expect(blocked.at(-1)).toBe('again'), { timeout: 30_000 });
 });
 
