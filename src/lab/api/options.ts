@@ -52,7 +52,9 @@ export function designOf(
   const placeOf = (thrown: unknown): string =>
     (thrown instanceof Error &&
       !(thrown instanceof ResultError) &&
-      USER_FRAME.exec(thrown.stack ?? '')?.[1]) ||
+      USER_FRAME.exec(thrown.stack ?? '')
+        ?.slice(1)
+        .join('')) ||
     name;
   const guard: OwnFile['guard'] = (moment, run) => {
     try {
@@ -62,7 +64,7 @@ export function designOf(
     }
   };
   const exported = { program, check, done, faults, measure };
-  // An imported module can't be reloaded. Only the CLI and the playground show logs.
+  // An imported module can't be reloaded, and only the CLI and the playground show logs.
   const file = { name, ...exported, guard, isReused: true, placeOf, format: () => '' };
   const own = new OwnDesign(file, options, topology);
   if (!own.hasRepeatableState)
@@ -83,4 +85,4 @@ function loadExample(name: ExampleName): GossipModule {
 }
 
 /** The file name and line of the innermost call outside Node.js and installed packages. */
-const USER_FRAME = /^ +at (?!.*(?:node:|node_modules)).*[/\\]([^/\\]+:\d+):\d+\)?$/m;
+const USER_FRAME = /^ +at (?!.*(?:node:|node_modules)).*[/\\]([^/\\?]+)(?:\?\S*)?(:\d+):\d+\)?$/m;
