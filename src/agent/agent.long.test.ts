@@ -25,7 +25,7 @@ test('counters are numbers by message type and reason', async () => {
   );
   expect(host!.packetBytesOut).toBeGreaterThanOrEqual(sums);
   expect(host!.dials).toBe(host!.dialsOpened);
-  const [, member] = await a.client.members();
+  const member = (await a.client.members()).find(({ name }) => name === 'b');
   expect(member).toMatchObject({ name: 'b', probe: { path: 'direct' } });
   expect(member!.rttMs).toBeGreaterThan(0);
   expect(member!.rttMs).toBeLessThan(500);

@@ -1,4 +1,4 @@
-/** Two simulated members for tests of cancelled calls. */
+/** Simulated members for tests of cancelled calls. */
 import { vi } from 'vitest';
 import { worldCluster } from '../support/world-cluster.ts';
 import { SILENT } from '../../src/core/logger.ts';

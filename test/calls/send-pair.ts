@@ -1,4 +1,4 @@
-/** Two simulated members for tests of `send`. */
+/** Simulated members for tests of `send`. */
 import { worldCluster } from '../support/world-cluster.ts';
 
 export async function pair() {

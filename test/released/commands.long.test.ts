@@ -11,7 +11,7 @@ const released = releasedProgram();
 /** Each command with a part of its output. */
 const COMMANDS = [
   ['members --all', /a +alive.*\n.*b +alive/],
-  ['members b', /joined at/],
+  ['members b', /(joined|first seen) at/],
   ['info', /running/],
   ['tags role=db', /role=db/],
   ['set load 0.5', /^/],

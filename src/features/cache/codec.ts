@@ -179,10 +179,9 @@ function readBody(from: Reader): Body {
 
 function writeSync(sync: Sync, to: Writer): void {
   const { ages, askedMs, caches, digest, kind, known, lease } = sync;
+  const mark = LEASES.indexOf(lease) * LEASE_UNIT;
   to.f64(askedMs);
-  to.varint(
-    lease === undefined ? known : (known % RELAY_UNIT) + LEASES.indexOf(lease) * LEASE_UNIT,
-  );
+  to.varint(lease === undefined ? known : (known % RELAY_UNIT) + mark);
   to.varint(caches.length);
   for (const { name, movedMs } of caches) {
     to.text(name);

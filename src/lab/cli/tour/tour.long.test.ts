@@ -6,6 +6,7 @@ import { root } from '../../../../test/support/ensure-built.ts';
 import { Program } from '../../../../test/support/program.ts';
 import { widthOf } from '../../../cli/text/width.ts';
 import { AntiEntropy } from '../../../features/state/sync/anti-entropy.ts';
+import { VIEWS } from '../experiments/views.ts';
 import { STOP_NAMES } from './stops.ts';
 import { describeStop, runStop } from './visit.ts';
 
@@ -32,18 +33,20 @@ test.for(STOP_NAMES)('%s holds, its command repeats it, and sabotage is noticed'
   });
 });
 
-const visit = async (name: 'rumors' | 'quorum', run = runStop) =>
-  describeStop(name, await run(name, { lang: 'en', seed: 1, workers: 1 }));
+const visit = async (name: 'rumors' | 'quorum') =>
+  describeStop(name, await runStop(name, { lang: 'en', seed: 1, workers: 1 }));
 
 test("rumors fails if anti-entropy doesn't pull", async () => {
-  const planted = load(root, ['lab/cli/tour/visit.ts'], {
+  const planted = load(root, ['lab/cli/experiments/rumor.ts'], {
     id: 'anti-entropy-does-not-pull',
     what: 'anti-entropy only pushes',
     file: 'lab/studies/rumor/anti-entropy.ts',
     text: 'Math.min(1, informed / limit)',
     instead: '0',
-  }) as { runStop: typeof runStop };
-  const { figures, holds } = await visit('rumors', planted.runStop);
+  });
+  vi.spyOn(VIEWS, 'rumor').mockResolvedValue(planted as never);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { figures, holds } = await visit('rumors');
   expect(holds).toBe(false);
   expect(figures['repairResidue']).toBeGreaterThan(0);
 });
