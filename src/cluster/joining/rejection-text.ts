@@ -29,7 +29,7 @@ const REASONS: Readonly<Record<string, string>> = {
   header: INVALID,
   version: LATER_RELEASE,
   kind: LATER_RELEASE,
-  message: 'a message that cannot be decoded, perhaps from a later release',
+  message: 'a message that cannot be decoded, perhaps from another release',
   'start-in-future': 'an update about a member whose clock is more than a day ahead',
   greeting: INVALID_START,
   'gone-answer': INVALID_START,

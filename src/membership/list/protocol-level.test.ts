@@ -89,3 +89,16 @@ test('a member that has announced nothing is asked once its channel has stalled'
   world.run(3000);
   expect([outdatedAt(world), questions()]).toEqual([['b'], asked]);
 });
+
+test('the sender of a message that cannot be decoded is asked, unless its level is known', () => {
+  const world = new IsolatedNode({}).startAmong('b', 'c');
+  world.receive('c', {
+    type: 'ack',
+    seq: ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(READY),
+    updates: [],
+  });
+  world.clearEffects();
+  for (const name of ['b', 'c', 'stranger'])
+    world.command((node, env) => node.handleUnreadable(env, world.address(name)));
+  expect([world.sentOf('ack').length, world.sentOf('ack', 'b').length]).toEqual([1, 1]);
+});

@@ -10,7 +10,7 @@ export const IDENTITY_FAULTS = {
   'not-yet-valid': 'the certificate is not valid yet, or a clock is behind',
   forged: 'the signature does not match the author',
   role: "the author's role does not allow this",
-  malformed: 'a signed message cannot be decoded, perhaps from a later release',
+  malformed: 'a signed message cannot be decoded, perhaps from another release',
   retired: 'the key or its authority is past its `until` date in the trust file',
 } as const;
 
