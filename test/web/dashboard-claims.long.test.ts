@@ -62,24 +62,29 @@ test('an application that crashes, scales down and stops', async (context) => {
   await page.close();
 });
 
-test("after a restart of the agent, older members haven't just joined", async (context) => {
-  const [old, first] = await start(['old', 'a']);
-  const page = await browser.open(context, first!.http);
-  page.removeAllListeners('console'); // Chromium reports each lost connection.
-  await member(page, /^old alive/).waitFor();
-  first!.kill();
-  await page.getByText('The agent is not responding.').waitFor();
-  const flags = [...OPEN_HTTP.with(1, new URL(first!.http).port), '--join', old!.address];
-  await program.agent('a', flags);
-  await page.getByText('The agent is not responding.').waitFor({ state: 'detached' });
-  await program.agent('new', [...OPEN_HTTP, '--join', old!.address]);
-  await page.getByRole('link', { name: 'Events', exact: true }).click();
-  await page.getByText(/^new joined at/).waitFor();
-  await page.getByText(/^old first seen at \S+, running since/).waitFor();
-  expect(await page.getByText(/^old joined/).count()).toBe(0);
-  const details = JSON.parse(program.run(['members', 'old', '--name', 'a', '--json']).out);
-  expect(details.member.since).toBe(details.member.start);
-});
+test.for([0, 2000])(
+  "after a restart and a join of %i ms, older members aren't new",
+  async (ms, context) => {
+    const [old, first] = await start(['old', 'a']);
+    const page = await browser.open(context, first!.http);
+    page.removeAllListeners('console'); // Chromium reports each lost connection.
+    await member(page, /^old alive/).waitFor();
+    first!.kill();
+    await page.getByText('The agent is not responding.').waitFor();
+    const flags = [...OPEN_HTTP.with(1, new URL(first!.http).port), '--join', old!.address];
+    // During a slow join, the page reconnects before the agent knows any member.
+    old!.kill('SIGSTOP');
+    await Promise.all([program.agent('a', flags), sleep(ms).then(() => old!.kill('SIGCONT'))]);
+    await page.getByText('The agent is not responding.').waitFor({ state: 'detached' });
+    await program.agent('new', [...OPEN_HTTP, '--join', old!.address]);
+    await page.getByRole('link', { name: 'Events', exact: true }).click();
+    await page.getByText(/^new joined at/).waitFor();
+    await page.getByText(/^old first seen at \S+, running since/).waitFor();
+    expect(await page.getByText(/^old joined/).count()).toBe(0);
+    const details = JSON.parse(program.run(['members', 'old', '--name', 'a', '--json']).out);
+    expect(details.member.since).toBe(details.member.start);
+  },
+);
 
 test("a member that refuses connections isn't said to have exited", async (context) => {
   const demo = program.spawn(['demo', '--nodes', '3', '--lang', 'en']);

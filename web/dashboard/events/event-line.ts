@@ -43,7 +43,7 @@ function lineOfEvent({ id, at, event }: ArrivedEvent): EventLine {
     at,
     name: subjectOf(event),
     status: member && shownStatus(member),
-    text: eventText(event, info.peek()?.start ?? 0),
+    text: eventText(event, ownStart.value),
   };
 }
 
@@ -52,6 +52,9 @@ function subjectOf(event: ArrivedEvent['event']): string | undefined {
   if (event.type === 'map-changed') return event.by && (names.value.get(event.by) ?? event.by);
   return 'member' in event ? event.member.name : undefined;
 }
+
+/** Unknown while the agent is joining, which is when it first sees the older members. */
+const ownStart = computed(() => info.value?.start ?? 0);
 
 /** Names of the members by their `nodeId`. */
 const names = computed(() => {
