@@ -1,20 +1,10 @@
 import { expect, test } from 'vitest';
-import { joinForTest } from '../../test/live/join-for-test.ts';
+import { joinForTest, names, untilKnown } from '../../test/live/join-for-test.ts';
 import { withCode } from '../../test/support/with-code.ts';
-import type { Cluster } from '../cluster/cluster.ts';
 import type { JoinClusterOptions } from '../cluster/options/join-cluster-options.ts';
 
 const bind = '127.0.0.1:0';
 const join = async (options: JoinClusterOptions) => joinForTest({ bind, ...options });
-
-const names = (all: Iterable<{ readonly name: string }>) => [...all].map(({ name }) => name).sort();
-
-/** Resolves when the node knows these live members. */
-async function untilKnown(cluster: Cluster, wanted: readonly string[]): Promise<void> {
-  const events = cluster.events();
-  while (names(cluster.members).join() !== [...wanted].sort().join()) await events.next();
-  await events.return();
-}
 
 test('joining again after leaving starts a new instance at the same address', async () => {
   const a = await join({ name: 'a' });

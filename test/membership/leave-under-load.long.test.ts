@@ -1,12 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Cluster } from '../../src/entries/testing.ts';
-import { runLeavingScript } from './leaving-script.ts';
-
-async function writeEverything(cluster: Cluster): Promise<void> {
-  await cluster.topic('news').publish('v2');
-  cluster.state.set('role', 'script');
-  await cluster.map.set('version', 'v2');
-}
+import { runLeavingScript, writeEverything } from './leaving-script.ts';
 
 test('with 10 % packet loss an event, a state key and a map key arrive', async () => {
   for (let seed = 1; seed <= 20; seed++) {

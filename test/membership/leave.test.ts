@@ -2,13 +2,7 @@
 import { expect, test } from 'vitest';
 import { World, type Cluster } from '../../src/entries/testing.ts';
 import { worldCluster } from '../support/world-cluster.ts';
-import { runLeavingScript } from './leaving-script.ts';
-
-async function writeEverything(cluster: Cluster): Promise<void> {
-  await cluster.topic('news').publish('v2');
-  cluster.state.set('role', 'script');
-  await cluster.map.set('version', 'v2');
-}
+import { runLeavingScript, writeEverything } from './leaving-script.ts';
 
 test('a node with nothing to hand over leaves as soon as the others know', async () => {
   const { leftAfterMs } = await runLeavingScript({ seed: 1, write: () => {} });

@@ -43,3 +43,9 @@ export async function runLeavingScript(options: LeavingScript) {
   await world.run(30_000);
   return { clusters, events, undelivered, leftAfterMs };
 }
+
+export async function writeEverything(cluster: Cluster): Promise<void> {
+  await cluster.topic('news').publish('v2');
+  cluster.state.set('role', 'script');
+  await cluster.map.set('version', 'v2');
+}

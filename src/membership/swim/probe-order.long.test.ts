@@ -1,15 +1,9 @@
 import { expect, test } from 'vitest';
 import { Xoshiro128 } from '../../core/index.ts';
 import { ProbeOrder } from './probe-order.ts';
+import { pass } from '../../../test/membership/probe-pass.ts';
 
-const anyone = (): boolean => true;
-
-/** One pass over `capacity` slots. */
-function pass(order: ProbeOrder, capacity: number, random: Xoshiro128): number[] {
-  return Array.from({ length: capacity }, () => order.next(capacity, random, anyone));
-}
-
-// With correlated round keys some slots are always late. The tests above do not detect that.
+// With correlated round keys some slots are always late. The quick tests do not detect that.
 test.each([100, 1000])('the position of a slot in a pass is uniform: capacity %d', (capacity) => {
   const keys = 2000;
   const bins = 10;

@@ -2,13 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Xoshiro128 } from '../../core/index.ts';
 import { ProbeOrder } from './probe-order.ts';
-
-const anyone = (): boolean => true;
-
-/** One pass over `capacity` slots. */
-function pass(order: ProbeOrder, capacity: number, random: Xoshiro128): number[] {
-  return Array.from({ length: capacity }, () => order.next(capacity, random, anyone));
-}
+import { anyone, pass } from '../../../test/membership/probe-pass.ts';
 
 test('each pass visits each slot exactly once, for every capacity from 1 to 300', () => {
   for (let capacity = 1; capacity <= 300; capacity++) {

@@ -1,13 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { lockCluster } from '../../../../test/support/world-cluster.ts';
-import type { Cluster } from '../../../entries/testing.ts';
-
-/** Too many for direct mail, so that a grant is faster than gossip. */
-const MANY = Array.from({ length: 34 }, (_, i) => (i === 0 ? 'a' : `n${i}`));
-
-function increment({ map }: Cluster): Promise<void> {
-  return map.set('n', (map.get<number>('n') ?? 0) + 1);
-}
+import { increment, MANY } from '../../../../test/state/locked-counter.ts';
 
 describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
   test('a holder gets more keys than one reply holds', async () => {

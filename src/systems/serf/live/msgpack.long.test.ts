@@ -1,12 +1,7 @@
 import { expect, test } from 'vitest';
-import { ByteReader, ByteWriter } from '../../../core/index.ts';
-import { pack, unpack, type Packable } from './msgpack.ts';
-
-function packed(value: Packable): Uint8Array {
-  const to = new ByteWriter();
-  pack(value, to);
-  return to.copy();
-}
+import { ByteReader } from '../../../core/index.ts';
+import { unpack } from './msgpack.ts';
+import { packed } from '../../../../test/systems/live/packed.ts';
 
 test('all lengths of text, lists and maps survive', () => {
   for (const length of [0, 15, 16, 31, 32, 65_535, 65_536]) {

@@ -1,13 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ByteReader, ByteWriter } from '../../../core/index.ts';
-import { pack, Struct, unpack, type Packable } from './msgpack.ts';
-
-function packed(value: Packable): Uint8Array {
-  const to = new ByteWriter();
-  pack(value, to);
-  return to.copy();
-}
+import { ByteReader } from '../../../core/index.ts';
+import { Struct, unpack } from './msgpack.ts';
+import { packed } from '../../../../test/systems/live/packed.ts';
 
 test('a struct keeps its fields, and a missing one is zero', () => {
   const struct = Struct.read(
