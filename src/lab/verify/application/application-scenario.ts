@@ -86,6 +86,13 @@ export class Plan extends Choices {
     return name;
   }
 
+  /** Adds a replica that runs until a later step ends it. */
+  addLife(startMs: number): Life {
+    const life = { name: this.add('web', startMs), startMs, endMs: Infinity };
+    this.lives.push(life);
+    return life;
+  }
+
   configure(name: string, options: ScenarioNode['config']): void {
     const index = this.nodes.findIndex((node) => node.name === name);
     const node = this.nodes[index]!;
@@ -125,9 +132,7 @@ function firstStart(plan: Plan, count: number): Life[] {
 function start(plan: Plan, count: number): Life[] {
   const spreadMs = plan.delay(2000);
   return Array.from({ length: count }, () => {
-    const startMs = plan.nowMs + plan.below(spreadMs + 1);
-    const life = { name: plan.add('web', startMs), startMs, endMs: Infinity };
-    plan.lives.push(life);
+    const life = plan.addLife(plan.nowMs + plan.below(spreadMs + 1));
     if (plan.chance(0.1)) {
       const byMs = plan.between(-CLOCK_ERROR_MS, CLOCK_ERROR_MS);
       plan.faults.push({ atMs: 0, type: 'wall-jump', node: life.name, byMs });

@@ -154,7 +154,7 @@ export class CounterProgram {
       return this.#checker.write(turn, key, { isAwaited, isDeletion }, (count) =>
         isDeletion
           ? map.delete(key)
-          : map.set(key, `${count}`.padEnd(style === 'large' ? LARGE_BYTES : 0), options),
+          : map.set(key, `${count}`.padEnd(BYTES_BY_STYLE[style] ?? 0), options),
       );
     };
     const writes = Promise.all(names.flatMap((name) => keys.map((i) => write(`${name}/${i}`))));
@@ -169,5 +169,5 @@ const EXPECTED = new Set(['LOCK_LOST', 'MAP_UNAVAILABLE', 'WRITE_TIMEOUT', 'WRIT
 const TURNS = 3;
 const RETRY_MS = 500;
 const MANY_KEYS = 30;
-/** Such a value is fetched in chunks, after its entry. */
-const LARGE_BYTES = 20_000;
+/** A large value travels beside its entry or in a batch, and a huge one in chunks. */
+const BYTES_BY_STYLE: Readonly<Record<string, number>> = { large: 20_000, huge: 200_000 };

@@ -9,6 +9,7 @@ import type { Fault } from '../../../../sim/faults/fault.ts';
 import type { Scenario } from '../../../../sim/scenario/scenario.ts';
 import { CALM_MS, disturb, lastEntryMs, Plan } from '../application-scenario.ts';
 import type { ApplicationOptions, Life } from '../application-scenario.ts';
+import { planTransfers } from './transfer-scenario.ts';
 
 /** The `design` of these scenarios, and their name in `sim search --faults`. */
 export const COUNTERS = 'counters';
@@ -16,13 +17,13 @@ export const COUNTERS = 'counters';
 export function counterScenario({ seed, build, nodes }: ApplicationOptions): Scenario {
   const plan = new Plan(new Xoshiro128(seed, COUNTERS));
   const size = nodes ?? (plan.chance(0.05) ? plan.between(13, 40) : plan.pick(SIZES));
-  for (let i = 0; i < size; i++) start(plan, 20 * i);
+  for (let i = 0; i < size; i++) plan.addLife(20 * i);
   if (plan.chance(0.2)) skewClocks(plan);
   plan.nowMs = WARM_MS;
   plan.moments.length = 0;
-  for (let left = plan.between(1, 4); left > 0; left--) episode(plan);
-  if (plan.chance(0.3)) disturb(plan);
-  if (plan.chance(0.3)) visit(plan);
+  const isTransfer = new Xoshiro128(seed, 'transfers').float() < TRANSFER_SHARE;
+  if (isTransfer && size >= 3 && size <= TRANSFER_SIZE_MAX) planTransfers(plan);
+  else planEpisodes(plan);
   const lastMs = lastEntryMs(plan.nodes, plan.faults);
   for (const { name } of plan.pickSome(plan.runningAt(lastMs), 3))
     plan.command(lastMs, name, 'lock', 'a+b awaited 0');
@@ -42,8 +43,10 @@ export function counterScenario({ seed, build, nodes }: ApplicationOptions): Sce
   };
 }
 
-function start(plan: Plan, startMs: number): void {
-  plan.lives.push({ name: plan.add('web', startMs), startMs, endMs: Infinity });
+function planEpisodes(plan: Plan): void {
+  for (let left = plan.between(1, 4); left > 0; left--) episode(plan);
+  if (plan.chance(0.3)) disturb(plan);
+  if (plan.chance(0.3)) visit(plan);
 }
 
 function skewClocks(plan: Plan): void {
@@ -82,7 +85,7 @@ const replace: Strike = (plan, victim, fromMs, toMs) => {
   if (type === 'leave') plan.command(fromMs, node, type);
   else plan.faults.push({ atMs: fromMs, type, node });
   const startMs = plan.pick([fromMs + 1 + plan.delay(500), toMs]);
-  if (type === 'leave' || plan.chance(0.5)) return start(plan, startMs);
+  if (type === 'leave' || plan.chance(0.5)) return void plan.addLife(startMs);
   plan.faults.push({ atMs: startMs, type: 'restart', node });
   plan.lives.push({ name: node, startMs, endMs: Infinity });
 };
@@ -144,6 +147,9 @@ function visit(plan: Plan): void {
 }
 
 const SIZES = [3, 3, 3, 4, 5, 5, 7, 9, 12];
+/** Share of the scenarios that interrupt transfers. Larger clusters would only take longer. */
+const TRANSFER_SHARE = 0.2;
+const TRANSFER_SIZE_MAX = 5;
 const STYLES = ['awaited', 'awaited', 'unawaited', 'prompt', 'large', 'many', 'delete'];
 /** Time between the read and the write of a holder. */
 const WORK_MS = [0, 0, 0, 5, 50, 300];
