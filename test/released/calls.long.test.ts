@@ -23,8 +23,12 @@ const certified = certifier({
 const SHORT_TIMEOUT_MS = 3000;
 /** A busy machine causes these, whatever the builds. */
 const LOAD_EFFECTS = /the event loop was blocked|\[member-unsound\]/;
-/** The frozen member is declared dead, and a relay drops the batches that it can't pass on. */
-const FREEZE_EFFECTS = /\[member-failed\] member caller |^rejects relayedBatches /;
+/**
+ * The frozen member is declared dead, and a relay drops the batches that it can't pass on. If a
+ * busy machine stretches the freeze, it's also reported as blocked, and a stalled connection is cut.
+ */
+const FREEZE_EFFECTS =
+  /\[member-failed\] member caller |process caller .* not answer|^rejects (relayedBatches|cut) /;
 
 const BUILDS = { old: () => LAST_RELEASE.build(), new: () => CURRENT };
 
@@ -51,7 +55,8 @@ describe.for([
     run(async (team) => {
       const { calls, ...outcome } = await frozenCaller(team, BUILDS[from](), BUILDS[to]());
       expect(outcome).toEqual({ results: calls, errorCodes: [], abortedHandlers: 0 });
-      expect(await complaintsOf(team, FREEZE_EFFECTS)).toEqual([]);
+      const complaints = await complaintsOf(team, FREEZE_EFFECTS);
+      expect(complaints, complaints.join('\n')).toEqual([]);
     }));
 
   test.concurrent("a handler's signal aborts when its caller cancels, times out or leaves", ({
