@@ -16,7 +16,9 @@ function read(process: Candidate, versions: readonly (number | undefined)[]): st
 }
 
 function behind(port: Candidate['port']): Candidate {
-  return Object.assign(new Candidate(row(1)), { port });
+  const process = new Candidate(row(1));
+  if (port !== 'unchecked') process.handlePort(port);
+  return process;
 }
 
 test('a row that stands still is presumed to be renewed for two reads', () => {

@@ -63,7 +63,7 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     what: 'a newcomer does not wait for the successors of missing processes',
     checker: 'synced',
     file: 'membership/discovery/candidates.ts',
-    text: 'mayInherit && !process.isMember',
+    text: 'mayInherit && !isMember',
     instead: 'false',
   },
   {
