@@ -2,8 +2,7 @@
 import { expect, test } from 'vitest';
 import { bytesOf } from '../../src/features/state/entries/value.ts';
 import { chunkCount, contentOf } from '../../src/features/state/entries/content.ts';
-import { ChunkSet } from '../../src/features/state/large-values/chunk-set.ts';
-import { HASH_LIST } from '../../src/features/state/large-values/content-fetch.ts';
+import { chunkBits, HASH_LIST } from '../../src/features/state/wire/value-messages.ts';
 import type { Content, ContentReference } from '../../src/core/index.ts';
 import type { StateEntry } from '../../src/features/state/entries/entry.ts';
 import type { HearsayMessage } from '../../src/cluster/protocol/features.ts';
@@ -71,7 +70,7 @@ class ValueReader extends IsolatedNode {
 }
 
 function chunk({ chunks, list, reference: of }: Content, index: number): HearsayMessage {
-  const have = ChunkSet.full(chunkCount(of.length)).bits;
+  const have = chunkBits(of, chunks);
   return { type: 'chunk', of, index, have, bytes: index === HASH_LIST ? list : chunks[index]! };
 }
 
@@ -108,7 +107,7 @@ test('unrequested chunks are dropped', () => {
   for (let i = 0; i < 1000; i++) reader.receive('b', chunk(other, i % 2));
   for (let i = 0; i < 1000; i++) reader.receive('b', chunk(value, 1));
   expect(reader.count('unrequested-chunks')).toBe(2000);
-  expect(reader.held('bytes of large values')).toBe(200_000); // Reserved for the announced value.
+  expect(reader.held('bytes of large values')).toBe(0);
   reader.serve(5000, (_, of, index) => ({ ...chunk(value, index), of }) as HearsayMessage);
   expect(reader.holds('a', 'k')).toBe(200_000);
 });
@@ -148,7 +147,7 @@ test('a hundred missing values do not block an existing one', () => {
     return { type: 'lack', of, have: NOTHING, isBusy: false };
   });
   expect(reader.holds('b', 'k')).toBe(200_000);
-  expect(reader.held('large values being fetched')).toBe(4);
+  expect(reader.held('large values being fetched')).toBe(0);
   // The rate of requests stays limited.
   const before = reader.sentOf('want').length;
   reader.run(60_000);

@@ -126,6 +126,16 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     firstSeed: 2,
   },
   {
+    id: 'holder-gives-up-missing-value',
+    what: 'a holder reads the old value once the member with the new one is out of reach',
+    file: 'features/state/locked/missing-keys.ts',
+    text: 'if (this.#replica.knows(entry)) this.#keys.delete(key);',
+    instead: `if (this.#replica.knows(entry) || !this.#view.isOtherMember(from ?? -1))
+      this.#keys.delete(key);`,
+    checkers: ['stale-read'],
+    firstSeed: 1,
+  },
+  {
     id: 'no-sync-in-new-term',
     what: 'a holder does not ask the witnesses for the writes of earlier terms',
     file: 'features/state/locked/catch-up.ts',

@@ -46,6 +46,8 @@ export interface HeldEntry {
   readonly rank: string;
   /** The entry's content; undefined for a tombstone (a deleted key). */
   readonly content: string | undefined;
+  /** Size of a large value, which a node without room for it may lack. */
+  readonly largeBytes?: number | undefined;
 }
 
 /** A node's view of the cluster, including itself. All designs implement it. */

@@ -111,13 +111,17 @@ test('a stale map stays stale after a short restart', () => {
   expect(completeness.status).toBe('doubtful');
 });
 
-test('a fetch gives its room to a large write, so that both stay within the limit', () => {
+test('a fetch ends once a large write has taken its room', () => {
   const world = new IsolatedNode({ valuesBytesMax: 400_000 }).startAmong('b');
   const entry = mapEntry('theirs', { kind: 'bytes', length: 300_000, hash: 'ab'.repeat(32) });
+  const fetches = () => {
+    world.run(100);
+    return world.node.load.parts['large values being fetched'];
+  };
   world.receive('b', { type: 'data-gossip', entries: [entry] });
-  expect(world.node.load.parts['bytes of large values']).toBe(300_000);
+  expect(fetches()).toBe(1);
   world.command(({ data }, env) => data.set(env, 'own', zeros(350_000)));
-  expect(world.node.load.parts['bytes of large values']).toBe(350_000);
+  expect([fetches(), world.node.load.parts['bytes of large values']]).toEqual([0, 350_000]);
 });
 
 test('a page of an earlier comparison does not confirm a stale map', () => {

@@ -28,7 +28,7 @@ export function lostValueText(path: string, hash: string, isDamaged: boolean): s
   const what = isDamaged ? 'is damaged and was renamed' : 'is missing';
   return (
     `data directory ${path}: the large value values/${hash} ${what}; this node will fetch it ` +
-    'from other members, and if that fails for a minute, delete its own state keys that use it'
+    'from other members, if one has it'
   );
 }
 

@@ -19,7 +19,7 @@ function seedAmong(others: number, config: Partial<HearsayConfig> = {}): Isolate
 }
 
 function inFirstSync(world: IsolatedNode): IsolatedNode {
-  world.node['view'].progress.isSyncing = true;
+  world.node['view'].progress.enterStage('refreshing');
   const seeds = ['10.0.0.0:7946'];
   world.command((node, env) => node.join(env, seeds));
   return world;

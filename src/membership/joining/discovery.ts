@@ -94,7 +94,7 @@ export class Discovery {
     if (view.progress.hasJoined || this.#hasAskedMember || addresses.awaitsSeeds) return;
     const [member] = view.liveMembers();
     if (member === undefined || this.#aloneAfterMs === Infinity) return;
-    if (this.candidates.isRejected || view.progress.isRejoin) return;
+    if (this.candidates.isRejected || view.progress.isRejoining) return;
     this.#hasAskedMember = true;
     joinClient.joinThrough(env, member.peer);
   }

@@ -107,3 +107,15 @@ test('a deleted entry may return if a node was offline until its tombstone expir
   const later = back.map((one) => ({ ...one, healthySinceMs: 150_000 }));
   expect(complaints(...away, later, later)).toEqual([]);
 });
+
+test('only a node without room may lack the latest large value', () => {
+  const [old, large] = [shared('a', '1', 'old'), { ...shared('a', '2', 'new'), largeBytes: 600 }];
+  const count = (used: number, entry: HeldEntry) => {
+    const holdings = () => [{ what: 'bytes of large values', count: used, countMax: 1250 }];
+    const nodes = [{ ...node('n', [old]), holdings }, node('m', [entry])];
+    return complaints(nodes, nodes).length;
+  };
+  expect([count(400, large), count(401, large), count(401, shared('a', '2', 'new'))]).toEqual([
+    1, 0, 1,
+  ]);
+});

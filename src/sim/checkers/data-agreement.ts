@@ -32,7 +32,8 @@ interface DataSnapshot {
  *
  * A node never loses an entry or rolls back to an older version. After `boundMs` without faults or
  * writes, all nodes have the same shared map, their copy of each member's state matches that
- * member's own, and none holds state from stopped instances. Deleted entries don't reappear.
+ * member's own, and none holds state from stopped instances. Deleted entries don't reappear. Only a
+ * node without room for the latest large value of a key may keep what it had before.
  *
  * Tombstones are kept for `rememberedMs`. A node that was offline for longer may resurrect deleted
  * entries, unless a complete replica stayed online throughout.
@@ -71,8 +72,9 @@ export class DataAgreement implements Checker {
     const quietSinceMs = Math.max(run.quietSinceMs ?? Infinity, this.#writtenMs);
     if (run.elapsedMs - quietSinceMs < this.#boundMs) return;
     const healthy = membersFor(run, this.#boundMs);
-    this.#checkAgreement(healthy, report);
-    this.#checkDeleted(healthy, report);
+    const refused = refusedKeys(healthy);
+    this.#checkAgreement(healthy, refused, report);
+    this.#checkDeleted(healthy, refused, report);
     if (!this.#hasGhosts) this.#checkReplacedInstances(healthy, report);
   }
 
@@ -109,21 +111,21 @@ export class DataAgreement implements Checker {
     }
   }
 
-  #checkAgreement(healthy: readonly ObservedNode[], report: Report): void {
+  #checkAgreement(healthy: readonly ObservedNode[], refused: Refused, report: Report): void {
     const first = new Map<string, { node: string; values: ReadonlyMap<string, string> }>();
     for (const node of healthy) {
-      const values = valuesOf(node, ({ owner }) => owner === undefined);
+      const values = valuesOf(node, ({ owner }) => owner === undefined, refused);
       const model = first.get(node.cluster) ?? { node: node.name, values };
       first.set(node.cluster, model);
       reportDifference(node.name, values, model.values, `${model.node}'s copy`, report);
     }
     for (const author of healthy) {
-      const own = valuesOf(author, ({ isOwn }) => isOwn);
+      const own = valuesOf(author, ({ isOwn }) => isOwn, refused);
       const owner = ownerOf(author);
       if (owner === undefined) continue;
       for (const node of healthy) {
         if (node.cluster !== author.cluster) continue;
-        const known = valuesOf(node, (entry) => entry.owner === owner);
+        const known = valuesOf(node, (entry) => entry.owner === owner, refused);
         reportDifference(node.name, known, own, `${author.name}'s own state`, report);
       }
     }
@@ -146,7 +148,7 @@ export class DataAgreement implements Checker {
    * Reports deleted entries that came back. At least one node that knows the deletion must be
    * healthy, because a deletion known only to a node that lost its disk may be lost.
    */
-  #checkDeleted(healthy: readonly ObservedNode[], report: Report): void {
+  #checkDeleted(healthy: readonly ObservedNode[], refused: Refused, report: Report): void {
     const { longestChainMs, isWithinRetention, foundCompleteReplica } = this.#offlinePeriods;
     if (!isWithinRetention && !foundCompleteReplica) return;
     const deleted = new Map<string, Deletion>();
@@ -164,10 +166,42 @@ export class DataAgreement implements Checker {
         if (!isWithinRetention && entry.owner !== undefined) continue;
         const rank = deleted.get(nameOf(entry))?.rank;
         if (entry.content === undefined || rank === undefined || entry.rank > rank) continue;
+        if (refused.get(node)!.has(nameOf(entry))) continue;
         report(node.name, `${nameOf(entry)} reappeared after being deleted: ${textOf(entry)}`);
       }
     }
   }
+}
+
+/** For each node, the latest entries that it lacks and has no room for, by name. */
+type Refused = ReadonlyMap<ObservedNode, ReadonlyMap<string, HeldEntry>>;
+
+function refusedKeys(nodes: readonly ObservedNode[]): Refused {
+  const latest = new Map<string, Map<string, HeldEntry>>();
+  for (const node of nodes) {
+    const entries = latest.getOrInsert(node.cluster, new Map());
+    for (const entry of node.heldData()) {
+      const name = nameOf(entry);
+      if (entry.rank > (entries.get(name)?.rank ?? '')) entries.set(name, entry);
+    }
+  }
+  const refusedBy = (node: ObservedNode): Map<string, HeldEntry> => {
+    const room = roomForValues(node);
+    const large = [...latest.get(node.cluster)!].filter(
+      ([, one]) => (one.largeBytes ?? -Infinity) > room,
+    );
+    const refused = new Map(large.map(([name, entry]) => [name, { ...entry, isOwn: false }]));
+    for (const entry of refused.size === 0 ? [] : node.heldData())
+      if (entry.rank === refused.get(nameOf(entry))?.rank) refused.delete(nameOf(entry));
+    return refused;
+  };
+  return new Map(nodes.map((node) => [node, refusedBy(node)]));
+}
+
+/** Bytes that a node has left for the large values of others. A fifth is only for its own. */
+function roomForValues(node: ObservedNode): number {
+  const usage = [...node.holdings()].find(({ what }) => what === 'bytes of large values');
+  return usage === undefined ? Infinity : usage.countMax * 0.8 - usage.count;
 }
 
 /** The instance that owns a node's own state, if it has any. */
@@ -187,9 +221,10 @@ function textOf(entry: HeldEntry | undefined): string {
 function valuesOf(
   node: ObservedNode,
   matches: (entry: HeldEntry) => boolean,
+  refused: Refused,
 ): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
-  for (const entry of node.heldData()) {
+  for (const entry of [...node.heldData(), ...refused.get(node)!.values()]) {
     if (entry.content !== undefined && matches(entry)) values.set(nameOf(entry), textOf(entry));
   }
   return values;

@@ -27,20 +27,12 @@ export const LAB_REGRESSIONS: readonly Mutation[] = [
     instead: 'false',
   },
   {
-    id: 'checker-member-returned-after-giving-way',
-    what: 'state that gave way counts as lost if its member returns between two checks',
-    checker: 'values',
-    file: 'lab/designs/hearsay/audits/large-value-audit.ts',
-    text: '!before.givenWay.has(entry.owner)',
-    instead: 'true',
-  },
-  {
     id: 'checker-value-between-checks',
     what: 'a large value that was replaced between two checks counts as a leak',
     checker: 'values',
     file: 'lab/designs/hearsay/audits/large-value-audit.ts',
-    text: 'Math.min(quietMs, sameMs)',
-    instead: 'quietMs',
+    text: '|| before.bytes !== bytes',
+    instead: '',
   },
   {
     id: 'checker-service-during-leave',

@@ -63,8 +63,8 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     what: 'updates that have waited since before a long absence are applied',
     checker: 'no-resurrection',
     file: 'membership/joining/join-client.ts',
-    text: 'this.#progress.isRejoin && !this.#progress.hasJoined',
-    instead: 'false',
+    text: 'this.#progress.isRejoining &&',
+    instead: 'false &&',
   },
   {
     id: 'joining-nodes-accept-each-other',

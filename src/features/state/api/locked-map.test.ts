@@ -62,12 +62,9 @@ describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
 
   test('a large value on its way delays no first lock, and cannot be read in it', async () => {
     const { nodes, settle, world } = await lockCluster(decider);
-    world.bandwidth(1e7);
-    void nodes.a.map.set(
-      'large',
-      new Uint8Array(8e6).map((_, i) => i * 7 + (i >> 9)),
-    );
-    await world.run(200);
+    world.bandwidth(1e6, 'c');
+    const value = new Uint8Array(1e6).map((_, i) => i * 7 + (i >> 9));
+    await settle(nodes.a.map.set('large', value));
     const read = (key: string) => nodes.c.lock(key, () => nodes.c.map.has(key));
     expect(await settle(read('other'), read('large'))).toEqual([false, 'MAP_UNAVAILABLE']);
   });

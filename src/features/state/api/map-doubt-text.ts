@@ -1,5 +1,5 @@
 import { listedNames } from '../../../core/listed-names.ts';
-import type { MapDoubt } from '../sync/unsettled-map.ts';
+import type { MapDoubt } from '../sync/map-search.ts';
 
 /** Says why the map can't be read, and how to get out of that state. */
 export function mapDoubtText({ unanswered }: MapDoubt): string {

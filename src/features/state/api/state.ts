@@ -1,5 +1,5 @@
 import type { StateEntry } from '../entries/entry.ts';
-import type { VisibleEntry } from '../large-values/available-values.ts';
+import type { ReadableEntry } from '../store/entry-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { checkText } from '../../../core/arguments.ts';
 import { checkOneKey } from '../../kit/redis-habits.ts';
@@ -14,7 +14,7 @@ import { fromHeld, type StateChange } from './changes.ts';
  * A dead member's state stays readable for a day (`tuning.departedStateMs`). A restarted member
  * starts with empty state unless it has a data directory.
  */
-export class MemberState extends KeyValueView<StateChange, VisibleEntry<StateEntry>> {
+export class MemberState extends KeyValueView<StateChange, ReadableEntry<StateEntry>> {
   /** Name of the member. */
   readonly name: string;
 

@@ -4,9 +4,9 @@
  * The newer of two entries with the same key wins: in state, the one with the higher version; in
  * the map, the one with the higher stamp. A tombstone is an entry without a value.
  */
-import type { NodeId, Proof } from '../../../core/index.ts';
+import type { ContentReference, NodeId, Proof } from '../../../core/index.ts';
 import { compareStamps, type Stamp } from './hybrid-clock.ts';
-import { compareValues, type Value } from './value.ts';
+import { compareValues, isInline, type Value } from './value.ts';
 
 export type Entry = StateEntry | MapEntry;
 
@@ -42,6 +42,21 @@ export interface MapEntry {
  */
 export function compareEntries(a: Entry, b: Entry): number {
   return compareRanks(a, b) || compareValues(a.value, b.value);
+}
+
+/** The instance that wrote the entry. */
+export function authorOf(entry: Entry): NodeId {
+  return entry.type === 'map' ? entry.stamp.by : entry.owner;
+}
+
+/** Tells apart the keys of the map and of each member's state. */
+export function keyIdOf(entry: Entry): string {
+  return `${entry.type === 'map' ? '' : entry.owner} ${entry.key}`;
+}
+
+/** Undefined unless the value is a large one. */
+export function referenceOf({ value }: Entry): ContentReference | undefined {
+  return value === undefined || isInline(value) ? undefined : value;
 }
 
 function compareRanks(a: Entry, b: Entry): number {

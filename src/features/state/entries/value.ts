@@ -33,6 +33,12 @@ export function bytesOf(value: HeldValue): Uint8Array {
   return 'bytes' in value ? value.bytes : joinChunks(value.content);
 }
 
+/** The value as an entry has it. */
+export function withoutContent(value: HeldValue | undefined): Value | undefined {
+  if (value === undefined || isInline(value)) return value;
+  return { kind: value.kind, length: value.length, hash: value.hash };
+}
+
 export function isInline(value: Value): value is InlineValue {
   return 'bytes' in value;
 }

@@ -1,8 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { chunkCount, CONTENT_BYTES_MAX } from '../entries/content.ts';
-import { ChunkSet } from './chunk-set.ts';
-import { HASH_LIST } from './content-fetch.ts';
+import { HASH_LIST } from '../wire/value-messages.ts';
 import { STREAM_BYTES_MAX, ByteReader, ByteWriter } from '../../../core/index.ts';
 import { chunkCodec } from './codec.ts';
 import type { ChunkMessage } from '../wire/value-messages.ts';
@@ -53,7 +52,7 @@ test('message types keep their numbers', () => {
 
 test('the largest messages fit into a packet and a stream message', () => {
   const largest = { hash, length: CONTENT_BYTES_MAX };
-  const all = ChunkSet.full(chunkCount(CONTENT_BYTES_MAX)).bits;
+  const all = new Uint8Array(Math.ceil(chunkCount(CONTENT_BYTES_MAX) / 8)).fill(0xff);
   const indices = Array.from({ length: 4 }, (_, i) => chunkCount(CONTENT_BYTES_MAX) - 1 - i);
   const want = { type: 'want', of: largest, have: all, indices } as const;
   expect(chunkCodec.sizeOf(want)).toBeLessThan(400);

@@ -234,7 +234,7 @@ test('a new member fetches many values in few requests', () => {
   world.add('late', hearsayConfig({ name: 'late', seeds: [addressOf(1)] }));
   world.run(2000);
   expect(sizeAt(nodeAt(world, 2))).toBe(1001);
-  expect(counts.get('chunk')).toBeLessThan(200);
+  expect((counts.get('chunk') ?? 0) + counts.get('values-reply')!).toBeLessThan(10);
 });
 
 test('a member that never reads its mail again is reported once, and holds nobody up', () => {

@@ -28,7 +28,7 @@ import { entryWithAge, type EntryRow } from '../table/entry-table.ts';
 import { type StateEnv, Timer } from '../wire/env.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
-import { mailedLengthOf } from '../entries/value.ts';
+import { lengthOf, MAILED_BYTES_MAX, mailedLengthOf } from '../entries/value.ts';
 import { wholeOf } from '../entries/content.ts';
 import type { MailMessage, ParcelItem, StateParcel } from '../wire/mail-messages.ts';
 import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
@@ -177,7 +177,9 @@ export class EntryMail {
     if (message.type === 'data-missed') return this.#gossipRecent(env, writer);
     const needsGossip = !message.isForAll || roster.status(slot) !== 'alive';
     const apply = (entry: Entry, bytes: Uint8Array | undefined): void => {
-      const result = this.#replica.applyEntry(env, entry, from, needsGossip, bytes);
+      // Nobody knows whether the others can fetch a value that isn't in the parcel.
+      const shouldBroadcast = needsGossip || lengthOf(entry.value) > MAILED_BYTES_MAX;
+      const result = this.#replica.applyEntry(env, entry, { from, shouldBroadcast }, bytes);
       this.#antiEntropy.handleNews(env, result);
       if (result !== 'new' || needsGossip) return;
       const row = this.#replica.table.rowOf(entry);
@@ -362,7 +364,7 @@ export class EntryMail {
   #parcelItemOf({ row }: OutboxItem, waitId: number, now: number): ParcelItem {
     const entry = entryWithAge(row, now);
     const isCarried = mailedLengthOf(entry.value) > 0;
-    const content = isCarried ? this.#replica.visible.largeContentOf(entry) : undefined;
+    const content = isCarried ? this.#replica.values.contentOf(entry) : undefined;
     return { entry, waitId, bytes: content && wholeOf(content) };
   }
 

@@ -132,7 +132,7 @@ test('large values that a failed member took with it do not delay new ones', asy
   gone.state.set('first', 1);
   await world.run(5000);
   for (let i = 0; i < 4; i++) gone.state.set(`k${i}`, new Uint8Array(1_000_000).fill(i));
-  await world.until(() => (a.load.parts['large values being fetched'] ?? 0) === 4);
+  await world.until(() => a.load.parts['keys waiting for values'] === 4);
   world.crash('gone');
   await world.run(120_000);
   for (let i = 1; i <= 5; i++) {

@@ -6,9 +6,8 @@
  */
 import type { Content, LogRecord } from '../../../core/index.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import type { Entry, MapEntry } from '../entries/entry.ts';
+import { referenceOf, type Entry, type MapEntry } from '../entries/entry.ts';
 import type { StateEnv } from '../wire/env.ts';
-import { referenceOf } from '../large-values/available-values.ts';
 import { contentKey } from '../entries/content.ts';
 import { encodeDropped, loadState, type SavedState } from '../wire/saved-entries.ts';
 import { restoredEntry, revalidatedEntry, signedEntry } from '../wire/signed-entries.ts';
@@ -48,7 +47,12 @@ export function restoreEntries(
     const ownEntry = { ...entry, owner, version: ++replica.version };
     replica.restoreEntry(env, signedEntry(ownEntry, view.self.signer));
   }
-  replica.restoredMs = env.now;
+  for (const entry of saved.lost) {
+    if (entry.type === 'state' && isPermitted(view, view.self.name, 'adapters', entry.key))
+      replica.lostState.push({ ...entry, owner, version: ++replica.version });
+  }
+  if (saved.lost.length > 0)
+    env.emit({ type: 'values-lost', keys: saved.lost.map(({ key }) => key) });
   replica.staleAtMs = env.now + tombstoneMs - absentMs;
   log.reportUnused(env);
   return saved.isSettled ?? saved.map.length > 0;
@@ -60,7 +64,7 @@ export function restoreEntries(
  */
 export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
   const { replica, view } = node;
-  const { log, owners, table, visible } = replica;
+  const { log, owners, table } = replica;
   const signer = view.self.signer!;
   const aside = loadState([...log.aside.values()].flat(), env.wallMs);
   log.aside.clear();
@@ -72,7 +76,7 @@ export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
     if (valid !== undefined) replica.replaceEntry(env, valid);
     else if (entry.type === 'state') replica.dropRow(env, row, owners.nameOf(entry.owner));
     else {
-      if (visible.entryOf(row) !== undefined) removed++;
+      if (entry.value !== undefined) removed++;
       const isRevoked = signer.authorOf(entry.proof!.certificate) === 'revoked';
       if (isRevoked) env.save(encodeDropped(entry.key));
       else log.setRowAside(row, 'untrusted');
@@ -80,9 +84,10 @@ export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
     }
   }
   for (const entry of acceptedEntries(env, node, aside)) {
-    const result = replica.applyEntry(env, entry, env.self, true);
+    const result = replica.applyEntry(env, entry, { from: env.self, shouldBroadcast: true });
     if (result !== 'new' && result !== 'old') log.setAside(env, entry, contentIn(aside, entry));
   }
+  replica.values.store.trim();
   log.reportUnused(env);
   return removed;
 }
@@ -129,5 +134,5 @@ function contentIn({ contents }: SavedState, entry: Entry): Content | undefined 
 }
 
 function restoreContent(env: StateEnv, replica: StateReplica, content: Content | undefined): void {
-  if (content !== undefined) replica.visible.largeValues.restore(env, content);
+  if (content !== undefined) replica.values.store.put(content, env.now);
 }

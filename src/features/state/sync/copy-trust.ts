@@ -15,6 +15,9 @@
  * | any other, soon          | nothing suggests a restart, or it was a contact from the seed     |
  * | any other, at any time   | it has sent old map writes, or is an elder                        |
  *
+ * The join search excuses a copy from such a founder. `test/membership/join-faults.long.test.ts`
+ * and `map-copy.long.test.ts` have the scenarios that lose the map without these rules.
+ *
  * "Old" means before the seed accepted this node, by the seed's clock: this node's may be skewed.
  */
 import { coverageMark, hashText, type NodeId, type Peer } from '../../../core/index.ts';

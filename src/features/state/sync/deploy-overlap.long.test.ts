@@ -103,7 +103,7 @@ test.for(sweep([40, 80, 120]))(
   },
 );
 
-test('a leave names a key whose new value has ended with its writer', async (context) => {
+test('a key keeps its value if the new one has ended with its writer', async (context) => {
   const { world, clusters, start, synced } = await setUp(context, 1, LARGE_BYTES);
   void clusters.get('a')!.map.set('0', 'x'.repeat(1_000_000));
   await world.run(3); // The entry has reached b, but its value hasn't.
@@ -112,7 +112,8 @@ test('a leave names a key whose new value has ended with its writer', async (con
   await synced('c');
   await world.run(20_000);
   const { undelivered } = await world.until(clusters.get('b')!.leave());
-  expect(undelivered?.map).toEqual(['0']);
+  expect(undelivered).toBeUndefined();
+  expect(clusters.get('c')!.map.get<string>('0')).toHaveLength(LARGE_BYTES);
 });
 
 test('a leave starts no links for events in a program without topics', async (context) => {

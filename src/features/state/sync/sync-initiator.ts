@@ -16,7 +16,7 @@ import type {
 } from '../wire/messages.ts';
 import type { StateEnv } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
+import { keyIdOf } from '../entries/entry.ts';
 import { removeOldSessions, type SyncResponder } from './sync-responder.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { EntryRow } from '../table/entry-table.ts';
@@ -64,7 +64,7 @@ export class SyncInitiator {
       changes: 0,
       added: 0,
       lacking: 0,
-      arrived: undefined,
+      arrived: new Set(),
     });
     const { mapStatus, table } = this.#replica;
     const { checksum } = table.digests;
@@ -82,7 +82,7 @@ export class SyncInitiator {
   handleEqual(from: Peer, { checksum, mapStatus }: StateEqual): SyncOutcome | undefined {
     const { table } = this.#replica;
     const isSame = isSameChecksum(checksum, table.digests.checksum);
-    if (isSame && keepsCopies(this.#view, from)) table.markShared();
+    if (isSame) this.#replica.markShared(from);
     return this.sessions.delete(from)
       ? { peer: from, isPartial: false, added: 0, theirStatus: mapStatus }
       : undefined;
@@ -142,11 +142,8 @@ export class SyncInitiator {
     const session = this.sessions.get(from);
     if (session?.decoder === undefined) return undefined;
     session.added += added;
-    for (const entry of session.lacking > 0 ? entries : []) {
-      const row = this.#replica.table.rowOf(entry);
-      if (row === undefined || session.arrived?.has(row) !== true) session.lacking--;
-      if (row !== undefined) (session.arrived ??= new WeakSet()).add(row);
-    }
+    for (const entry of entries)
+      if (session.arrived.size < session.lacking) session.arrived.add(keyIdOf(entry));
     session.activeMs = env.now;
     this.sessions.delete(from);
     if (!last) {
@@ -157,7 +154,7 @@ export class SyncInitiator {
     // A page of an earlier sync. Stale entries have not been checked yet.
     if (session.decoder.state === 'more')
       return { ...outcome, isPartial: true, theirStatus: undefined };
-    return { ...outcome, isPartial: session.lacking > 0, theirStatus };
+    return { ...outcome, isPartial: session.arrived.size < session.lacking, theirStatus };
   }
 
   #exchangeDifference(
@@ -176,7 +173,7 @@ export class SyncInitiator {
       if (theirStatus === 'whole' && completeness.isStale(row)) this.#replica.dropStale(env, row);
       else rows.push(row);
     }
-    if (keepsCopies(this.#view, to)) table.markShared(changes, new Set(rows));
+    this.#replica.markShared(to, changes, new Set(rows));
     if (rows.length > 0) this.#responder.sendEntries(env, to, rows);
     if (ids.length === 0) {
       this.sessions.delete(to);
@@ -209,10 +206,10 @@ interface InitiatorSession {
   /** Changes of the table when the decoder was created. */
   changes: number;
   added: number;
-  /** Minimum number of entries that are still to come. */
+  /** Minimum number of keys that must arrive. */
   lacking: number;
-  /** Entries that count only once. If both sides sync at the same time, each page comes twice. */
-  arrived: WeakSet<EntryRow> | undefined;
+  /** Keys count only once. If both sides sync at the same time, each page comes twice. */
+  readonly arrived: Set<string>;
 }
 
 /** A node syncs with one member at a time, and with each joining node that it serves. */

@@ -13,7 +13,6 @@ import { entryBytes, STATE_MESSAGE_BYTES, stateCodec } from '../wire/codec.ts';
 import type { StateRequest, StateChecksum, StateEntries, StateSymbols } from '../wire/messages.ts';
 import type { StateEnv } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import { keepsCopies } from '../../../membership/joining/keeps-copies.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { SymbolPreparation } from './symbol-preparation.ts';
 import { entryWithAge, ROW_BYTES, type EntryRow } from '../table/entry-table.ts';
@@ -48,7 +47,7 @@ export class SyncResponder {
   handleChecksum(env: StateEnv, from: Peer, { checksum }: StateChecksum): void {
     const { mapStatus, table } = this.#replica;
     if (isSameChecksum(checksum, table.digests.checksum)) {
-      if (keepsCopies(this.#view, from)) table.markShared();
+      this.#replica.markShared(from);
       env.send(from, { type: 'data-agree', checksum, mapStatus });
       return;
     }

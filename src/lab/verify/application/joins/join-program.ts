@@ -153,7 +153,7 @@ function write(cluster: Cluster, size: string | undefined): string[] {
 }
 
 /** Matches the warnings that data may be missing. Other warnings excuse nothing. */
-const DATA_WARNING = /state and map|map cannot be read yet|cannot fetch missing values/;
+const DATA_WARNING = /state and map|map cannot be read yet/;
 /** Together, these entries take several round trips to copy. */
 const MANY_KEYS = 60;
 const SMALL_BYTES = 400;

@@ -16,11 +16,8 @@ import { LISTEN_MS } from '../../../membership/list/missing-process.ts';
 import { isGuest } from '../../../membership/members/guest.ts';
 import type { MemberInfo } from '../../../membership/members/member-info.ts';
 import { hasSettledMap } from '../../../membership/wire/announcement.ts';
-import type { StateReplica } from '../store/state-replica.ts';
 import type { StateEnv } from '../wire/env.ts';
-import { PARTIAL_SYNCS_MAX, type SyncAttempts } from './sync-attempts.ts';
-import type { SyncOutcome } from './sync-initiator.ts';
-import { ValueWait } from './value-wait.ts';
+import type { SyncAttempts } from './sync-attempts.ts';
 
 /** Why the map can't be read. */
 export interface MapDoubt {
@@ -28,52 +25,39 @@ export interface MapDoubt {
   readonly unanswered: readonly string[];
 }
 
-export class UnsettledMap {
+export class MapSearch {
   readonly #view: FeatureView;
-  readonly #replica: StateReplica;
   readonly #attempts: SyncAttempts;
   /** The member from which the first sync has copied. */
   readonly #source: MemberInfo | undefined;
   /** Reading all members at each tick would make the cost of waiting grow with the cluster. */
   #holdersCache: { readonly version: number; readonly peers: readonly Peer[] } | undefined;
-  /** Set when the entries of a holder are here. */
-  #values: ValueWait | undefined;
-  #partialSyncs = 0;
   /** Time for which nothing has been unanswered. */
   #clearMs = 0;
   /** Ticks at which something was unanswered. The first only asks whether that matters. */
   #blockedTicks = 0;
 
-  constructor(
-    view: FeatureView,
-    replica: StateReplica,
-    attempts: SyncAttempts,
-    source: Peer | undefined,
-  ) {
+  constructor(view: FeatureView, attempts: SyncAttempts, source: Peer | undefined) {
     this.#view = view;
-    this.#replica = replica;
     this.#attempts = attempts;
     attempts.reset();
     this.#source = source === undefined ? undefined : view.infoOf(source);
   }
 
   get doubt(): MapDoubt {
-    if (this.#values !== undefined || this.#holders.length > 0) return { unanswered: [] };
+    if (this.#holders.length > 0) return { unanswered: [] };
     const [unanswered, source] = [this.#view.candidates?.unanswered ?? [], this.#liveSource];
     const isOwn = unanswered.length > 0 || source === undefined;
     return { unanswered: isOwn ? unanswered : [`a seed of ${source}`] };
   }
 
-  /** Handles the end of a sync that this node started. */
-  handleOutcome({ isPartial, peer }: SyncOutcome): void {
-    if (!this.#holders.includes(peer) || !this.#attempts.isCopying) return;
-    if (!isPartial || this.#partialSyncs++ >= PARTIAL_SYNCS_MAX)
-      this.#values ??= new ValueWait(this.#replica);
+  /** True if a sync that has just ended with this member was a copy of a settled map. */
+  isCopyOf(peer: Peer): boolean {
+    return this.#holders.includes(peer) && this.#attempts.isCopying;
   }
 
-  /** Returns true if the map is settled now. `tickMs` is 0 unless the timer has fired. */
+  /** Returns true once no settled map can exist. `tickMs` is 0 unless the timer has fired. */
   advance(env: StateEnv, tickMs: number): boolean {
-    if (this.#values !== undefined) return this.#values.isOver(env, Infinity);
     const silent = this.#attempts.handleTick(tickMs);
     const holders = this.#holders;
     const partners = holders.length > 1 ? holders.filter((peer) => peer !== silent) : holders;
@@ -81,7 +65,6 @@ export class UnsettledMap {
     return partners.length === 0 && tickMs > 0 && this.#isNew(env, tickMs);
   }
 
-  /** Returns true once no settled map can exist. */
   #isNew(env: StateEnv, tickMs: number): boolean {
     const view = this.#view;
     const isOverridden = view.candidates?.isOverridden(env.now) === true;
