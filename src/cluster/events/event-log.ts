@@ -1,7 +1,7 @@
 import { ReportLimit } from '../../core/index.ts';
 import type { LogMethod } from '../../core/logger.ts';
 import type { ClusterEvent, ClusterEventOf } from './events.ts';
-import { logEvent, type LocalNode } from './log-event.ts';
+import { eventText, logEvent, type LocalNode } from './log-event.ts';
 import type { Logger } from './logger.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -35,7 +35,10 @@ export class EventLog {
     if (type === 'rejected') return this.#log(event, this.#levelOfRejection(event));
     if (type === 'packets-blocked') return this.#addBlock(event, type);
     if (type === 'streams-blocked') return this.#addBlock(event, `${type} ${event.direction}`);
-    if (type === 'value-refused' && this.#refusals.add(this.#local.now()) === 0) return;
+    if (type === 'value-refused') {
+      if (this.#refusals.add(this.#local.now()) === 0) return;
+      this.#warnings.showUnlogged(type, eventText(event));
+    }
     const isTimeout = type === 'member-unsound' && event.member.trouble === undefined;
     this.#log(event, isTimeout ? this.#warnings.levelOfTimeout() : undefined);
   }

@@ -82,7 +82,7 @@ function memberEventText(
   }
 }
 
-function eventText(event: ClusterEvent, local?: LocalNode): string {
+export function eventText(event: ClusterEvent, local?: LocalNode): string {
   if ('member' in event) return memberEventText(event, local);
   switch (event.type) {
     case 'zone-lost':

@@ -23,7 +23,7 @@ function setUp({ hasLogger = true, expectsOthers = true } = {}) {
   const events = new EventRouter<NodeEvent>();
   warnings.listenTo(events);
   const local = { name: 'a', now, hasZones: () => false, expectsOthers: () => expectsOthers };
-  const log = new EventLog(logger, warnings, local);
+  const log = new EventLog(hasLogger ? logger : withoutErrors(SILENT), warnings, local);
   const pause = (forMs: number): void => events.dispatch({ type: 'loop-blocked', forMs });
   /** Lets the process lose half of its time, and calls `each` after each pause. */
   const starve = (forMs: number, each = (): void => {}): void => {
@@ -138,3 +138,12 @@ test.for([true, false])(
     expect(warned).toEqual(['a\\u{1b}[2J\\u{a}error b\n    at f']);
   },
 );
+
+test('a program without a logger is told once that a value has found no room', () => {
+  const { log, warned } = setUp({ hasLogger: false });
+  for (const key of ['first', 'second']) {
+    log.add({ type: 'value-refused', name: undefined, key, length: 999 });
+    vi.advanceTimersByTime(60_000);
+  }
+  expect(warned.map((text) => /key (\w+)/.exec(text)![1])).toEqual(['first']);
+});

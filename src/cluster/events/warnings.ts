@@ -51,6 +51,11 @@ export class Warnings {
     if (this.#shown.isFirst(text)) this.show(text);
   }
 
+  /** For a line that a logger gets as an event. Without one, the first of each cause is shown. */
+  showUnlogged(cause: string, text: string): void {
+    if (this.#logger === undefined && this.#shown.isFirst(cause)) this.show(text);
+  }
+
   showTimeout(text: string): void {
     if (!this.#lateness.isLate) return this.show(text);
     this.#lateness.explain();
