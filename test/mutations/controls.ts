@@ -130,7 +130,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     what: 'a holder reads the old value once the member with the new one is out of reach',
     file: 'features/state/locked/missing-keys.ts',
     text: 'if (this.#replica.knows(entry)) this.#keys.delete(key);',
-    instead: `if (this.#replica.knows(entry) || !this.#view.isOtherMember(from ?? -1))
+    instead: `if (this.#replica.knows(entry) || !this.#view.isOtherMember(Number(from)))
       this.#keys.delete(key);`,
     checkers: ['stale-read'],
     firstSeed: 1,

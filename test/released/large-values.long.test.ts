@@ -65,5 +65,5 @@ test.for(['old', 'new'])('a damaged value that the %s build saved is named', asy
   const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
   const after = await nodes.join('a', { ...own, logger });
   expect(after.map.get('k')).toBe('small');
-  expect(warnings).toContainEqual(expect.stringContaining('lacks the latest value of key k:'));
+  expect(warnings).toContainEqual(expect.stringContaining('the latest value of map key k:'));
 });

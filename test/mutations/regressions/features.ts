@@ -147,14 +147,6 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     instead: 'true',
   },
   {
-    id: 'application-large-value-cut-off',
-    what: '`synced` gives a large value up while the process that has it is cut off',
-    checker: 'synced',
-    file: 'features/state/sync/map-copy.ts',
-    text: "if (values === 'complete') this.#finishFirstSync(env, state.source);",
-    instead: "if (values !== 'waiting') return this.#finishFirstSync(env, state.source);",
-  },
-  {
     id: 'application-publisher-ended-unseen',
     what: 'the old event of a publisher that has left beyond a partition counts as new',
     checker: 'old-event',

@@ -31,8 +31,8 @@ export const LAB_REGRESSIONS: readonly Mutation[] = [
     what: 'a large value that was replaced between two checks counts as a leak',
     checker: 'values',
     file: 'lab/designs/hearsay/audits/large-value-audit.ts',
-    text: '|| before.bytes !== bytes',
-    instead: '',
+    text: 'Math.max(run.quietSinceMs ?? Infinity, changedMs)',
+    instead: '(run.quietSinceMs ?? Infinity)',
   },
   {
     id: 'checker-service-during-leave',

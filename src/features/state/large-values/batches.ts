@@ -1,9 +1,9 @@
 /** Fetches many values of up to 64 kB with one request, and one request at a time per member. */
 import { coverageMark, type Content, type Peer } from '../../../core/index.ts';
-import { contentKey, contentOf } from '../entries/content.ts';
+import { CHUNK_BYTES, contentKey, contentOf } from '../entries/content.ts';
 import type { StateEnv } from '../wire/env.ts';
 import { BATCH_BYTES_MAX, type ValuesReply } from '../wire/value-messages.ts';
-import { SLOW_MS, STALLED_MS, type TransferParts } from './transfer.ts';
+import { SLOW_MS, type TransferParts } from './transfer.ts';
 import type { Offer } from './waiting-entries.ts';
 
 interface Batch {
@@ -11,6 +11,7 @@ interface Batch {
   state: 'filling' | 'sent' | 'slow';
   readonly offers: Offer[];
   bytes: number;
+  readonly sentMs: number;
   heardMs: number;
 }
 
@@ -39,7 +40,7 @@ export class Batches {
 
   /** The request leaves with `send`. */
   add({ now }: StateEnv, offer: Offer, source: Peer): void {
-    const empty: Batch = { state: 'filling', offers: [], bytes: 0, heardMs: now };
+    const empty: Batch = { state: 'filling', offers: [], bytes: 0, sentMs: now, heardMs: now };
     const batch = this.#batches.getOrInsert(source, empty);
     batch.offers.push(offer);
     batch.bytes += offer.reference.length;
@@ -51,25 +52,27 @@ export class Batches {
       coverageMark('values-batched');
       batch.state = 'sent';
       const request = { type: 'values-request', references: batch.offers.map((o) => o.reference) };
-      this.#parts.channels.send(env, peer, request, undefined, STALLED_MS);
+      this.#parts.channels.send(env, peer, request, undefined, this.#parts.pace.stalledMs);
     }
   }
 
   handleReply(env: StateEnv, from: Peer, { values }: ValuesReply): void {
-    const { crypto, deliver, fail, rejected } = this.#parts;
-    const batch = this.#batches.get(from);
-    const requested = new Set(batch?.offers.map(({ reference }) => contentKey(reference)));
-    if (batch === undefined || !values.every(({ of }) => requested.has(contentKey(of)))) {
-      rejected['unrequested-chunks']++;
-      return;
-    }
-    this.#batches.delete(from);
+    const { crypto, deliver, fail, pace, rejected, store } = this.#parts;
     const contents = new Map<string, Content>();
     for (const { bytes, of } of values) {
       const content = contentOf(bytes, crypto);
       if (content.reference.hash === of.hash) contents.set(contentKey(of), content);
       else rejected['invalid-chunks']++;
     }
+    const batch = this.#batches.get(from);
+    const requested = new Set(batch?.offers.map(({ reference }) => contentKey(reference)));
+    if (batch === undefined || !values.every(({ of }) => requested.has(contentKey(of)))) {
+      // It answers an earlier request, whose entries will find their values in the store.
+      for (const content of contents.values()) store.put(content, env.now);
+      return store.trim();
+    }
+    this.#batches.delete(from);
+    pace.noteChunk((env.now - batch.sentMs) / Math.ceil(batch.bytes / CHUNK_BYTES));
     for (const offer of batch.offers) {
       const content = contents.get(contentKey(offer.reference));
       offer.isDisowned ||= content === undefined && from === offer.origin.from;
@@ -79,15 +82,15 @@ export class Batches {
   }
 
   handleTick(env: StateEnv): void {
-    const { channels, fail, noteProgress, view } = this.#parts;
+    const { channels, fail, noteProgress, pace, view } = this.#parts;
     for (const [peer, batch] of this.#batches) {
       if (channels.isReceivingLarge(peer, env.now)) {
         batch.heardMs = env.now;
         for (const offer of batch.offers) noteProgress(env.now, offer);
       }
       const silentMs = view.isOtherMember(peer) ? env.now - batch.heardMs : Infinity;
-      if (silentMs >= STALLED_MS) this.#batches.delete(peer);
-      if (silentMs < SLOW_MS || batch.state === 'slow') continue;
+      if (silentMs >= pace.stalledMs) this.#batches.delete(peer);
+      if (silentMs < Math.max(SLOW_MS, pace.slowMs) || batch.state === 'slow') continue;
       batch.state = 'slow';
       for (const offer of batch.offers) fail(env, offer, false);
     }

@@ -10,32 +10,7 @@ import type { Content, ContentReference } from '../entries/content.ts';
 import type { StateEnv } from '../wire/env.ts';
 import { chunkBits, hasChunk, HASH_LIST } from '../wire/value-messages.ts';
 import type { Chunk, ChunkUnavailable } from '../wire/value-messages.ts';
-import { SLOW_MS, STALLED_MS } from './transfer.ts';
-
-/** All downloads share one link, so they share one window, and one measure of its speed. */
-export class Pace {
-  sourceCount = 0;
-  /** Moving average of the wait for a chunk. */
-  #averageMs = SLOW_MS / SLOW_FACTOR;
-
-  /** Number of chunks to request from each source. */
-  get share(): number {
-    return Math.ceil(CHUNKS_REQUESTED / this.sourceCount);
-  }
-
-  /** After this much silence, other sources are asked for the same chunks. */
-  get slowMs(): number {
-    return Math.max(REPEAT_MS, SLOW_FACTOR * this.#averageMs);
-  }
-
-  get stalledMs(): number {
-    return Math.max(STALLED_MS, 2 * this.slowMs);
-  }
-
-  noteChunk(waitedMs: number): void {
-    this.#averageMs += (waitedMs - this.#averageMs) / 4;
-  }
-}
+import { CHUNKS_REQUESTED, REPEAT_MS, type Pace } from './transfer.ts';
 
 /** A member with open requests. */
 interface Source {
@@ -102,9 +77,9 @@ export class Download {
   handleChunk(env: StateEnv, from: Peer, chunk: Chunk): 'taken' | 'invalid' | 'unrequested' {
     const result = this.#banned.has(from) ? 'unrequested' : this.#store(chunk);
     const source = this.#sources.get(from);
+    if (result === 'taken' && chunk.index !== HASH_LIST)
+      this.#pace.noteChunk(env.now - (source?.heardMs ?? this.progressMs));
     if (result === 'taken') this.progressMs = env.now;
-    if (result === 'taken' && source && chunk.index !== HASH_LIST)
-      this.#pace.noteChunk(env.now - source.heardMs);
     if (result === 'invalid') this.#banned.add(from);
     if (result === 'invalid' || source === undefined) this.#cancel(env, from);
     else this.#handleReply(env, from, source, chunk.have);
@@ -202,10 +177,3 @@ export class Download {
     return 'taken';
   }
 }
-
-/** Shared among the sources: 240 kB, or 19 ms of a link of 100 Mbit/s. */
-const CHUNKS_REQUESTED = 4;
-/** Most round trips are shorter. */
-const REPEAT_MS = 250;
-/** A chunk is slow if it takes this many times the average. */
-const SLOW_FACTOR = 4;

@@ -4,7 +4,8 @@ import { contentKey } from '../entries/content.ts';
 import { servesData } from '../entries/serves-data.ts';
 import type { StateEnv } from '../wire/env.ts';
 import { BATCH_BYTES_MAX, type Chunk, type ChunkUnavailable } from '../wire/value-messages.ts';
-import { Download, Pace } from './download.ts';
+import { UNREFERENCED_MS } from './content-store.ts';
+import { Download } from './download.ts';
 import type { TransferParts } from './transfer.ts';
 import type { Offer } from './waiting-entries.ts';
 
@@ -16,9 +17,10 @@ interface Running {
 }
 
 export class Downloads {
-  readonly pace = new Pace();
   readonly #parts: TransferParts;
   readonly #running = new Map<string, Running>();
+  /** Kept for their chunks, until their entry is offered again or another download needs the room. */
+  readonly #stalled = new Map<string, Running>();
 
   constructor(parts: TransferParts) {
     this.#parts = parts;
@@ -41,14 +43,24 @@ export class Downloads {
   }
 
   add(env: StateEnv, offer: Offer, source: Peer): void {
-    const download = new Download(offer.reference, this.#parts.crypto, this.pace, env.now);
-    const searchMs = env.now + SEARCH_MS;
-    this.#running.set(contentKey(offer.reference), { offer, download, searchMs });
+    const [{ crypto, pace }, key] = [this.#parts, contentKey(offer.reference)];
+    const download =
+      this.#stalled.get(key)?.download ?? new Download(offer.reference, crypto, pace, env.now);
+    this.#stalled.delete(key);
+    this.#running.set(key, { offer, download, searchMs: env.now + SEARCH_MS });
+    if (this.size + this.#stalled.size > DOWNLOADS_MAX)
+      this.#stalled.delete(this.#stalled.keys().next().value!);
+    download.progressMs = env.now;
     download.addSource(env, source);
   }
 
   handleMessage(env: StateEnv, from: Peer, message: Chunk | ChunkUnavailable): void {
-    const running = this.#running.get(contentKey(message.of));
+    const key = contentKey(message.of);
+    if (message.type === 'chunk' && this.#stalled.has(key)) {
+      this.#running.set(key, this.#stalled.get(key)!);
+      this.#stalled.delete(key);
+    }
+    const running = this.#running.get(key);
     if (message.type === 'chunk') this.#handleChunk(env, from, message, running);
     else if (running !== undefined) {
       running.download.handleUnavailable(env, from, message);
@@ -62,8 +74,10 @@ export class Downloads {
       const { download, offer } = running;
       const silentMs = env.now - download.progressMs;
       // It's final, or members would keep fetching the same parts of a lost value from each other.
-      if (silentMs >= this.pace.stalledMs) this.#end(env, running, true);
-      else if (!this.#parts.isNeeded(env, offer)) this.#end(env, running, false);
+      if (silentMs >= this.#parts.pace.stalledMs) {
+        this.#end(env, running, true);
+        this.#stalled.set(contentKey(offer.reference), running);
+      } else if (!this.#parts.isNeeded(env, offer)) this.#end(env, running, false);
       else {
         download.handleTick(env);
         if (env.now < running.searchMs) continue;
@@ -73,9 +87,15 @@ export class Downloads {
     }
   }
 
+  removeExpired(now: number): void {
+    for (const [key, { download }] of this.#stalled)
+      if (now - download.progressMs >= UNREFERENCED_MS) this.#stalled.delete(key);
+  }
+
   clear(): void {
     this.#running.clear();
-    this.pace.sourceCount = 0;
+    this.#stalled.clear();
+    this.#parts.pace.sourceCount = 0;
   }
 
   #handleChunk(env: StateEnv, from: Peer, chunk: Chunk, running: Running | undefined): void {

@@ -18,7 +18,7 @@ async function join(world: World, name: string, seeds: string[]): Promise<Cluste
     await cluster.synced;
     synced = cluster;
   });
-  await world.until(() => synced);
+  await world.until(() => synced !== undefined);
   return synced!;
 }
 
@@ -68,6 +68,58 @@ test('a first sync whose source crashes before its values arrive copies from ano
   await settle(nodes.a.map.set('k', version(1, 1e6)));
   world.at(world.elapsedMs + 100, () => world.powerOff('a'));
   expect(versionAt(await join(world, 'new', ['a']))).toBe(1);
+});
+
+test('a first sync waits for the values of its only source, which is cut off', async () => {
+  const { nodes, settle, world } = await worldCluster(['a'], {}, { network });
+  await settle(nodes.a.map.set('k', version(1, 1e6)));
+  world.at(world.elapsedMs + 100, () => world.partition([['a']]));
+  world.at(world.elapsedMs + 25_000, () => world.heal());
+  expect(versionAt(await join(world, 'new', ['a']))).toBe(1);
+});
+
+test('a new member gets a confirmed value that its seed is still fetching', async () => {
+  const { nodes, settle, world } = await worldCluster(['a', 'b', 'c'], {}, { network });
+  world.bandwidth(4e6, 'c');
+  await settle(nodes.a.map.set('k', version(1, 1e6)));
+  expect(versionAt(await join(world, 'new', ['c']))).toBe(1);
+});
+
+test('a first sync on a slow link spends it on values, not on repeating their entries', async () => {
+  const { nodes, settle, world } = await worldCluster(['a']);
+  const keys = Array.from({ length: 2000 }, (_, i) => `k${i}`);
+  await settle(...keys.map((key) => nodes.a.map.set(key, key.padEnd(600))));
+  world.bandwidth(256_000);
+  const before = world.counts.counters.bytes;
+  expect((await join(world, 'new', ['a'])).map.size).toBe(2000);
+  expect(world.counts.counters.bytes - before).toBeLessThan(4 * 2000 * 600);
+});
+
+test('a download keeps its chunks while its source pauses again and again', async () => {
+  const { nodes, world } = await worldCluster(['a', 'b'], {}, { network });
+  world.bandwidth(2e6);
+  nodes.a.state.set('k', version(1, 2e6));
+  for (let i = 0; i < 6; i++) {
+    await world.run(5000);
+    world.pause('a');
+    await world.run(7000);
+    world.resume('a');
+  }
+  expect(nodes.b.stateOf('a').has('k')).toBe(true);
+});
+
+test.for([1, 2, 3])('a slow holder reads no old value after the leader left, %i', async (seed) => {
+  const options = { name: undefined, seeds: undefined };
+  const { nodes, settle, world } = await worldCluster(['a', 'b', 'c'], options, { seed });
+  await settle(nodes.a.lock('k', () => nodes.a.map.set('k', version(1, 10))));
+  const names = ['a', 'b', 'c'] as const;
+  const leader = names.find((name) => nodes[name].name === nodes.a.lockStatus.leader)!;
+  const slow = names.filter((name) => name !== leader)[seed % 2]!;
+  world.bandwidth(5e6, slow);
+  await settle(nodes[leader].lock('k', () => nodes[leader].map.set('k', version(2, 2e6))));
+  void nodes[leader].leave();
+  const [read] = await settle(nodes[slow].lock('k', () => versionAt(nodes[slow])));
+  expect([2, 'MAP_UNAVAILABLE']).toContain(read);
 });
 
 test('a newer entry that nobody delivers does not hide an older one', async () => {

@@ -14,11 +14,14 @@ import { type OverdueCause, type StateEnv, Timer } from '../wire/env.ts';
 import type { Chunk, ChunkUnavailable, ValuesReply } from '../wire/value-messages.ts';
 import { Batches } from './batches.ts';
 import { Downloads, DOWNLOADS_MAX } from './downloads.ts';
-import { SLOW_MS, type TransferParts } from './transfer.ts';
+import { Pace, SLOW_MS, type TransferParts } from './transfer.ts';
 import { isGivenUp, WAITING_KEYS_MAX, WaitingEntries } from './waiting-entries.ts';
 import type { Offer, Origin, WaitingKey } from './waiting-entries.ts';
 
-export interface FetcherParts extends Pick<TransferParts, 'view' | 'crypto' | 'channels'> {
+export interface FetcherParts extends Pick<
+  TransferParts,
+  'view' | 'crypto' | 'channels' | 'store'
+> {
   readonly owners: OwnerNames;
   /** Applies an entry if its value is given or stored. Returns true if it still needs the value. */
   readonly apply: (env: StateEnv, offer: Offer, content?: Content) => boolean;
@@ -30,6 +33,9 @@ export class ValueFetcher {
   readonly rejected = { 'invalid-chunks': 0, 'unrequested-chunks': 0, 'values-overdue': 0 };
   readonly waiting = new WaitingEntries();
   readonly downloads: Downloads;
+  /** Size of all values that have arrived. */
+  arrivedBytes = 0;
+  readonly #pace = new Pace();
   readonly #batches: Batches;
   readonly #parts: FetcherParts;
   readonly #ticks = new Alarm(Timer.ValueFetch);
@@ -41,6 +47,7 @@ export class ValueFetcher {
     this.#parts = parts;
     const transferParts: TransferParts = {
       ...parts,
+      pace: this.#pace,
       rejected: this.rejected,
       isNeeded: parts.apply,
       noteProgress: (now, offer) => this.#noteProgress(now, offer),
@@ -59,6 +66,11 @@ export class ValueFetcher {
   /** True if this entry, or a newer one, may still arrive. */
   expects(entry: Entry): boolean {
     return !this.waiting.offersFor(entry).every(isGivenUp);
+  }
+
+  /** True while values are arriving, or a batch of them is due. */
+  isFlowing(now: number): boolean {
+    return this.#batches.size > 0 || now - this.#progressMs < SLOW_MS;
   }
 
   handleMessage(env: StateEnv, from: Peer, message: Chunk | ChunkUnavailable | ValuesReply): void {
@@ -83,9 +95,11 @@ export class ValueFetcher {
   }
 
   reportOverdue(env: StateEnv, entry: Entry, cause: OverdueCause): void {
-    if (this.#reports.add(env.now, cause) === 0) return;
-    this.rejected['values-overdue']++;
     const { owners, view } = this.#parts;
+    // Own state is only fetched after `values-lost`, which has named it.
+    const isOwn = entry.type === 'state' && entry.owner === view.self.info.nodeId;
+    if (isOwn || this.#reports.add(env.now, cause) === 0) return;
+    this.rejected['values-overdue']++;
     const name = entry.type === 'map' ? undefined : owners.nameOf(entry.owner);
     const { isSyncing } = view.progress;
     env.emit({ type: 'values-overdue', name, key: entry.key, cause, isSyncing });
@@ -132,7 +146,7 @@ export class ValueFetcher {
     const transfers = this.#isBatched(offer, source) ? this.#batches : this.downloads;
     if (!transfers.hasRoom(offer, source)) return;
     if (this.#parts.apply(env, offer)) {
-      offer.key.busyUntilMs = env.now + SLOW_MS;
+      offer.key.busyUntilMs = env.now + Math.max(SLOW_MS, this.#pace.slowMs);
       transfers.add(env, offer, source);
     } else {
       this.waiting.remove(offer);
@@ -148,13 +162,14 @@ export class ValueFetcher {
   }
 
   #noteProgress(now: number, offer: Offer): void {
-    offer.key.busyUntilMs = now + this.downloads.pace.slowMs;
+    offer.key.busyUntilMs = now + this.#pace.slowMs;
     this.#progressMs = now;
   }
 
   #deliver(env: StateEnv, offer: Offer, content: Content): void {
     const { entry, key, reference } = offer;
     key.busyUntilMs = this.#progressMs = env.now;
+    this.arrivedBytes += reference.length;
     this.waiting.remove(offer);
     this.waiting.moveToBack(key);
     this.#parts.apply(env, offer, content);

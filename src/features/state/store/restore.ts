@@ -49,10 +49,9 @@ export function restoreEntries(
   }
   for (const entry of saved.lost) {
     if (entry.type === 'state' && isPermitted(view, view.self.name, 'adapters', entry.key))
-      replica.lostState.push({ ...entry, owner, version: ++replica.version });
+      replica.lostState.entries.set(entry.key, { ...entry, owner, version: ++replica.version });
   }
-  if (saved.lost.length > 0)
-    env.emit({ type: 'values-lost', keys: saved.lost.map(({ key }) => key) });
+  if (saved.lost.length > 0) env.emit({ type: 'values-lost', entries: saved.lost });
   replica.staleAtMs = env.now + tombstoneMs - absentMs;
   log.reportUnused(env);
   return saved.isSettled ?? saved.map.length > 0;

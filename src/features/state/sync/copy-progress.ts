@@ -42,6 +42,6 @@ export class CopyProgress {
       }
       this.#awaited.delete(id);
     }
-    return 'complete';
+    return replica.lostState.isFetching ? 'waiting' : 'complete';
   }
 }

@@ -12,7 +12,8 @@
  *
  * The first three are the first sync, which ends with `synced`. `transcripts/` has examples. Other
  * new nodes treat a finished sync as progress, so until then this node holds their requests, unless
- * it's merging with them. It tells them its phase instead.
+ * it's merging with them. It tells them its phase instead. Later, it holds them only while values
+ * of the map are on their way to it.
  */
 import type { Address, NodeId, Peer } from '../../../core/index.ts';
 import type { JoinReplies } from '../../../membership/joining/seed-replies.ts';
@@ -53,7 +54,7 @@ export class MapCopy {
   readonly #attempts: SyncAttempts;
   #state: State = { type: 'joining' };
   /** Sync requests that this node can't answer yet. A `Peer` would not outlive the handler. */
-  readonly #held = new Map<NodeId, readonly [Address, StateChecksum]>();
+  readonly #held = new Map<NodeId, readonly [Address, StateChecksum, sinceMs: number]>();
 
   constructor(
     view: FeatureView,
@@ -118,13 +119,27 @@ export class MapCopy {
 
   /** Returns true if the answer to this request must wait. */
   holds(env: StateEnv, from: Peer, request: StateChecksum): boolean {
-    if (!this.#isFirstSync) return false;
     const { book } = this.#view;
-    if (!this.#sources.hasData(from)) this.#view.sendPhase(env, from, 'tell');
-    if (this.#mayAnswer(from)) return false;
+    const nodeId = book.nodeIdOf(from);
+    const sinceMs = this.#held.get(nodeId)?.[2] ?? env.now;
+    if (this.#isFirstSync && !this.#sources.hasData(from)) this.#view.sendPhase(env, from, 'tell');
+    this.#held.delete(nodeId);
+    if (this.#mayAnswer(from, sinceMs)) return false;
     if (this.#held.size < HELD_MAX)
-      this.#held.set(book.nodeIdOf(from), [book.addressOf(from), request]);
+      this.#held.set(nodeId, [book.addressOf(from), request, sinceMs]);
     return true;
+  }
+
+  /** Answers the held requests that needn't wait any longer. */
+  answerHeld(env: StateEnv): void {
+    for (const [nodeId, [address, request, sinceMs]] of this.#held) {
+      const peer = this.#view.book.peer(address, nodeId);
+      if (!this.#mayAnswer(peer, sinceMs)) continue;
+      this.#held.delete(nodeId);
+      if (!this.#isFirstSync) this.#view.sendPhase(env, peer, 'tell');
+      this.#antiEntropy.handleMessage(env, peer, request);
+      this.handleMessage(env, peer, request);
+    }
   }
 
   handleMessage(env: StateEnv, from: Peer, message: StateMessage): void {
@@ -173,7 +188,7 @@ export class MapCopy {
         this.#startSyncing();
       }
     }
-    this.#answerHeld(env);
+    this.answerHeld(env);
   }
 
   #startSyncing(): void {
@@ -234,25 +249,18 @@ export class MapCopy {
     progress.enterStage('settled');
   }
 
-  #mayAnswer(to: Peer): boolean {
+  #mayAnswer(to: Peer, sinceMs: number): boolean {
     const state = this.#state;
-    if (!this.#isFirstSync) return true;
+    // A new member would take a copy without the writes that are still on their way to this node.
+    if (!this.#isFirstSync) {
+      const isNew = this.#view.phases.of(to)?.phase === 'syncing';
+      return !isNew || !this.#replica.expectedEntries(sinceMs).some(({ type }) => type === 'map');
+    }
     if (state.type !== 'syncing') return state.type === 'fetching' && this.#sources.hasData(to);
     if (!this.#sources.hasData(to))
       return state.plan.type === 'merging' && this.#sources.mergesWith(to);
     // Its request would bring every entry a second time, so it is only a fallback for the copy.
     return this.#attempts.isRepeating;
-  }
-
-  #answerHeld(env: StateEnv): void {
-    for (const [nodeId, [address, request]] of this.#held) {
-      const peer = this.#view.book.peer(address, nodeId);
-      if (!this.#mayAnswer(peer)) continue;
-      this.#held.delete(nodeId);
-      if (!this.#isFirstSync) this.#view.sendPhase(env, peer, 'tell');
-      this.#antiEntropy.handleMessage(env, peer, request);
-      this.handleMessage(env, peer, request);
-    }
   }
 }
 

@@ -1,0 +1,52 @@
+/**
+ * Own state whose large values are missing from the data directory. The other members keep them for
+ * a while after the restart, so this node fetches them and writes them again.
+ */
+import { coverageMark, type Content, type Peer } from '../../../core/index.ts';
+import { referenceOf, type StateEntry } from '../entries/entry.ts';
+import type { HeldValue } from '../entries/value.ts';
+import type { ValueFetcher } from '../large-values/value-fetcher.ts';
+import type { StateEnv } from '../wire/env.ts';
+import { exceededLimit, type LimitedParts } from './data-limits.ts';
+import type { EntryValues } from './entry-values.ts';
+
+interface Replica extends LimitedParts {
+  readonly values: EntryValues;
+  readonly fetcher: ValueFetcher;
+  knows(entry: StateEntry): boolean;
+  writeState(env: StateEnv, key: string, value: HeldValue): void;
+}
+
+export class LostState {
+  /** By key. Their versions are below those of all later writes. */
+  readonly entries = new Map<string, StateEntry>();
+  readonly #replica: Replica;
+  #hasAsked = false;
+
+  constructor(replica: Replica) {
+    this.#replica = replica;
+  }
+
+  get isFetching(): boolean {
+    return this.entries.values().some((entry) => this.#replica.fetcher.expects(entry));
+  }
+
+  /** Call it when a member has answered a sync. */
+  fetch(env: StateEnv, from: Peer): void {
+    for (const entry of this.#hasAsked ? [] : this.entries.values())
+      this.#replica.fetcher.add(env, entry, referenceOf(entry)!, { from, shouldBroadcast: true });
+    this.#hasAsked = true;
+  }
+
+  /** Returns true if the entry still needs its value. */
+  recover(env: StateEnv, entry: StateEntry, fetched: Content | undefined): boolean {
+    const replica = this.#replica;
+    if (replica.knows(entry) || exceededLimit(replica, entry) !== undefined) return false;
+    if (fetched !== undefined) replica.values.store.put(fetched, env.now);
+    const value = replica.values.valueOf(entry);
+    if (value === undefined) return true;
+    coverageMark('own-value-recovered');
+    replica.writeState(env, entry.key, value);
+    return false;
+  }
+}
