@@ -31,7 +31,8 @@ export class Disturbances {
   /** True if the machine of this process loses power for good. */
   staysOff(name: string): boolean {
     const last = this.#faults.findLast((fault) => 'node' in fault && fault.node === name);
-    return last?.type === 'power-off';
+    // In the simulator, an address at which no node has ever run is silent too.
+    return last?.type === 'power-off' || (last?.type === 'crash' && last.atMs === 0);
   }
 
   /** True if the process was paused or cut off within this time. */

@@ -225,7 +225,7 @@ function names(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, i) => `${prefix}-${i}`);
 }
 
-/** A seed whose process has ended. Its machine refuses connections, or is off. */
+/** A seed that never starts, so that its address is silent. */
 const STALE = 'stale';
 /** Short, so that the first members have joined before they write. */
 const START_ALONE_MS = 1000;
