@@ -25,7 +25,8 @@ const SHORT_TIMEOUT_MS = 3000;
 const LOAD_EFFECTS = /the event loop was blocked|\[member-unsound\]/;
 /**
  * The frozen member is declared dead, and a relay drops the batches that it can't pass on. If a
- * busy machine stretches the freeze, it's also reported as blocked, and a stalled connection is cut.
+ * busy machine stretches the freeze, it's also reported as blocked, and a stalled connection is
+ * cut.
  */
 const FREEZE_EFFECTS =
   /\[member-failed\] member caller |process caller .* not answer|^rejects (relayedBatches|cut) /;

@@ -103,8 +103,8 @@ export const FEATURE_REGRESSIONS: readonly Mutation[] = [
     what: '`synced` gives a large value up although no member has answered yet',
     checker: 'synced',
     file: 'features/state/sync/copy-progress.ts',
-    text: "return 'waiting';",
-    instead: "return 'complete';",
+    text: 'const { fetcher, ownNodeId } = replica;',
+    instead: "const { fetcher, ownNodeId } = replica; if (fetcher) return 'complete';",
   },
   {
     id: 'first-map-write-lost',

@@ -19,7 +19,7 @@ interface Running {
 export class Downloads {
   readonly #parts: TransferParts;
   readonly #running = new Map<string, Running>();
-  /** Kept for their chunks, until their entry is offered again or another download needs the room. */
+  /** Kept for their chunks, until their entry is offered again or others need the room. */
   readonly #stalled = new Map<string, Running>();
 
   constructor(parts: TransferParts) {

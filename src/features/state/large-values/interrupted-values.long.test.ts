@@ -85,7 +85,7 @@ test('a new member gets a confirmed value that its seed is still fetching', asyn
   expect(versionAt(await join(world, 'new', ['c']))).toBe(1);
 });
 
-test('a first sync on a slow link spends it on values, not on repeating their entries', async () => {
+test('a first sync on a slow link spends it on values, not on repeated entries', async () => {
   const { nodes, settle, world } = await worldCluster(['a']);
   const keys = Array.from({ length: 2000 }, (_, i) => `k${i}`);
   await settle(...keys.map((key) => nodes.a.map.set(key, key.padEnd(600))));

@@ -27,10 +27,6 @@ export class LostState {
     this.#replica = replica;
   }
 
-  get isFetching(): boolean {
-    return this.entries.values().some((entry) => this.#replica.fetcher.expects(entry));
-  }
-
   /** Call it when a member has answered a sync. */
   fetch(env: StateEnv, from: Peer): void {
     for (const entry of this.#hasAsked ? [] : this.entries.values())

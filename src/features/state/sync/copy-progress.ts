@@ -10,6 +10,8 @@ import type { SyncOutcome } from './sync-initiator.ts';
 
 export class CopyProgress {
   readonly #awaited = new Map<string, { readonly entry: Entry; readonly from: Peer }>();
+  /** Map writes and own state that were on their way from anyone when the entries were complete. */
+  #expected: Entry[] | undefined;
   #partialSyncs = 0;
 
   /** Call it for each entry of a sync that waits for its value. */
@@ -30,7 +32,9 @@ export class CopyProgress {
     view: FeatureView,
     replica: StateReplica,
   ): 'waiting' | 'complete' | 'broken' {
-    const { fetcher } = replica;
+    const { fetcher, ownNodeId } = replica;
+    const isLasting = (entry: Entry): boolean => entry.type === 'map' || entry.owner === ownNodeId;
+    this.#expected ??= replica.expectedEntries().filter(isLasting).toArray();
     for (const [id, { entry, from }] of this.#awaited) {
       if (!replica.knows(entry)) {
         if (!servesData(view, from)) return 'broken';
@@ -42,6 +46,7 @@ export class CopyProgress {
       }
       this.#awaited.delete(id);
     }
-    return replica.lostState.isFetching ? 'waiting' : 'complete';
+    const isComing = (entry: Entry): boolean => !replica.knows(entry) && fetcher.expects(entry);
+    return this.#expected.some(isComing) ? 'waiting' : 'complete';
   }
 }

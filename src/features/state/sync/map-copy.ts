@@ -92,6 +92,8 @@ export class MapCopy {
       this.#sources.handleTick(env.now, TICK_MS);
       const silent = this.#state.type === 'syncing' && this.#attempts.handleTick(TICK_MS);
       if (typeof silent === 'number') this.#sources.noteUnresponsive(env.now, silent);
+      // The members that it waits for may all have failed, which takes one survivor long to see.
+      if (this.#sources.isStalled) this.#view.dialSilentSeeds(env);
     }
     this.#advance(env, UNSETTLED_TICK_MS);
     if (this.#state.type !== 'settled')
