@@ -3,7 +3,7 @@ import { coverageMark, type Content, type Peer } from '../../../core/index.ts';
 import { CHUNK_BYTES, contentKey, contentOf } from '../entries/content.ts';
 import type { StateEnv } from '../wire/env.ts';
 import { BATCH_BYTES_MAX, type ValuesReply } from '../wire/value-messages.ts';
-import { SLOW_MS, type TransferParts } from './transfer.ts';
+import type { TransferParts } from './transfer.ts';
 import type { Offer } from './waiting-entries.ts';
 
 interface Batch {
@@ -90,7 +90,7 @@ export class Batches {
       }
       const silentMs = view.isOtherMember(peer) ? env.now - batch.heardMs : Infinity;
       if (silentMs >= pace.stalledMs) this.#batches.delete(peer);
-      if (silentMs < Math.max(SLOW_MS, pace.slowMs) || batch.state === 'slow') continue;
+      if (silentMs < pace.firstReplyMs || batch.state === 'slow') continue;
       batch.state = 'slow';
       for (const offer of batch.offers) fail(env, offer, false);
     }

@@ -36,6 +36,11 @@ export class Pace {
     return Math.max(REPEAT_MS, SLOW_FACTOR * this.#averageMs);
   }
 
+  /** The same for a first reply, which may need a new connection. */
+  get firstReplyMs(): number {
+    return Math.max(SLOW_MS, this.slowMs);
+  }
+
   get stalledMs(): number {
     return Math.max(STALLED_MS, 2 * this.slowMs);
   }
@@ -51,7 +56,7 @@ export const CHUNKS_REQUESTED = 4;
 export const REPEAT_MS = 250;
 /** A chunk is slow if it takes this many times the average. */
 const SLOW_FACTOR = 4;
-/** Time that a member gets for its first reply. */
+/** Least time that a member gets for its first reply. */
 export const SLOW_MS = 1000;
 /** After this much silence, a request has failed. Opening a connection may take 5 s. */
 const STALLED_MS = 6000;

@@ -146,7 +146,7 @@ export class ValueFetcher {
     const transfers = this.#isBatched(offer, source) ? this.#batches : this.downloads;
     if (!transfers.hasRoom(offer, source)) return;
     if (this.#parts.apply(env, offer)) {
-      offer.key.busyUntilMs = env.now + Math.max(SLOW_MS, this.#pace.slowMs);
+      offer.key.busyUntilMs = env.now + this.#pace.firstReplyMs;
       transfers.add(env, offer, source);
     } else {
       this.waiting.remove(offer);

@@ -1,6 +1,7 @@
 /**
  * Entries whose large values aren't here yet. They wait outside the table, so a member that offers
- * an entry also has its value, and an interrupted write never happened.
+ * an entry in a sync also has its value, and an interrupted write never happened. Only gossip may
+ * run ahead of a value, see `Downloads`.
  *
  * A key keeps the latest offers of several members, because a newer entry that can't be fetched
  * must not hide an older one that can.
