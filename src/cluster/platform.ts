@@ -6,6 +6,7 @@ import type { Tags } from '../membership/members/member-info.ts';
 import type { BuiltInAnswers } from '../features/queries/api/queries.ts';
 import type { BuiltInHandlers } from '../features/send/api/receive.ts';
 import type { LockPlatform } from '../features/locks/api/lock-node.ts';
+import type { DiskHost } from '../features/state/locked/own-disk.ts';
 import type { PortResult } from '../membership/discovery/report.ts';
 import type { DiscoveryPlan } from '../membership/joining/discovery.ts';
 import type { Source } from './discovery/source.ts';
@@ -40,7 +41,7 @@ export interface UnresolvedSeed {
 }
 
 /** Sockets, DNS and timers for the API. A simulated world has its own implementation. */
-export interface Platform extends LockPlatform {
+export interface Platform extends LockPlatform, DiskHost {
   /** Opens the sockets and starts an instance. Uses the addresses of the previous instance. */
   open(options: NodeInstanceOptions): Promise<HearsayHost>;
   /**

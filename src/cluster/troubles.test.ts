@@ -19,9 +19,10 @@ function start() {
     },
   } as Platform;
   const marks: unknown[] = [];
-  const protocol = { setTrouble: (_env: unknown, mark: unknown) => marks.push(mark) };
+  const setTrouble = (_env: unknown, mark: unknown) => marks.push(mark);
+  const protocol = { setTrouble, data: { findLocks() {} } };
   const command = (_what: string, run: (protocol: unknown) => void): void => run(protocol);
-  const instance = { phase: 'running', self: { quality: 'sound' }, command };
+  const instance = { phase: 'running', self: { quality: 'sound' }, command, protocol };
   const events = new EventRouter<Event>();
   const troubles = new Troubles(platform, SILENT, () => instance as unknown as NodeInstance);
   troubles.listenTo(events);

@@ -27,6 +27,13 @@ export function checkFunction(what: string, value: unknown): void {
     throw badArgument(what, `expected a function, not ${shown(value)}`);
 }
 
+/** Refuses a generator function for a lock or a job, because its body would run after the end. */
+export function checkEager(what: string, run: unknown): void {
+  if (!Object.prototype.toString.call(run).endsWith('GeneratorFunction]')) return;
+  const advice = 'pass a function that consumes it, or call `cluster.acquire` inside the generator';
+  throw badArgument(what, `a generator only starts after its function has returned: ${advice}`);
+}
+
 export function checkCount(what: string, value: number, min: number): void {
   if (Number.isInteger(value) && value >= min) return;
   throw badArgument(what, `expected a whole number of at least ${min}, not ${shown(value)}`);

@@ -43,6 +43,8 @@ import type { Bind } from './net/sockets.ts';
 import type { LiveHost } from './advertised-address.ts';
 import { Credentials } from './identity/credentials.ts';
 import { DataDir, type DataDirOptions } from './disk/data-dir.ts';
+import { isDiskDeleted } from './disk/disk-id.ts';
+import type { Disk } from '../features/kit/copy-record.ts';
 import { logExpiry, logTrustChange } from './identity/grant-text.ts';
 import { Keys } from './keys/keys.ts';
 import type { ShownProcess } from '../cluster/discovery/port-watches.ts';
@@ -212,6 +214,15 @@ export class LiveCluster implements Platform {
 
   get hasSavedData(): boolean {
     return this.dataDir?.info.blocked === false;
+  }
+
+  get disk(): Disk | undefined {
+    return this.dataDir?.disk;
+  }
+
+  isDiskDeleted({ id, path }: Disk): boolean {
+    const { processes } = this;
+    return processes !== undefined && 'isRunning' in processes && isDiskDeleted(path, id);
   }
 
   get syncDisk(): Platform['syncDisk'] {

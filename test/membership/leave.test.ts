@@ -24,7 +24,7 @@ test('if nobody can be reached, it does not wait for the whole timeout', async (
     seed: 1,
     write: async (cluster, world) => {
       world.partition([['script'], ['n0', 'n1', 'n2']]);
-      await writeEverything(cluster);
+      await expect(writeEverything(cluster)).rejects.toMatchObject({ code: 'WRITE_TIMEOUT' });
     },
   });
   expect(undelivered).toEqual({ events: 1, tags: false, state: ['role'], map: ['version'] });

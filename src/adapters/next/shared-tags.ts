@@ -2,7 +2,6 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Logger } from '../../cluster/events/logger.ts';
 import { ALL_TAGS, hashTag, nowMs, slotOf, TagTable, type EntryFreshness } from './tag-table.ts';
-import { canReadMap } from '../../features/state/api/can-read-map.ts';
 import {
   newUpdate,
   PREFIX,
@@ -88,8 +87,8 @@ export class SharedTags {
   }
 
   #load(cluster: Cluster): void {
-    if (!canReadMap(cluster)) {
-      void cluster.synced.then(() => canReadMap(cluster) && this.#load(cluster));
+    if (!cluster.map.isOpen) {
+      void cluster.synced.then(() => cluster.map.isOpen && this.#load(cluster));
       return;
     }
     const knownMs = cluster.map.get(HISTORY_KEY);

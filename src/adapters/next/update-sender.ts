@@ -10,7 +10,6 @@ import type { Logger } from '../../cluster/events/logger.ts';
 import { ReportLimit, HearsayError, notRunningError, UsageError } from '../../core/index.ts';
 import type { Role } from '../../membership/trust/certificate.ts';
 import { permits } from '../../membership/trust/rights.ts';
-import { canReadMap } from '../../features/state/api/can-read-map.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import { ALL_TAGS, slotOf } from './tag-table.ts';
 
@@ -151,7 +150,7 @@ function keep(unsent: Unsent, updates: readonly TagUpdate[]): void {
 
 function withPrevious(cluster: Cluster, update: TagUpdate): TagUpdate {
   // An id that nobody has seen expires the whole slot, which covers any update that is missed.
-  if (!canReadMap(cluster)) return { ...update, previous: newUpdate(update.hash, 0).id };
+  if (!cluster.map.isOpen) return { ...update, previous: newUpdate(update.hash, 0).id };
   const previous = tagUpdate.safeParse(cluster.map.get(keyOf(update.hash))).data?.id;
   return { ...update, previous };
 }

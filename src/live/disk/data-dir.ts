@@ -1,5 +1,5 @@
 /**
- * Data directory of a node: a log, files with large values, and a lock against other processes.
+ * A node's data directory: a log, files with large values, an id, and a lock against a second use.
  *
  * - A large value is written to its own file before the log refers to it. Later records wait for
  *   this file.
@@ -13,9 +13,11 @@
  */
 import { join, resolve } from 'node:path';
 import { type Content, HearsayError, isContent, type LogRecord } from '../../core/index.ts';
+import type { Disk } from '../../features/kit/copy-record.ts';
 import { isSignedRecord } from '../../features/state/wire/saved-entries.ts';
 import { damagedLogText, lostValueText, takenError, unusableError } from './data-dir-errors.ts';
 import { checkOwner } from './data-dir-owner.ts';
+import { ensureDiskId } from './disk-id.ts';
 import { makeFolder } from './disk.ts';
 import { LockSocket } from './lock-socket.ts';
 import { LogFile, readLog, saveDamagedLog, writeLogVersion } from './log-file.ts';
@@ -46,6 +48,7 @@ interface Wait {
 export class DataDir {
   /** Absolute path. */
   readonly path: string;
+  readonly disk: Disk;
   readonly #options: DataDirOptions;
   readonly #lock: LockSocket;
   readonly #log: LogFile;
@@ -105,6 +108,7 @@ export class DataDir {
     const file = join(path, 'log');
     const contents = readLog(file);
     if (contents !== undefined) checkOwner(path, contents, options);
+    this.disk = { id: ensureDiskId(path, contents === undefined), name, path };
     const records = contents?.records ?? [];
     if (contents !== undefined && contents.damaged.length > 0) {
       const saved = saveDamagedLog(path, contents.damaged);

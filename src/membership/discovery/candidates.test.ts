@@ -42,15 +42,15 @@ function listForty(accepts: boolean) {
   return { isolated, table, names };
 }
 
-test('a seed that closes connections but answers a packet counts as silent', () => {
+test('a local seed that closes connections but answers a packet counts as silent', () => {
   const world = new IsolatedNode().start();
-  const [seed] = SEEDS;
-  const table = report(world, { addresses: [seed!] });
-  world.command((_, env) => table.handlePort(env, seed!, 'refused'));
+  const seed = '127.0.0.1:7000';
+  const table = report(world, { addresses: [seed] });
+  world.command((_, env) => table.handlePort(env, seed, 'refused'));
   expect(table.unanswered).toEqual([]);
-  world.command((_, env) => table.handleAnswer(env, seed!, world.info('b').nodeId));
+  world.command((_, env) => table.handleAnswer(env, seed, world.info('b').nodeId));
   expect(table.unanswered).toEqual([seed]);
-  world.command((_, env) => table.handleRefusal(env, seed!));
+  world.command((_, env) => table.handleRefusal(env, seed));
   expect(table.unanswered).toEqual([]);
 });
 
@@ -73,18 +73,16 @@ test('a seed that advertises another address counts as met after it has left', (
   expect(table.unmetSeeds).toBe(undefined);
 });
 
-test('a silent seed and a failed lookup are unanswered, but a refusal and NXDOMAIN are not', () => {
+test('only NXDOMAIN and a refusal on this machine count as answers', () => {
   const world = new IsolatedNode().start();
   const gaps = (['pending', 'failed', 'absent'] as const).map((name) => ({ name, lookup: name }));
-  const table = report(world, { addresses: SEEDS, gaps });
+  const addresses = [...SEEDS, '127.0.0.1:7000'];
+  const table = report(world, { addresses, gaps });
   world.command((_, env) => {
-    table.handlePort(env, SEEDS[0]!, 'silent');
-    table.handlePort(env, SEEDS[1]!, 'refused');
+    table.handlePort(env, addresses[0]!, 'silent');
+    for (const address of addresses.slice(1)) table.handlePort(env, address, 'refused');
   });
-  expect(table.unanswered).toEqual(['the lookup of pending', 'the lookup of failed', SEEDS[0]]);
-  report(world, { addresses: SEEDS });
-  world.command((_, env) => table.handleRefusal(env, SEEDS[0]!));
-  expect(table.unanswered).toEqual([]);
+  expect(table.unanswered).toEqual(['the lookup of pending', 'the lookup of failed', ...SEEDS]);
 });
 
 test.for([

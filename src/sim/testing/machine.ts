@@ -30,6 +30,7 @@ export class Machine {
   readonly #addHost: (node: string) => HearsaySimHost;
   readonly #slots: NodeSlot[] = [];
   #portsGiven = 0;
+  #wipes = 0;
 
   /** `add` adds a node without an instance to the simulation. */
   constructor(name: string, ip: string, add: (node: string) => HearsaySimHost) {
@@ -90,7 +91,13 @@ export class Machine {
     }
   }
 
+  /** Changes when the disk is wiped. */
+  get diskId(): string {
+    return `${this.name} ${this.#wipes}`;
+  }
+
   wipeDisk(): void {
+    this.#wipes++;
     for (const slot of this.#slots) slot.dataDir = undefined;
   }
 

@@ -54,6 +54,11 @@ export class SimulatedPlatform implements Platform {
     return this.#options.dataDir !== undefined;
   }
 
+  get disk(): Platform['disk'] {
+    const { dataDir: path, name } = this.#options;
+    return path === undefined ? undefined : { id: `${this.#machine.diskId} ${path}`, name, path };
+  }
+
   /** Saves a durable record that no node reads, so that a crash cannot cut the one before. */
   get syncDisk(): Platform['syncDisk'] {
     if (!this.hasSavedData) return undefined;

@@ -41,7 +41,7 @@ test.for<[string, DiscoveryOptions]>([
 });
 
 test.for<[string, (world: World) => void, DiscoveryOptions?]>([
-  ['has crashed', crash],
+  ['has crashed, after `startAloneAfterMs`', crash, { startAloneAfterMs: 2000 }],
   ['has no power, after `startAloneAfterMs`', powerOff, { startAloneAfterMs: 2000 }],
   ['belongs to another cluster', () => {}, { cluster: 'other' }],
   ['is paused beyond `startAloneAfterMs`', pause, { startAloneAfterMs: 2000 }],
@@ -49,11 +49,11 @@ test.for<[string, (world: World) => void, DiscoveryOptions?]>([
   expect((await joinAfter(fault, options)).seen).toEqual([undefined, undefined]);
 });
 
-test('the wait ends once a paused seed crashes', async () => {
-  const { seen, world } = await joinAfter(pause);
-  crash(world);
-  await world.run(3000);
-  expect(seen).toEqual([undefined, undefined]);
+test('a seed that refuses is awaited, because a firewall refuses too', async () => {
+  const { seen, world } = await joinAfter(crash);
+  expect(seen).toEqual([]);
+  world.restart('old');
+  await world.until(() => seen.length === 2);
 });
 
 test('a paused seed that becomes unreachable is still awaited', async () => {

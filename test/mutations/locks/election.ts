@@ -71,9 +71,7 @@ export const ELECTION_MUTATIONS: readonly Mutation[] = [
     what: 'a write changes several voters',
     kind: 'two-at-once',
     file: 'features/locks/voters/council.ts',
-    text:
-      'return nextVoters(record.voters, this.#followers, { seat, sinceMs: this.#sinceMs }, ' +
-      'now);',
+    text: 'return nextVoters(record.voters, this.#followers, leader, now);',
     instead:
       'const leader = { seat, sinceMs: this.#sinceMs }; return [1, 2, 3, 4].reduce((last) ' +
       '=> nextVoters(last, this.#followers, leader, now), record.voters);',

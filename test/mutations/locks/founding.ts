@@ -103,8 +103,8 @@ export const FOUNDING_MUTATIONS: readonly Mutation[] = [
     what: 'a node founds although most voters answer',
     kind: 'blackout',
     file: 'features/locks/voters/election.ts',
-    text: 'if (hasMajority(record, round))',
-    instead: 'if (hasMajority(record, round) && hasSeat(record, node.seat))',
+    text: 'if (isSurvivor || hasMajority(record, round))',
+    instead: 'if (isSurvivor || (hasMajority(record, round) && hasSeat(record, node.seat)))',
   },
   {
     id: 'mark-without-clock',

@@ -2,6 +2,7 @@
 import { badArgument } from '../../../core/arguments.ts';
 import { stoppedError } from '../../../core/index.ts';
 import type { JobDecider, JobDecision, JobRun } from '../../kit/job-decision.ts';
+import type { Hold } from '../../kit/lock-cover.ts';
 import type { JobResult } from '../contract/messages.ts';
 import type { LockNode } from './lock-node.ts';
 import { DECISION_MS } from './locks.ts';
@@ -41,12 +42,13 @@ export class LeaderJobs implements JobDecider {
   async #runCovered(key: string, run: () => Promise<void>): Promise<void> {
     const { cover } = this.#node;
     const label = JSON.stringify(key);
-    const hold = {
+    const hold: Hold = {
       names: [],
       id: undefined,
       label,
-      isHandle: false,
-      isRunning: false,
+      kind: 'job',
+      limits: '',
+      stage: 'waiting',
       catchUpId: undefined,
     };
     try {

@@ -64,6 +64,8 @@ export interface Sync {
   readonly isUrgent: boolean;
   /** Set if the sender has a referee. */
   readonly hasReferee?: true;
+  /** Set if the sender runs 0.9. */
+  readonly isOld?: true;
 }
 
 /** Reply to a sync. */

@@ -19,7 +19,7 @@ export class Leadership {
   #term = 0;
   /** This node's vote in the current term. Once it's cast, only a new term changes it. */
   #votedFor = ANYONE;
-  /** The voters' record. Only a newer one replaces it, except in a bootstrap. */
+  /** The voters' record. Only a newer one replaces it, except in `winRecord`. */
   #record = NO_RECORD;
   /** When this node received or wrote the record's claims, which count down from then. */
   #recordMs = 0;
@@ -90,10 +90,10 @@ export class Leadership {
   }
 
   /**
-   * Starts over after a bootstrap (a "founding"), with this node as the only voter. The record has
-   * no claims, because all leases have ended, so its time doesn't matter.
+   * Takes the record that this node has won. After a bootstrap (a "founding"), or as the survivor
+   * of a pair, it's the only voter. No claim is new, so the record keeps its time.
    */
-  bootstrapRecord(record: LockRecord): void {
+  winRecord(record: LockRecord): void {
     this.#record = record;
   }
 

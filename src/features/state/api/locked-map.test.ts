@@ -64,6 +64,7 @@ describe.for(['voters', 'referee'] as const)('with %s', (decider) => {
     const { nodes, settle, world } = await lockCluster(decider);
     world.bandwidth(1e6, 'c');
     const value = new Uint8Array(1e6).map((_, i) => i * 7 + (i >> 9));
+    await settle(nodes.a.lock('first', () => increment(nodes.a)));
     await settle(nodes.a.map.set('large', value));
     const read = (key: string) => nodes.c.lock(key, () => nodes.c.map.has(key));
     expect(await settle(read('other'), read('large'))).toEqual([false, 'MAP_UNAVAILABLE']);

@@ -132,7 +132,14 @@ type Writer = Parameters<typeof write>[0];
 let lastWaitId = 0;
 
 function writeAndWait(writer: Writer, key: string, replicas: number, length = 10): void {
-  const goal = { id: ++lastWaitId, type: 'map', key, replicas, locks: undefined } as const;
+  const goal = {
+    id: ++lastWaitId,
+    type: 'map',
+    key,
+    replicas,
+    locks: undefined,
+    isDurable: false,
+  } as const;
   const value = { kind: 'bytes', bytes: new Uint8Array(length).fill(lastWaitId) } as const;
   writer.call(({ data }, env) =>
     data.replicaWaits.start(env, goal, () => data.mapSet(env, key, value)),

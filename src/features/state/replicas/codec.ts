@@ -1,7 +1,7 @@
 /** Messages of waiting writes as bytes: an id, or a count and ids; then any entry or reason. */
 import { readList, proofBytes } from '../../../core/index.ts';
 import { extendedCodec, type FeatureCodec } from '../../../membership/wire/feature-codec.ts';
-import type { ReplicaMessage } from '../wire/replica-messages.ts';
+import { REFUSALS, type ReplicaMessage } from '../wire/replica-messages.ts';
 import { readEntry, writeEntry } from '../wire/codec.ts';
 
 const unsignedCodec = extendedCodec<ReplicaMessage>({
@@ -18,12 +18,12 @@ const unsignedCodec = extendedCodec<ReplicaMessage>({
       for (const id of message.ids) to.varint(id);
     } else to.varint(message.id);
     if (message.type === 'replica-request') writeEntry(message.entry, to);
-    if (message.type === 'replica-refusal') to.u8(Number(message.why === 'clock'));
+    if (message.type === 'replica-refusal') to.u8(REFUSALS.indexOf(message.why));
   },
   read(type, from) {
     if (type === 'replica-receipt') return { type, ids: readList(from, () => from.varint()) };
     const id = from.varint();
-    if (type === 'replica-refusal') return { type, id, why: from.u8() > 0 ? 'clock' : 'full' };
+    if (type === 'replica-refusal') return { type, id, why: REFUSALS[from.u8()] ?? 'full' };
     return type === 'replica-ack' ? { type, id } : { type, id, entry: readEntry(from) };
   },
 });

@@ -8,6 +8,8 @@ import type { StateEnv } from '../wire/env.ts';
 import { PARTIAL_SYNCS_MAX } from './sync-attempts.ts';
 import type { SyncOutcome } from './sync-initiator.ts';
 
+type ValueProgress = 'waiting' | 'complete' | 'broken';
+
 export class CopyProgress {
   readonly #awaited = new Map<string, { readonly entry: Entry; readonly from: Peer }>();
   /** Map writes and own state that were on their way from anyone when the entries were complete. */
@@ -27,14 +29,18 @@ export class CopyProgress {
   }
 
   /** After `broken`, only a new attempt shows what the copy lacks. */
-  checkValues(
-    env: StateEnv,
-    view: FeatureView,
-    replica: StateReplica,
-  ): 'waiting' | 'complete' | 'broken' {
+  checkValues(env: StateEnv, view: FeatureView, replica: StateReplica): ValueProgress {
     const { fetcher, ownNodeId } = replica;
     const isLasting = (entry: Entry): boolean => entry.type === 'map' || entry.owner === ownNodeId;
     this.#expected ??= replica.expectedEntries().filter(isLasting).toArray();
+    const offered = this.checkOffered(env, view, replica);
+    const isComing = (entry: Entry): boolean => !replica.knows(entry) && fetcher.expects(entry);
+    return offered === 'complete' && this.#expected.some(isComing) ? 'waiting' : offered;
+  }
+
+  /** The same, without the writes that were on their way from other members. */
+  checkOffered(env: StateEnv, view: FeatureView, replica: StateReplica): ValueProgress {
+    const { fetcher } = replica;
     for (const [id, { entry, from }] of this.#awaited) {
       if (!replica.knows(entry)) {
         if (!servesData(view, from)) return 'broken';
@@ -46,7 +52,6 @@ export class CopyProgress {
       }
       this.#awaited.delete(id);
     }
-    const isComing = (entry: Entry): boolean => !replica.knows(entry) && fetcher.expects(entry);
-    return this.#expected.some(isComing) ? 'waiting' : 'complete';
+    return 'complete';
   }
 }

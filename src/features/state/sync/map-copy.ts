@@ -102,7 +102,8 @@ export class MapCopy {
 
   /** A statement covers only the syncs that start after it, so a running one starts again. */
   handlePhaseChange(env: StateEnv, peer: Peer, after: Announcement, before?: Announcement): void {
-    if (this.#view.progress.isMapSettled || !hasSettledMap(after) || hasSettledMap(before)) return;
+    if (this.#view.progress.isMapSettled) return this.answerHeld(env);
+    if (!hasSettledMap(after) || hasSettledMap(before)) return;
     // A starting node holds requests, and answers them after its statement.
     if (before?.hasData !== false || !this.#isFirstSync) this.#attempts.restart(peer);
     if (!this.#isFirstSync) this.#advance(env);
@@ -127,6 +128,8 @@ export class MapCopy {
     if (this.#isFirstSync && !this.#sources.hasData(from)) this.#view.sendPhase(env, from, 'tell');
     this.#held.delete(nodeId);
     if (this.#mayAnswer(from, sinceMs)) return false;
+    // Phases aren't gossiped, so it may have ended its first sync long ago.
+    if (!this.#isFirstSync) this.#view.sendPhase(env, from, 'ask');
     if (this.#held.size < HELD_MAX)
       this.#held.set(nodeId, [book.addressOf(from), request, sinceMs]);
     return true;

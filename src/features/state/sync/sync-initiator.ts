@@ -27,6 +27,8 @@ export interface SyncOutcome {
   readonly peer: Peer;
   /** True if fewer entries have arrived than this node lacked, as after a lost packet. */
   readonly isPartial: boolean;
+  /** True if it has ended with a page, which may also belong to another sync. */
+  readonly hadPages: boolean;
   /** Number of entries that were new to this node. */
   readonly added: number;
   /** Undefined if the sync has ended before the differences were known. */
@@ -84,7 +86,7 @@ export class SyncInitiator {
     const isSame = isSameChecksum(checksum, table.digests.checksum);
     if (isSame) this.#replica.markShared(from);
     return this.sessions.delete(from)
-      ? { peer: from, isPartial: false, added: 0, theirStatus: mapStatus }
+      ? { peer: from, isPartial: false, hadPages: false, added: 0, theirStatus: mapStatus }
       : undefined;
   }
 
@@ -150,7 +152,7 @@ export class SyncInitiator {
       this.sessions.set(from, session); // The oldest session stays the first one.
       return undefined;
     }
-    const outcome = { peer: from, added: session.added };
+    const outcome = { peer: from, hadPages: true, added: session.added };
     // A page of an earlier sync. Stale entries have not been checked yet.
     if (session.decoder.state === 'more')
       return { ...outcome, isPartial: true, theirStatus: undefined };
@@ -177,7 +179,7 @@ export class SyncInitiator {
     if (rows.length > 0) this.#responder.sendEntries(env, to, rows);
     if (ids.length === 0) {
       this.sessions.delete(to);
-      return { peer: to, isPartial: false, added: 0, theirStatus };
+      return { peer: to, isPartial: false, hadPages: false, added: 0, theirStatus };
     }
     session.lacking = ids.length;
     const request = { type: 'data-ask', symbolsEnd: 0, ids } as const;

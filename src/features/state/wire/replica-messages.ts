@@ -22,9 +22,13 @@ export interface ReplicaReceipt {
   readonly ids: readonly number[];
 }
 
-/** The sender has no room for the entry, or its stamp is in the future. */
+/** The sender can't keep the entry. */
 export interface ReplicaRefusal {
   readonly type: 'replica-refusal';
   readonly id: number;
-  readonly why: 'full' | 'clock';
+  readonly why: Refusal;
 }
+
+/** There's no room, the stamp is in the future, or a `durable` write hasn't reached the disk. */
+export const REFUSALS = ['full', 'clock', 'disk'] as const;
+export type Refusal = (typeof REFUSALS)[number];
