@@ -25,7 +25,8 @@ untilMs: 14s
   expect([code, error]).toEqual([0, '']);
   const [, comparison = ''] = out.split('with real agents (medians)');
   for (const change of ['start', 'join', 'event']) {
-    expect(comparison).toMatch(new RegExp(`${change} known to 100 %, ms +\\d+ +[\\d–]+ +\\d+ `));
+    const row = new RegExp(`${change} known to 100 %, ms +\\d+ +[\\d–]+ +\\d+ `);
+    expect(comparison, comparison).toMatch(row);
   }
   expect(comparison).toMatch(/crash suspected, ms +\d+ +[\d–]+ +\d+ /);
   expect(comparison).toMatch(/false deaths +0.0 +[\d.–]+ +0.0 /);

@@ -110,7 +110,10 @@ export class LiveNode implements ObservedHost {
         else if (this.#process === process) this.#handleReport(report);
       });
     });
-    const joined = process.client.join(agent.seeds).catch(() => {}); // It was killed before.
+    // Any other error belongs to the scenario, such as a kill during the join.
+    const joined = process.client.join(agent.seeds).catch((error: HearsayError) => {
+      if (error.code === 'PORT_IN_USE') throw error;
+    });
     await Promise.race([started, joined]);
   }
 

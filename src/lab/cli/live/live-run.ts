@@ -3,6 +3,7 @@
  * loss and latency. The measurements of simulated runs observe it in the same way.
  */
 import type { Tags } from '../../../membership/members/member-info.ts';
+import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createFile } from '../../../live/disk/disk.ts';
 import { closeSockets, openSockets } from '../../../live/net/sockets.ts';
 import { drawSecret } from '../../../live/net/secret.ts';
-import type { Address } from '../../../core/index.ts';
+import type { Address, HearsayError } from '../../../core/index.ts';
 import type { ObservedRun } from '../../../sim/scenario/scenario-design.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { addressOf } from '../../../sim/simulation.ts';
@@ -53,13 +54,22 @@ export async function runLive<R>(
   }
 }
 
-/** Returns loopback addresses with ports that are free for UDP and TCP. */
+/**
+ * Returns loopback addresses with ports that are free for UDP and TCP. They aren't ephemeral ones,
+ * which any connection of this machine could take while a node is down.
+ */
 async function freeAddresses(count: number): Promise<Address[]> {
-  const all = await Promise.all(
-    Array.from({ length: count }, async () => openSockets([{ ip: '127.0.0.1', port: 0 }])),
-  );
-  await Promise.all(all.map(async (sockets) => closeSockets(sockets)));
-  return all.map(({ places }) => places[0]!);
+  const addresses = new Set<Address>();
+  while (addresses.size < count) {
+    try {
+      const sockets = await openSockets([{ ip: '127.0.0.1', port: randomInt(...PORTS) }]);
+      await closeSockets(sockets);
+      addresses.add(sockets.places[0]!);
+    } catch (error) {
+      if ((error as HearsayError).code !== 'PORT_IN_USE') throw error;
+    }
+  }
+  return [...addresses];
 }
 
 interface ScheduledStep {
@@ -206,6 +216,8 @@ function isBefore(a: ScheduledStep, b: ScheduledStep): boolean {
   return a.atMs < b.atMs || (a.atMs === b.atMs && !a.isMeasurement && b.isMeasurement);
 }
 
+/** Below the ephemeral ports of Linux, macOS and Windows. */
+const PORTS = [10_000, 32_768] as const;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 /** Time to load a process on a busy machine. */
 const LOAD_MS = 5000;
