@@ -35,7 +35,7 @@ export async function hearsayMessages() {
 export async function featureMessages() {
   const rows = [];
   const modules = [
-    ...['', 'value-', 'mail-', 'replica-'].map((kind) => `state/wire/${kind}messages`),
+    ...['', 'value-', 'mail-', 'replica-', 'locked-'].map((kind) => `state/wire/${kind}messages`),
     ...['topics/wire', 'queries', 'send', 'cache', 'run-once', 'locks/contract', 'channel'].map(
       (folder) => `${folder}/messages`,
     ),

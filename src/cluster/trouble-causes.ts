@@ -8,7 +8,9 @@ export const TROUBLES = {
   suspected: 'other members keep suspecting it: check its network and CPU',
   disk: 'its data directory cannot be written: free up space, or replace the disk',
   clock: 'members reject its map writes, because its clock is ahead: correct the clock',
-  map: 'its reads of the map, or its writes under a lock, are waiting for other processes',
+  map: 'its reads or writes of the map wait for other processes: `why` names them, and the way out',
+  locks:
+    'its locks or jobs wait, because none can be granted: `why` has the cause, and the way out',
   refused: 'another node rejects its identity: compare the trust files',
   'tcp-in': 'other members cannot open TCP connections to it: open the port for TCP',
   'tcp-out': 'it cannot open TCP connections to other members: open their port for TCP',
@@ -22,7 +24,8 @@ export const TROUBLES = {
  * - `suspected`: other members often get no reply from this node.
  * - `disk`: the data directory cannot be written.
  * - `clock`: the clock is ahead, so members reject writes to the map.
- * - `map`: the map can't be read, or can't be used under a lock, until other processes answer.
+ * - `map`: reads or writes of the map wait for other processes.
+ * - `locks`: calls wait, because no lock or job can be granted.
  * - `refused`: another node rejects this node's identity.
  * - `tcp-in`, `tcp-out`: incoming or outgoing TCP connections fail.
  */

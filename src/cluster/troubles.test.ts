@@ -19,10 +19,9 @@ function start() {
     },
   } as Platform;
   const marks: unknown[] = [];
-  const setTrouble = (_env: unknown, mark: unknown) => marks.push(mark);
-  const protocol = { setTrouble, data: { findLocks() {} } };
+  const protocol = { setTrouble: (_env: unknown, mark: unknown) => marks.push(mark) };
   const command = (_what: string, run: (protocol: unknown) => void): void => run(protocol);
-  const instance = { phase: 'running', self: { quality: 'sound' }, command, protocol };
+  const instance = { phase: 'running', self: { quality: 'sound' }, command, waits: [] };
   const events = new EventRouter<Event>();
   const troubles = new Troubles(platform, SILENT, () => instance as unknown as NodeInstance);
   troubles.listenTo(events);

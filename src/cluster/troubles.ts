@@ -1,6 +1,4 @@
 /** Reasons why a running node cannot do all of its work. */
-import { mapDoubtText } from '../features/state/api/map-doubt-text.ts';
-import { obstacleText } from '../features/state/locked/obstacles.ts';
 import type { EventRouter, NodeEvent } from '../membership/api/node-handle.ts';
 import { faultText } from '../membership/trust/trust.ts';
 import { isDisabling } from '../membership/members/quality.ts';
@@ -54,8 +52,7 @@ export class Troubles {
     const found = [...this.#found].map(([cause, { why }]): Trouble => ({ cause, why }));
     const instance = this.#instance();
     const self = instance?.phase === 'running' ? instance.self : undefined;
-    const why = self && mapTroubleOf(instance!);
-    if (why !== undefined) found.push({ cause: 'map', why });
+    if (self !== undefined) found.push(...instance!.waits);
     const isSuspected = self?.quality === 'unsound' && self.trouble === undefined;
     return isSuspected ? [...found, { cause: 'suspected', why: TROUBLES.suspected }] : found;
   }
@@ -87,12 +84,6 @@ export class Troubles {
     const first = [...this.#found.keys()].find(isDisabling);
     instance.command('trouble', (protocol, env) => protocol.setTrouble(env, first));
   }
-}
-
-function mapTroubleOf({ protocol, refusedReads }: NodeInstance): string | undefined {
-  if (refusedReads !== undefined) return `the map cannot be read: ${mapDoubtText(refusedReads)}`;
-  const obstacle = protocol.data.findLocks()?.copyNews?.obstacle;
-  return obstacle && `the map cannot be used under a lock: ${obstacleText(obstacle)}`;
 }
 
 /** Two of the reports that come once a minute while a fault lasts. */

@@ -43,6 +43,7 @@ import type { Bind } from './net/sockets.ts';
 import type { LiveHost } from './advertised-address.ts';
 import { Credentials } from './identity/credentials.ts';
 import { DataDir, type DataDirOptions } from './disk/data-dir.ts';
+import { lockedMapWaitOf } from '../cluster/waits.ts';
 import { isDiskDeleted } from './disk/disk-id.ts';
 import type { Disk } from '../features/kit/copy-record.ts';
 import { logExpiry, logTrustChange } from './identity/grant-text.ts';
@@ -339,10 +340,11 @@ export class LiveCluster implements Platform {
     return candidates?.isSeed === true && candidates.unanswered.length === 0;
   }
 
-  /** Why this node gets no lock, although it has asked for one. */
+  /** Why this node gets no lock although it has asked for one, or can't use the map under it. */
   get locksBlocked(): string | undefined {
     const { state, why } = this.cluster.lockStatus;
-    return state === 'blocked' ? why : undefined;
+    if (state === 'blocked') return why;
+    return this.#host?.isStopped === false ? lockedMapWaitOf(this.#host.protocol) : undefined;
   }
 
   /** The `seeds` option, as addresses if possible, if this node has met none of them. */

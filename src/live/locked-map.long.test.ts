@@ -1,5 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join as joinPath } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { joinForTest } from '../../test/live/join-for-test.ts';
 import { SILENT } from '../core/logger.ts';
 
@@ -43,3 +46,24 @@ test('a singleton that has blocked beyond its lease cannot write to the map', as
   });
   expect([outcome, node.map.has('n')]).toEqual(['LOCK_LOST', false]);
 });
+
+test.for(['deleted', 'emptied'])(
+  'a data directory that is %s is not awaited',
+  { timeout: 60_000 },
+  async (how) => {
+    const folder = mkdtempSync(joinPath(tmpdir(), 'hearsay-copies-'));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const options = { cluster: randomUUID(), oneMachine: true, logger: SILENT };
+    const count = async (name: string): Promise<unknown> => {
+      const node = await joinForTest({ ...options, dataDir: joinPath(folder, name) });
+      const add = () => node.map.set('n', (node.map.get<number>('n') ?? 0) + 1);
+      const outcome = await node.lock('n', add).then(() => node.map.get('n'), String);
+      await node.leave();
+      return outcome;
+    };
+    expect([await count('a'), await count('a')]).toEqual([1, 2]);
+    expect(await count('b')).toContain(`the data directory ${joinPath(folder, 'a')} of`);
+    rmSync(joinPath(folder, 'a', how === 'deleted' ? '' : 'log'), { recursive: true });
+    expect(await count(how === 'deleted' ? 'b' : 'a')).toBe(1);
+  },
+);

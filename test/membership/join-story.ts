@@ -2,7 +2,7 @@
 import { SILENT } from '../../src/core/logger.ts';
 import type { JoinClusterOptions } from '../../src/entries/hearsay.ts';
 import type { Cluster, World } from '../../src/entries/testing.ts';
-import { canReadMap } from '../../src/features/state/api/can-read-map.ts';
+import { canReadMap } from '../../src/lab/verify/application/can-read-map.ts';
 
 /** What a program saw when its `joinCluster` call settled. */
 export interface JoinOutcome {

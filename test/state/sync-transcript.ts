@@ -5,7 +5,7 @@
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import { SILENT } from '../../src/core/logger.ts';
 import { World } from '../../src/entries/testing.ts';
-import { canReadMap } from '../../src/features/state/api/can-read-map.ts';
+import { canReadMap } from '../../src/lab/verify/application/can-read-map.ts';
 import { Transcript, type Commands } from '../support/transcript.ts';
 
 export async function play(script: string): Promise<string> {

@@ -73,8 +73,8 @@ export const ELECTION_MUTATIONS: readonly Mutation[] = [
     file: 'features/locks/voters/council.ts',
     text: 'return nextVoters(record.voters, this.#followers, leader, now);',
     instead:
-      'const leader = { seat, sinceMs: this.#sinceMs }; return [1, 2, 3, 4].reduce((last) ' +
-      '=> nextVoters(last, this.#followers, leader, now), record.voters);',
+      'return [1, 2, 3, 4].reduce((last) => nextVoters(last, this.#followers, leader, now), ' +
+      'record.voters);',
   },
   {
     id: 'change-at-once',

@@ -23,7 +23,7 @@ export const chinese: StatusTexts = {
   repeating: (group) => `${members(group.count)}反复故障${which(group)}。`,
   locksBlocked: (why) => `目前无法授予锁：${reasonText(why)}。`,
   mapAwaits: (seeds) =>
-    `目前无法读取共享映射，因为 ${addressesText(seeds)} 没有回应。它回应、停止或不再是种子后，映射即可读取。` +
+    `目前无法读取共享映射，因为 ${addressesText(seeds)} 没有回应。它回应或不再是种子后，映射即可读取。` +
     '也可以用 HEARSAY_START_ALONE_AFTER=1 重启任一进程，从空映射开始。',
   unreachableSeeds: (seeds) =>
     `集群只有一个成员，因为没有种子节点接受它（${addressesText(seeds)}）。` +

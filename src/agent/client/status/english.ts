@@ -36,7 +36,7 @@ export const english = {
   locksBlocked: (why: string): string => `Locks are blocked: ${reasonText(why)}.`,
   mapAwaits: (seeds: Addresses): string =>
     `The map can't be read, because there's no answer from ${addressesText(seeds)}. ` +
-    'It opens when that answers, stops, or is no longer listed as a seed. To accept an empty ' +
+    'It opens when that answers, or is no longer listed as a seed. To accept an empty ' +
     'map instead, restart one process with HEARSAY_START_ALONE_AFTER=1.',
   unreachableSeeds: (seeds: Addresses): string =>
     `One member is alone, because no seed has accepted it (${addressesText(seeds)}). ` +

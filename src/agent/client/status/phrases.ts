@@ -57,7 +57,7 @@ export function isExact({ common, count }: MemberGroup): boolean {
 }
 
 /** Four lines. */
-const REASON_LENGTH_MAX = 280;
+const REASON_LENGTH_MAX = 600;
 /** Half a line. */
 const NAME_LENGTH_MAX = 40;
 /** Relative error up to which one age can stand for the whole group. */

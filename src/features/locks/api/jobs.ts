@@ -48,7 +48,7 @@ export class LeaderJobs implements JobDecider {
       label,
       kind: 'job',
       limits: '',
-      stage: 'waiting',
+      isRunning: false,
       catchUpId: undefined,
     };
     try {

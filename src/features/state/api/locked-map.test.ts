@@ -97,3 +97,47 @@ test('a member that is no voter can write under a lock after a deploy of all vot
   }
   expect(nodes.a.map.get('n')).toBe(6);
 });
+
+test.for([
+  ['its lease', {}, 15_000],
+  ['`holdMsMax`', { holdMsMax: 2000 }, 3000],
+] as const)('a handle beyond %s refuses all writes until its release', async ([, limit, ms]) => {
+  const { nodes, settle, world } = await lockCluster('referee');
+  await world.until(nodes.b.acquire('sound', { leaseMs: 60_000 }));
+  const handle = await world.until(nodes.b.acquire('n', limit));
+  world.pause('b');
+  await world.run(ms);
+  world.resume('b');
+  await world.run(10);
+  const refusal = /nothing was written.*lost the lock "n": call release\(\)/;
+  await expect(world.until(increment(nodes.b))).rejects.toThrow(refusal);
+  expect(await settle(handle!.release())).toEqual(['LOCK_LOST']);
+  await settle(increment(nodes.b));
+  expect(nodes.b.map.get('n')).toBe(1);
+});
+
+test('a write under a handle rejects if the lease ends on its way', async () => {
+  const { nodes, settle, world } = await lockCluster('voters');
+  await world.until(nodes.b.acquire('n'));
+  world.partition([['b']]);
+  expect(await settle(increment(nodes.b))).toEqual(['LOCK_LOST']);
+});
+
+test('work that outlives its singleton cannot write for a while', async () => {
+  const { nodes, settle, sleep, world } = await lockCluster('referee');
+  let ticks: Promise<void>[] = [];
+  const tick = (ms: number) => sleep('a', ms).then(() => increment(nodes.a));
+  const start = () => void (ticks = [tick(200), tick(15_000)]);
+  const singleton = nodes.a.singleton('n', { start, stop() {} });
+  await world.until(() => singleton.isRunning);
+  await world.until(singleton.stop());
+  expect(await settle(...ticks, increment(nodes.a))).toEqual(['LOCK_LOST', undefined, undefined]);
+});
+
+test('a generator is refused, because it would run after its lock or job', async () => {
+  const { nodes, settle } = await lockCluster('referee');
+  async function* run() {}
+  const calls = [nodes.a.lock('n', run), nodes.a.runOnce('n', { due: nodes.a.wallMs }, run)];
+  expect(await settle(...calls)).toEqual(['BAD_OPTION', 'BAD_OPTION']);
+  expect(() => nodes.a.singleton('n', run)).toThrow(/call `cluster.acquire` inside the generator/);
+});

@@ -1,6 +1,6 @@
 /** This node as a copy of the writes under locks, while another one leads. */
 import type { Peer } from '../../../core/index.ts';
-import { routeOf, type Route } from '../../kit/copy-record.ts';
+import { routeOf, type Disk, type Route } from '../../kit/copy-record.ts';
 import type { StateEnv } from '../wire/env.ts';
 import type { CopyAck, CopyAccept, CopyInvite, CopyWrite } from '../wire/locked-messages.ts';
 import type { LockedParts } from './parts.ts';
@@ -13,6 +13,8 @@ interface Join {
   /** The leader repeats it for as long as it waits. */
   invitedMs: number;
   step: 'pulling' | 'saving' | 'accepted';
+  /** Set if its disk has the map. */
+  disk?: Disk | undefined;
 }
 
 export class Backup {
@@ -28,14 +30,14 @@ export class Backup {
   }
 
   handleInvite(env: StateEnv, from: Peer, invite: CopyInvite): void {
-    const [{ locks, pulls, view }, join] = [this.#parts, this.#join];
+    const [{ disk, locks, pulls, view }, join] = [this.#parts, this.#join];
     const leader = routeOf(view.book, from);
     if (!locks().adoptTerm(env, from, invite.term)) return;
-    if (invite.id === 0) return this.#accept(env, leader, invite);
+    if (invite.id === 0) return this.#accept(env, leader, invite, disk.info);
     if (join?.invite.term !== invite.term || join.invite.id < invite.id) {
       join?.pull.cancel();
       this.#join = { invite, pull: pulls.start(leader), invitedMs: env.now, step: 'pulling' };
-    } else if (join.step === 'accepted') this.#accept(env, leader, join.invite);
+    } else if (join.step === 'accepted') this.#accept(env, leader, join.invite, join.disk);
     else join.invitedMs = env.now;
     this.advance(env);
   }
@@ -60,15 +62,14 @@ export class Backup {
     } else if (join.pull.hasEntries(env)) {
       join.step = 'saving';
       disk.flush(env, true, (later, isWritten) => {
-        if (!isWritten) return;
-        join.step = 'accepted';
-        this.#accept(later, join.pull.from, join.invite);
+        [join.step, join.disk] = ['accepted', isWritten ? disk.info : undefined];
+        this.#accept(later, join.pull.from, join.invite, join.disk);
       });
     }
   }
 
-  #accept(env: StateEnv, leader: Route, { id, term }: CopyInvite): void {
-    this.#post(env, leader, { type: 'copy-accept', id, term, disk: this.#parts.disk.info });
+  #accept(env: StateEnv, leader: Route, { id, term }: CopyInvite, disk: Disk | undefined): void {
+    this.#post(env, leader, { type: 'copy-accept', id, term, disk });
   }
 
   #post(env: StateEnv, { address, nodeId }: Route, message: CopyAccept | CopyAck): void {

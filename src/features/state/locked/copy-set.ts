@@ -17,7 +17,7 @@ import type { LockedParts } from './parts.ts';
 import { lateMsOf } from './retries.ts';
 
 interface Joiner {
-  readonly copy: Copy;
+  copy: Copy;
   /** Of its invitation. */
   readonly id: number;
   readonly sinceMs: number;
@@ -35,6 +35,7 @@ export class CopySet {
   readonly #parts: LockedParts;
   readonly #record: CopyRecord;
   readonly #invitations: Invitations;
+  readonly #own: Copy;
   readonly #keepers: Keepers;
   readonly #joiners = new Map<NodeId, Joiner>();
   /** Until when a member that was late is only a last resort. */
@@ -47,7 +48,9 @@ export class CopySet {
   #inviteMs = -Infinity;
   #lastId = 0;
 
-  constructor(parts: LockedParts, record: CopyRecord, invitations: Invitations) {
+  /** @param own this node, with its disk if that has the map */
+  constructor(parts: LockedParts, record: CopyRecord, invitations: Invitations, own: Copy) {
+    this.#own = own;
     this.#parts = parts;
     this.#record = record;
     this.#invitations = invitations;
@@ -59,7 +62,7 @@ export class CopySet {
     const { recorded = [], wanted = [] } = this.#record;
     const all = wanted === recorded ? [...recorded] : [...recorded, ...wanted];
     for (const { copy } of this.#joiners.values()) all.push(copy);
-    return all.filter((one) => !this.#isOwn(one));
+    return all.filter(({ nodeId }) => nodeId !== this.#own.nodeId);
   }
 
   /** True if a backup works, or none is needed. */
@@ -79,11 +82,10 @@ export class CopySet {
 
   handleAccept(env: StateEnv, from: Route, { disk, id }: CopyAccept): void {
     const joiner = this.#joiners.get(from.nodeId);
-    if (joiner !== undefined) joiner.hasPulled ||= id === joiner.id;
+    if (joiner?.id === id) [joiner.copy, joiner.hasPulled] = [{ ...from, disk }, true];
     else if (this.#joiners.size < JOINERS_MAX && this.#improves(env.now, from)) {
-      const copy = { ...from, disk };
       this.#joiners.set(from.nodeId, {
-        copy,
+        copy: from,
         id: ++this.#lastId,
         sinceMs: env.now,
         hasPulled: false,
@@ -126,10 +128,10 @@ export class CopySet {
   }
 
   #recordBackups(env: StateEnv): void {
-    const [{ disk, locks, view }, record, backups] = [this.#parts, this.#record, this.#backups];
+    const [{ locks }, record, backups] = [this.#parts, this.#record, this.#backups];
     for (const [nodeId, { hasPulled }] of this.#joiners)
       if (hasPulled) this.#joiners.delete(nodeId);
-    const copies = [{ ...routeOf(view.book, env.self), disk: disk.info }, ...backups];
+    const copies = [this.#own, ...backups];
     const isSame = copies.length === record.recorded?.length;
     if (isSame && !copies.some(({ nodeId }) => this.isJoining(nodeId))) return;
     record.wanted = copies;
@@ -198,10 +200,6 @@ export class CopySet {
     const { view } = this.#parts;
     const peer = view.book.peer(address, nodeId);
     return view.isOtherMember(peer) && !isGuest(view.infoOf(peer)!) && keepsCopies(view, peer);
-  }
-
-  #isOwn({ nodeId }: Route): boolean {
-    return nodeId === this.#parts.view.self.info.nodeId;
   }
 }
 

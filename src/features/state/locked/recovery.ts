@@ -33,6 +33,14 @@ export class Recovery {
     this.#sealed.set(parts.view.self.info.nodeId, parts.disk.info);
   }
 
+  /** True while a live member is sending its map. */
+  get isPulling(): boolean {
+    const { book, roster } = this.#parts.view;
+    return this.#pulls
+      .values()
+      .some(({ from }) => roster.isLivePeer(book.peer(from.address, from.nodeId)));
+  }
+
   handleAccept({ nodeId }: Route, disk: Disk | undefined): void {
     if (this.#sealed.has(nodeId)) return;
     this.#sealed.set(nodeId, disk);

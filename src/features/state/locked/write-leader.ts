@@ -12,7 +12,7 @@
  * It answers the fetches of holders in all states but the first.
  */
 import type { NodeId, Peer } from '../../../core/index.ts';
-import type { CopyObstacle, CopyRecord, Route } from '../../kit/copy-record.ts';
+import { routeOf, type CopyObstacle, type CopyRecord, type Route } from '../../kit/copy-record.ts';
 import type { Entry } from '../entries/entry.ts';
 import { entryWithAge } from '../table/entry-table.ts';
 import { entryBytes } from '../wire/codec.ts';
@@ -150,12 +150,12 @@ export class WriteLeader {
 
   #save(env: StateEnv): void {
     this.#state = { type: 'saving' };
-    this.#parts.disk.flush(env, true, (later) => {
+    const { disk, view } = this.#parts;
+    disk.flush(env, true, (later, isWritten) => {
       if (this.#state.type !== 'saving') return;
-      this.#state = {
-        type: 'serving',
-        copies: new CopySet(this.#parts, this.record, this.invitations),
-      };
+      const own = { ...routeOf(view.book, later.self), disk: isWritten ? disk.info : undefined };
+      const copies = new CopySet(this.#parts, this.record, this.invitations, own);
+      this.#state = { type: 'serving', copies };
       this.advance(later);
     });
   }
@@ -175,7 +175,7 @@ export class WriteLeader {
     this.forwards.advance(env, mayConfirm ? state.copies.required : undefined, only);
   }
 
-  /** Only a lasting wait is worth telling. A leader without callers gives up on it. */
+  /** Only a lasting wait is worth telling. A leader without callers stays only for a pull. */
   #report(now: number, obstacle: CopyObstacle | undefined): void {
     const { record } = this;
     const state = this.#state;
@@ -187,7 +187,8 @@ export class WriteLeader {
     const told = waitedMs >= REPORT_MS ? obstacle : undefined;
     const { names, type } = record.obstacle ?? {};
     if (told?.type !== type || told?.names !== names) record.obstacle = told;
-    record.isBusy = isWaiting && waitedMs < BUSY_MS;
+    const isPulling = state.type === 'recovering' && state.recovery.isPulling;
+    record.isBusy = (isChanging || isPulling) && waitedMs < BUSY_MS;
   }
 
   /** Undefined if they don't fit into one message. */

@@ -5,7 +5,7 @@
  * the node works, but its map is *unsettled*. That ends in one of two ways:
  *
  * - It copies the member list and the entries of a member that has said that its map is settled.
- * - Nobody can have one: every listed address has answered or refused, and every member has said
+ * - Nobody can have one: every listed process has answered or is gone, and every member has said
  *   that it has none. The operator's `startAloneAfterMs` replaces the first condition.
  *
  * A node leaves the second decision to the member that it copied from, which may know more seeds.

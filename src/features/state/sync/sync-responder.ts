@@ -37,7 +37,7 @@ export class SyncResponder {
 
   /**
    * Limits the replies that may cost much more than the request. A whole crowd may sync with
-   * the same seed or lock witness, so members are only charged for the size of the data.
+   * the same seed or lock leader, so members are only charged for the size of the data.
    */
   mayReply(now: number, to: Peer): boolean {
     const cost = this.#view.isOtherMember(to) ? this.#cost : FULL_COST;

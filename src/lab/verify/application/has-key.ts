@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { canReadMap } from '../../../features/state/api/can-read-map.ts';
+import { canReadMap } from './can-read-map.ts';
 
 /** False also while the node refuses to read its map. */
 export function hasKey(cluster: Cluster | undefined, key: string): boolean {

@@ -4,7 +4,7 @@ import type { Logger } from '../../../../cluster/events/logger.ts';
 import type { Io } from '../../../../cluster/io.ts';
 import type { DiscoveryOptions } from '../../../../cluster/options/join-cluster-options.ts';
 import { UsageError, type HearsayError, type NodeId } from '../../../../core/index.ts';
-import { canReadMap } from '../../../../features/state/api/can-read-map.ts';
+import { canReadMap } from '../can-read-map.ts';
 import { createAbortController } from '../../../../membership/api/node-handle.ts';
 import type { Command } from '../program.ts';
 import type { WorldRun } from '../world-run.ts';

@@ -2,7 +2,7 @@
  * Checks when a process may read the map: never as empty while it can know better, and always in
  * the end unless a seed has no power or none runs. No warning excuses an empty map.
  */
-import { canReadMap } from '../../../../features/state/api/can-read-map.ts';
+import { canReadMap } from '../can-read-map.ts';
 import type { WorldRun } from '../world-run.ts';
 import type { Disturbances } from './disturbances.ts';
 import type { Joiner } from './joiner.ts';

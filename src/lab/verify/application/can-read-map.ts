@@ -1,4 +1,4 @@
-import type { SharedMap } from './shared-map.ts';
+import type { SharedMap } from '../../../features/state/api/shared-map.ts';
 
 /** False while reads throw MAP_UNAVAILABLE. It also works with the nodes of another build. */
 export function canReadMap({ map }: { readonly map: Pick<SharedMap, 'has'> }): boolean {
