@@ -1,15 +1,14 @@
 /** Runs a scenario of counters in a `World`, with the same `Cluster` as in production. */
-import type { Referee } from '../../../../cluster/options/referee.ts';
 import type { Outcome } from '../../../../sim/scenario/scenario-design.ts';
 import { nodesOf } from '../../../../sim/scenario/scenario-nodes.ts';
 import type { Scenario } from '../../../../sim/scenario/scenario.ts';
-import { memoryReferee } from '../../../../sim/testing/memory-referee.ts';
 import { World } from '../../../../sim/testing/world.ts';
 import { CALM_MS, lastEntryMs } from '../application-scenario.ts';
 import type { Command } from '../program.ts';
 import { WorldRun } from '../world-run.ts';
 import { CounterProgram } from './counter-program.ts';
 import { Counter } from './counter.ts';
+import { Infrastructure } from './setup.ts';
 import { WriteChecker } from './write-checker.ts';
 
 /** Interval at which a run checks whether it can end early. */
@@ -33,8 +32,10 @@ export function runCounters(scenario: Scenario, BuildWorld = World): Promise<Out
       await world.run(Math.min(STEP_MS, untilMs - world.elapsedMs));
     // A shrunk scenario ends at its violation, while other calls are still in progress.
     if (untilMs < calmMs + CALM_MS) return;
-    for (const one of busy())
-      run.report('no-hang', one, `${JSON.stringify([...one.pending][0])} has not finished`);
+    const calls = busy().map((one) => ({ one, call: [...one.pending][0]! }));
+    // An audit waits for the other calls, so they come first.
+    for (const { call, one } of calls.toSorted((a, b) => a.call.atMs - b.call.atMs))
+      run.report('no-hang', one, `${JSON.stringify(call)} has not finished`);
   });
 }
 
@@ -42,9 +43,8 @@ export function runCounters(scenario: Scenario, BuildWorld = World): Promise<Out
 function startProcesses(scenario: Scenario, world: World, run: WorldRun): readonly Counter[] {
   const counters: Counter[] = [];
   const checker = new WriteChecker(run, counters, scenario);
-  const referee = scenario.config.hasReferee === true ? memoryReferee() : undefined;
-  // Such a function gives the voters no list, so the referee decides alone.
-  const seeds = () => counters.filter((one) => one.runs && !one.isGuest).map(({ name }) => name);
+  const infrastructure = new Infrastructure(scenario, world, counters);
+  const stage = { run, checker, counters, setup: scenario.config };
   for (const { name, atMs = 0, config } of nodesOf(scenario)) {
     world.start(name, async (io) => {
       const bootMs = world.elapsedMs;
@@ -53,29 +53,16 @@ function startProcesses(scenario: Scenario, world: World, run: WorldRun): readon
         (fault): fault is Command =>
           fault.type === 'command' && fault.node === name && fault.atMs >= bootMs,
       );
-      const self = new Counter(name, config?.guest === true);
+      const self = new Counter(name, config?.guest === true, run.now());
       counters.push(self);
-      io.signal.addEventListener('abort', () => (self.stopMs = run.now()));
-      const own = referee && { seeds, referee: linkTo(referee, self, run) };
-      const program = new CounterProgram(run, checker, io, self);
-      await program.run({ ...config, ...own, retry: true }, commands);
+      io.signal.addEventListener('abort', () => {
+        self.stopMs = run.now();
+        checker.handleEnd(self);
+      });
+      const options = { ...config, ...infrastructure.optionsFor(self), retry: true };
+      await new CounterProgram(stage, io, self).run(options, commands);
       world.crash(name); // The process exits.
     });
   }
   return counters;
-}
-
-function linkTo(referee: Referee, self: Counter, run: WorldRun): Referee {
-  const reach = (): Referee => {
-    if (run.now() < self.refereeMs) throw new Error('the referee is unreachable');
-    return referee;
-  };
-  return {
-    read: async (request) => reach().read(request),
-    async replace(request) {
-      const answer = await reach().replace(request);
-      if (answer.record !== undefined) self.ledMs = run.now();
-      return answer;
-    },
-  };
 }

@@ -1,185 +1,165 @@
 /**
  * Checks that a holder reads the writes of earlier holders, and what a write's promise says.
  *
- * Each write stores a count that is higher than all before it, so a read shows which one it found.
+ * It judges by what the processes have and what the scenario did to them, not by what they believe.
  */
-import type { Lease } from '../../../../features/locks/api/lock-queue.ts';
-import { LEASE_MS } from '../../../../features/locks/contract/limits.ts';
-import { episodesOf, inForce, type Episode } from '../../../../sim/scenario/episodes.ts';
 import type { Scenario } from '../../../../sim/scenario/scenario.ts';
 import type { WorldRun } from '../world-run.ts';
 import { codeOf, type Counter } from './counter.ts';
+import { Disturbances } from './disturbances.ts';
+import { History, isUnordered, lockOf, type Turn, type Write, type WriteKind } from './history.ts';
+import { Losses } from './losses.ts';
+import type { Setup } from './setup.ts';
 
-/** One run of a function under a lock, singleton or job. */
-export interface Turn {
-  readonly holder: Counter;
-  readonly kind: 'lock' | 'acquire' | 'singleton' | 'job';
-  readonly names: readonly string[];
-  /** Undefined for a job. */
-  readonly lease: Lease | undefined;
-  /** For each of its keys, the last write that it must see. */
-  readonly owed: ReadonlyMap<string, Write>;
-  readonly writes: Write[];
-}
-
-interface Write {
-  readonly turn: Turn;
-  readonly key: string;
-  readonly count: number;
-  readonly isDeletion: boolean;
-  readonly atMs: number;
-  /** Set once later holders must see it. */
-  confirmed?: Confirmation;
-}
-
-/** The cluster at the time of a confirmation. */
-interface Confirmation {
-  readonly keepers: readonly Counter[];
-  /** Those that a referee has recently accepted as the lock leader. */
-  readonly leaders: readonly Counter[];
-  /** Names of the members that the writer lists. */
-  readonly listed: readonly string[];
-}
+/** A key that is written once, long before the first fault. */
+export const SETTING = 'plain/setting';
 
 export class WriteChecker {
+  readonly history: History;
   readonly #run: WorldRun;
   readonly #counters: readonly Counter[];
-  readonly #scenario: Scenario;
-  readonly #cuts: readonly Episode<'cut' | 'starvation'>[];
-  /** By key, in order. */
-  readonly #writes = new Map<string, Write[]>();
-  /** By name and key. */
-  readonly #confirmed = new Map<string, Map<string, Write>>();
-  /** The highest token of each name. */
-  readonly #tokens = new Map<string, number>();
-  #count = 0;
+  readonly #setup: Setup;
+  readonly #disturbances: Disturbances;
+  readonly #losses: Losses;
 
-  constructor(run: WorldRun, counters: readonly Counter[], scenario: Scenario) {
+  constructor(run: WorldRun, counters: readonly Counter[], { config, faults }: Scenario) {
+    this.history = new History(counters);
     this.#run = run;
     this.#counters = counters;
-    this.#scenario = scenario;
-    this.#cuts = episodesOf(scenario.faults, 'cut', 'starvation');
-  }
-
-  begin(holder: Counter, kind: Turn['kind'], names: readonly string[], lease?: Lease): Turn {
-    for (const name of names)
-      this.#tokens.set(name, Math.max(lease?.token ?? 0, this.#tokens.get(name) ?? 0));
-    const owed = new Map(names.flatMap((name) => [...(this.#confirmed.get(name) ?? [])]));
-    return { holder, kind, names, lease, owed, writes: [] };
+    this.#setup = config;
+    this.#disturbances = new Disturbances(faults);
+    this.#losses = new Losses(this.history, counters, this.#disturbances, config);
   }
 
   /** Reads all keys of the turn, which may throw. */
   checkReads(turn: Turn): void {
-    const { holder, kind, lease, owed } = turn;
+    const { holder, kind, lease, names, reads, step } = turn;
     if (lease?.remainingMs === 0) return;
-    for (const [key, write] of owed) {
-      const found = this.#find(holder, key);
-      if (found !== undefined && found.count >= write.count) continue;
-      const excuse = this.#excuse(turn, write, found);
-      const text =
-        `under ${kind}, ${key} is ${found?.count ?? 'missing'}, although ` +
-        `${write.turn.holder.name} has written ${write.count} at ${write.atMs.toFixed()} ms`;
-      if (excuse === undefined) return this.#run.report('stale-read', holder, text);
-      return this.#run.mark(`stale read excused: ${excuse}`);
+    for (const [key, writes] of this.history.writes) {
+      if (!names.includes(lockOf(key))) continue;
+      reads.set(key, this.history.read(holder, key));
+      const owed = writes.filter(({ confirmedStep }) => confirmedStep < step);
+      if (!this.#checkRead(turn, key, owed)) return;
     }
     this.#run.mark(`fresh read under ${kind}`);
+  }
+
+  /** Call it when a process can first read its map. */
+  checkOpening(self: Counter): void {
+    const [setting] = this.history.writes.get(SETTING) ?? [];
+    if (setting === undefined || setting.atMs > self.startMs) return;
+    const isRestart = this.#counters.some((one) => one !== self && one.name === self.name);
+    if (this.#setup.disk !== undefined && isRestart) return; // It may open what it has saved.
+    const keeper = setting.keepers.find((one) => one.stays);
+    if (keeper === undefined || this.history.has(self, setting) !== false) return;
+    this.#run.report(
+      'empty-map',
+      self,
+      `its map opens without ${SETTING}, which ${keeper.name} has`,
+    );
   }
 
   /** @param send stores the count, or deletes the key */
   async write(
     turn: Turn,
     key: string,
-    { isAwaited, isDeletion }: { readonly isAwaited: boolean; readonly isDeletion: boolean },
+    kind: WriteKind,
     send: (count: number) => Promise<void>,
   ): Promise<void> {
-    const { holder, kind, lease, names } = turn;
-    const write = { turn, key, count: ++this.#count, isDeletion, atMs: this.#run.now() };
-    if (lease !== undefined && names.some((name) => this.#tokens.get(name)! > lease.token)) {
-      this.#run.mark('write after the next grant');
-      const sent = send(write.count);
-      const isStored = countIn(holder, key) === write.count;
-      const code = (await sent.catch(codeOf)) ?? 'no error';
-      const isRefused = code === 'LOCK_LOST' || (code === 'NOT_RUNNING' && holder.isLeaving);
-      const text = `${key} was written after the next grant, with ${code}`;
-      if (isStored || !isRefused) this.#run.report('expired-write', holder, text);
-      return sent;
+    const write = this.history.add(turn, key, kind, this.#run.now());
+    try {
+      if (this.history.successorsOf(turn).length > 0) return await this.#writeLate(write, send);
+      await send(write.count);
+    } catch (error) {
+      write.isRejected = true;
+      throw error;
     }
-    turn.writes.push(write);
-    if (!this.#writes.has(key)) this.#writes.set(key, []);
-    this.#writes.get(key)!.push(write);
-    await send(write.count);
-    if (!isAwaited) return;
-    const isAlone = !holder.isGuest && holder.cluster!.members.size === 1;
-    if (!isAlone && this.#keepersOf(write).every((one) => one === holder))
-      this.#run.report('lone-write', holder, `no other member has ${key} when its write resolves`);
-    if (kind === 'acquire' && lease!.remainingMs === 0) this.#run.mark('write outlasts its handle');
-    else this.#confirm(write);
+    if (write.wait !== 'awaited') return;
+    this.#checkCopy(write);
+    this.#confirm(write);
   }
 
   /** Call it when `lock` or `release` has resolved. */
   handleReleased({ writes }: Turn): void {
-    for (const write of writes) this.#confirm(write);
+    for (const write of writes) {
+      const mayHaveFailed = write.wait === 'prompt' && this.#mayHaveFailed(write);
+      if (!write.isRejected && !mayHaveFailed) this.#confirm(write);
+    }
   }
 
-  #confirm(write: Write): void {
+  handleEnd(ended: Counter): void {
+    this.#losses.handleEnd(ended);
+  }
+
+  /** Returns false if the turn has missed one of these writes. */
+  #checkRead({ holder, kind, reads }: Turn, key: string, owed: readonly Write[]): boolean {
+    const found = reads.get(key);
+    const excuseFor = (write: Write): string | undefined =>
+      found !== undefined && isUnordered(found, write)
+        ? 'jobs have overlapped'
+        : this.#losses.excuse(write, holder, this.#run.now());
+    const missed = owed.filter(({ count }) => count > (found?.count ?? 0));
+    if (missed.length === 0) return true;
+    const write = missed.findLast((one) => excuseFor(one) === undefined);
+    if (write === undefined) {
+      this.#run.mark(`stale read excused: ${excuseFor(missed.at(-1)!)}`);
+      return false;
+    }
+    // A process that had the write can only have lost it to that of an earlier holder.
+    const isUndone = found !== undefined && write.keepers.includes(holder);
+    const what = found === undefined ? 'is missing' : `has ${textOf(found)}`;
+    const text = `under ${kind}, ${key} ${what}, despite ${textOf(write)}`;
+    this.#run.report(isUndone ? 'undone-write' : 'stale-read', holder, text);
+    return false;
+  }
+
+  async #writeLate(write: Write, send: (count: number) => Promise<void>): Promise<void> {
     const { count, key, turn } = write;
-    const listed = Array.from(turn.holder.cluster!.members, ({ name }) => name);
-    const leaders = this.#counters.filter(({ ledMs }) => ledMs > write.atMs - LEASE_MS);
-    write.confirmed ??= { keepers: this.#keepersOf(write), leaders, listed };
-    const lock = key.split('/')[0]!;
-    const last = this.#confirmed.get(lock) ?? new Map<string, Write>();
-    if (count > (last.get(key)?.count ?? 0)) this.#confirmed.set(lock, last.set(key, write));
+    const { holder, kind } = turn;
+    this.#run.mark(`write under ${kind} after the next grant`);
+    const sent = send(count);
+    const isStored = !write.isDeletion && this.history.has(holder, write) === true;
+    const code = (await sent.catch(codeOf)) ?? 'no error';
+    const isRefused = code === 'LOCK_LOST' || (code === 'NOT_RUNNING' && holder.isLeaving);
+    const text = `under ${kind}, ${key} was written after the next grant, with ${code}`;
+    if (isStored || !isRefused) this.#run.report('expired-write', holder, text);
+    return sent;
   }
 
-  /** The members that have the write or one that replaces it, or that may have confirmed it. */
-  #keepersOf(write: Write): Counter[] {
-    const { atMs, count, key } = write;
-    return this.#counters.filter((one) => {
-      if (one.isGuest || one.stopMs < atMs) return false;
-      try {
-        const found = one.runs ? this.#find(one, key) : undefined;
-        if (found === undefined) return !one.runs;
-        return found.count >= count || this.#isConcurrent(found, write);
-      } catch {
-        return true; // It is still joining.
-      }
-    });
+  /** A write needs a copy if two other members run. A pair can't tell a cut from a freeze. */
+  #checkCopy(write: Write): void {
+    const { atMs, key, turn } = write;
+    const { holder } = turn;
+    const others = this.#counters.filter((one) => one !== holder && !one.isGuest);
+    if (others.some((one) => one.stopMs >= atMs && this.history.has(one, write) !== false)) return;
+    const known = others.filter(
+      (one) => one.stays && this.#disturbances.haveMet(one, holder, atMs),
+    );
+    if (!holder.isGuest && known.length <= 1) return this.#run.mark('write without a copy');
+    const text = `${known.length} other members run, but none has ${key} when its write resolves`;
+    this.#run.report('lone-write', holder, text);
   }
 
-  /** Returns the write that a process reads. A missing key stands for the last deletion. */
-  #find(reader: Counter, key: string): Write | undefined {
-    const count = countIn(reader, key);
-    const isRead = (one: Write) => (count === undefined ? one.isDeletion : one.count === count);
-    return this.#writes.get(key)?.findLast(isRead);
+  /** A confirmation can arrive late, so holders that have already read must have seen it, too. */
+  #confirm(write: Write): void {
+    if (write.confirmedStep < Infinity) return;
+    this.history.confirm(write);
+    for (const later of this.history.successorsOf(write.turn))
+      if (later.reads.has(write.key)) this.#checkRead(later, write.key, [write]);
   }
 
-  /** True if the second writer didn't have to see the first write, whose stamp may be later. */
-  #isConcurrent(first: Write, { atMs, key, turn }: Write): boolean {
-    const isSkewed = this.#scenario.faults.some(({ type }) => type === 'wall-jump');
-    if (first.turn.holder === turn.holder || (!isSkewed && atMs - first.atMs >= 1)) return false;
-    return first.count > (turn.owed.get(key)?.count ?? 0);
-  }
-
-  /** Names the limit of the guarantee that explains a stale read. */
-  #excuse({ holder }: Turn, write: Write, found: Write | undefined): string | undefined {
-    const { keepers, leaders, listed } = write.confirmed!;
-    if (found !== undefined && this.#isConcurrent(found, write))
-      return 'an unconfirmed write has a later stamp';
-    if (keepers.every(({ isLeaving, runs }) => !runs && !isLeaving)) return 'all copies were lost';
-    // A partition has not healed until its sides list each other again.
-    const fromMs = listed.includes(holder.cluster!.name) ? write.atMs : 0;
-    const isHidden = inForce(this.#cuts, fromMs, this.#run.now()).some(({ start }) => {
-      // A starved process hears nobody, but still reaches the referee.
-      const groups = 'groups' in start ? start.groups : 'node' in start ? [[start.node]] : [];
-      const sideOf = ({ name }: Counter): number => groups.findIndex((one) => one.includes(name));
-      const side = sideOf(write.turn.holder);
-      return leaders.some((one) => sideOf(one) === side) && sideOf(holder) !== side;
-    });
-    return isHidden ? 'a partition hides the leader and the holder' : undefined;
+  /** A release stops waiting for a write that times out, or that an expired handle refuses. */
+  #mayHaveFailed({ atMs, turn }: Write): boolean {
+    const { handles, handleLostMs } = turn.holder;
+    const isFenced = handleLostMs >= atMs || [...handles].some((one) => one.remainingMs === 0);
+    return isFenced || this.#run.now() - atMs >= PROMPT_MS;
   }
 }
 
-function countIn({ cluster }: Counter, key: string): number | undefined {
-  const value = cluster!.map.get<string>(key);
-  return value === undefined ? undefined : Number.parseInt(value, 10);
+function textOf({ atMs, count, isRejected, turn }: Write): string {
+  const what = isRejected ? 'the rejected write' : 'write';
+  return `${what} ${count} of ${turn.holder.name} at ${atMs.toFixed()} ms`;
 }
+
+/** Shorter than the timeout of any write. */
+const PROMPT_MS = 5000;
