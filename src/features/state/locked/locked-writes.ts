@@ -28,6 +28,7 @@ export class LockedWrites implements MapRoles {
   readonly #ticks = new Alarm(Timer.Copies);
   /** Of the last term in which this node has led. */
   #last: WriteLeader | undefined;
+  #isLeaving = false;
 
   constructor(parts: LockedParts, ownReply: OwnReply) {
     this.#parts = parts;
@@ -45,6 +46,7 @@ export class LockedWrites implements MapRoles {
   }
 
   handleRecorded(env: StateEnv): void {
+    if (this.#isLeaving) return;
     const record = this.#parts.locks().copies!;
     this.#last =
       this.#leader ??
@@ -128,6 +130,12 @@ export class LockedWrites implements MapRoles {
   handleMemberChange(env: StateEnv, nodeId: NodeId): void {
     this.#leader?.invitations.forget(nodeId);
     if (this.#leader !== undefined) this.#ticks.set(env, 0);
+  }
+
+  /** A leader confirms nothing from now on, so that its hand-over has every confirmed write. */
+  handleLeave(): void {
+    this.#isLeaving = true;
+    this.#leader?.end();
   }
 
   resourceUsage(): ResourceUsage[] {

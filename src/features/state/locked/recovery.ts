@@ -64,6 +64,7 @@ export class Recovery {
 
   cancel(): void {
     for (const pull of this.#pulls.values()) pull.cancel();
+    this.#pulls.clear();
   }
 
   /** Pulls from the live members, because no copy runs, or none is known. */
@@ -87,6 +88,8 @@ export class Recovery {
         awaited.map(({ name, path }) => `${path} of ${name}`),
       );
     }
+    // A member that has left may have handed its map to one that was pulled before.
+    if (this.#pulls.values().some(({ from }) => this.#hasLeft(from))) this.cancel();
     const missing = sources.filter((source) => !this.#pull(env, source));
     return missing.length > 0 ? this.#obstacle('member', missing) : undefined;
   }

@@ -7,9 +7,10 @@
  * | `recovering` | gets the earlier writes, see `Recovery`       | `saving`, or `unused`      |
  * | `unused`     | needs no copies, because no holder writes     | `saving`, at a first write |
  * | `saving`     | writes its map to its disk, as a copy must    | `serving`                  |
- * | `serving`    | confirms writes, and looks after the `CopySet` |                           |
+ * | `serving`    | confirms writes, and keeps a `CopySet`        |                            |
+ * | `ended`      | is leaving or deposed, and confirms nothing   |                            |
  *
- * It answers the fetches of holders in all states but the first.
+ * It answers the fetches of holders once it has recovered.
  */
 import type { NodeId, Peer } from '../../../core/index.ts';
 import { routeOf, type CopyObstacle, type CopyRecord, type Route } from '../../kit/copy-record.ts';
@@ -29,7 +30,8 @@ import { WriteLog } from './write-log.ts';
 type State =
   /** `fetches`: the last one of each holder. */
   | { readonly type: 'recovering'; readonly recovery: Recovery; readonly fetches: Fetches }
-  | { readonly type: 'unused' | 'saving' | 'ended' }
+  | { readonly type: 'unused' | 'saving' }
+  | { readonly type: 'ended'; readonly isRecovered: boolean }
   | { readonly type: 'serving'; readonly copies: CopySet };
 
 type Fetches = Map<NodeId, readonly [Route, LockedFetch]>;
@@ -61,7 +63,8 @@ export class WriteLeader {
 
   /** True once this node has every confirmed write. */
   get isRecovered(): boolean {
-    return this.#state.type !== 'recovering';
+    const state = this.#state;
+    return state.type === 'ended' ? state.isRecovered : state.type !== 'recovering';
   }
 
   /** True while only a timer would notice what to do next. */
@@ -98,10 +101,9 @@ export class WriteLeader {
 
   handleFetch(env: StateEnv, reader: Route, fetch: LockedFetch): void {
     const [{ channels, view }, state] = [this.#parts, this.#state];
-    if (state.type === 'recovering') {
-      if (this.record.callers.has(reader.nodeId)) state.fetches.set(reader.nodeId, [reader, fetch]);
-      return;
-    }
+    if (state.type === 'recovering' && this.record.callers.has(reader.nodeId))
+      state.fetches.set(reader.nodeId, [reader, fetch]);
+    if (!this.isRecovered) return;
     const keys = this.log.keysFor(reader.nodeId, fetch.scopes, fetch.since);
     const entries = keys && this.#entriesOf(env, keys);
     const reply = { id: fetch.id, position: this.log.end, isComplete: entries !== undefined };
@@ -123,10 +125,10 @@ export class WriteLeader {
     this.#report(env.now, obstacle);
   }
 
-  /** Call it when this node no longer leads in the term. */
+  /** Call it when this node leaves, or no longer leads in the term. */
   end(): void {
     if (this.#state.type === 'recovering') this.#state.recovery.cancel();
-    this.#state = { type: 'ended' };
+    this.#state = { type: 'ended', isRecovered: this.isRecovered };
   }
 
   #recover(
