@@ -42,7 +42,7 @@ export const CALL_BUGS = {
   },
 } as const satisfies Record<string, Mutation>;
 
-interface SearchBug extends Mutation {
+export interface SearchBug extends Mutation {
   /** The checkers of its search that must report it. */
   readonly checkers: readonly string[];
   /** A seed that has found it. The search starts there to save time, and goes on if it has to. */
@@ -123,7 +123,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     text: 'log.positionFor(holder, scopesOf(names)) ?? EARLIER_TERMS;',
     instead: 'log.positionFor(holder, []) ?? EARLIER_TERMS;',
     checkers: ['stale-read'],
-    firstSeed: 2,
+    firstSeed: 1,
   },
   {
     id: 'holder-gives-up-missing-value',
@@ -133,7 +133,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     instead: `if (this.#replica.knows(entry) || !this.#view.isOtherMember(Number(from)))
       this.#keys.delete(key);`,
     checkers: ['stale-read'],
-    firstSeed: 1,
+    firstSeed: 66,
   },
   {
     id: 'no-sync-in-new-term',
@@ -142,7 +142,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     text: 'env.now >= atMs && pull.hasOffers(env)',
     instead: 'env.now >= atMs && pull !== undefined',
     checkers: ['stale-read'],
-    firstSeed: 21,
+    firstSeed: 7,
   },
   {
     id: 'write-skips-leader',
@@ -151,16 +151,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     text: 'this.#isLogged ? [] : [leader]',
     instead: '[]',
     checkers: ['stale-read'],
-    firstSeed: 3,
-  },
-  {
-    id: 'leader-skips-copies',
-    what: 'the lock leader confirms a write before the copies have it',
-    file: 'features/state/locked/forwards.ts',
-    text: 'missing?.length === 0 &&',
-    instead: 'missing !== undefined &&',
-    checkers: ['stale-read'],
-    firstSeed: 24,
+    firstSeed: 0,
   },
   {
     id: 'release-does-not-wait',
@@ -169,7 +160,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     text: 'open?.size',
     instead: 'false',
     checkers: ['stale-read'],
-    firstSeed: 19,
+    firstSeed: 1,
   },
   {
     id: 'expired-lease-writes',
@@ -178,7 +169,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     text: 'this.#locked.expired',
     instead: 'undefined',
     checkers: ['expired-write'],
-    firstSeed: 10,
+    firstSeed: 0,
   },
   {
     id: 'write-needs-no-copy',
@@ -187,7 +178,7 @@ export const COUNTER_BUGS: readonly SearchBug[] = [
     text: 'else await open.ended;',
     instead: 'else open.ended.catch(() => {});',
     checkers: ['lone-write'],
-    firstSeed: 1,
+    firstSeed: 0,
   },
 ];
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
 import { COMPLAINTS } from './complaints.ts';
+import { COPY_BUGS } from './copies.ts';
 import { CALL_BUGS, COUNTER_BUGS, JOIN_BUGS, SERVICE_BUGS } from './controls.ts';
 import { CROWD_BUGS } from './crowds.ts';
 import { LOST_MACHINE_BUGS } from './lost-machines.ts';
@@ -11,7 +12,13 @@ import { occurrences } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 
 const TESTED = [...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS];
-const CONTROLS = [...Object.values(CALL_BUGS), ...JOIN_BUGS, ...COUNTER_BUGS, ...SERVICE_BUGS];
+const CONTROLS = [
+  ...Object.values(CALL_BUGS),
+  ...JOIN_BUGS,
+  ...COUNTER_BUGS,
+  ...COPY_BUGS,
+  ...SERVICE_BUGS,
+];
 const BUGS = [...MUTATIONS, ...REGRESSIONS, ...TESTED, ...CONTROLS];
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 

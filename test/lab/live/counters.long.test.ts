@@ -3,6 +3,7 @@ import { counterScenario } from '../../../src/lab/verify/application/counters/co
 import { runCounters } from '../../../src/lab/verify/application/counters/run-counters.ts';
 import type { World } from '../../../src/sim/testing/world.ts';
 import { COUNTER_BUGS } from '../../mutations/controls.ts';
+import { COPY_BUGS } from '../../mutations/copies.ts';
 import { load } from '../../mutations/mutate.ts';
 import { root } from '../../support/ensure-built.ts';
 import { hearsay, scratch } from '../../support/sim-command.ts';
@@ -18,7 +19,7 @@ test('holders read the writes of earlier holders in 12 random scenarios', async 
   expect(count(/^(call rejected|stale read excused)/)).toBeLessThan(count(/^fresh read/) / 10);
 }, 300_000);
 
-test.for(COUNTER_BUGS)('the search finds the bug $id', async (bug) => {
+test.for([...COUNTER_BUGS, ...COPY_BUGS])('the search finds the bug $id', async (bug) => {
   const planted = load(root, ['entries/testing.ts'], bug) as { World: typeof World };
   expect(await unreported(bug.checkers, planted.World, bug.firstSeed)).toEqual([]);
 });

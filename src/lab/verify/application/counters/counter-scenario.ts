@@ -8,6 +8,7 @@ import { Xoshiro128 } from '../../../../core/index.ts';
 import type { Scenario } from '../../../../sim/scenario/scenario.ts';
 import { CALM_MS, lastEntryMs, type ApplicationOptions } from '../application-scenario.ts';
 import { planBusyMembers } from './busy-scenario.ts';
+import { planIdleDeploy, planTakeover } from './copy-scenario.ts';
 import { CounterPlan, WARM_MS } from './counter-plan.ts';
 import { cutOffFastestClock, planEpisodes } from './episode-scenario.ts';
 import { planMaintenance, planOutage } from './outage-scenario.ts';
@@ -54,7 +55,7 @@ type Story = (plan: CounterPlan, size: number) => void;
 function storiesFor(size: number): Story[] {
   const stories = [episodes, episodes, episodes, episodes, episodes];
   if (size <= 7) stories.push(outage, outage);
-  if (size >= 3 && size <= 5) stories.push(transfers, transfers);
+  if (size >= 3 && size <= 5) stories.push(transfers, transfers, takeover, idleDeploy);
   if (size === 3) stories.push(maintenance);
   if (size >= 5 && size <= 7) stories.push(busyMembers);
   return stories;
@@ -82,6 +83,16 @@ const transfers: Story = (plan) => {
   plan.setup = plan.pick<Setup>([{}, { referee: 'table' }]); // No crashed writer returns.
   skewClocks(plan, plan.pick([0, 0, 0, NEAR_SKEW_MS]));
   planTransfers(plan);
+};
+
+const takeover: Story = (plan) => {
+  plan.setup = plan.pick(REFEREES);
+  planTakeover(plan);
+};
+
+const idleDeploy: Story = (plan) => {
+  plan.setup = { referee: 'table', ...plan.pick(DISKS) };
+  planIdleDeploy(plan);
 };
 
 const maintenance: Story = (plan) => {
