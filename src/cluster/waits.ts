@@ -18,7 +18,7 @@ export function waitsOf(protocol: HearsayProtocol): Trouble[] {
 /** Undefined unless the lock leader has told this node what it's waiting for. */
 export function lockedMapWaitOf({ data }: HearsayProtocol): string | undefined {
   const obstacle = data.findLocks()?.copyNews?.obstacle;
-  return obstacle && `holders cannot use the map, because ${obstacleText(obstacle)}`;
+  return obstacle && LOCKED_MAP_WAIT + obstacleText(obstacle);
 }
 
 function mapWaitOf({ data }: HearsayProtocol): string | undefined {
@@ -27,3 +27,6 @@ function mapWaitOf({ data }: HearsayProtocol): string | undefined {
   if (replicaWaits.size === 0 || replicaWaits.unreached.length === 0) return undefined;
   return `writes cannot be confirmed: ${cutOffText(replicaWaits.unreached)}`;
 }
+
+/** The start of each such text. */
+export const LOCKED_MAP_WAIT = 'holders cannot use the map, because ';

@@ -42,7 +42,7 @@ export const COPY_BUGS: readonly SearchBug[] = [
     id: 'disk-is-not-awaited',
     what: "a new leader does not wait for a copy's disk",
     file: 'features/state/locked/recovery.ts',
-    text: 'awaited.length > 0',
+    text: 'view.candidates?.isOverridden(env.now) !== true',
     instead: 'false',
     checkers: ['stale-read'],
     firstSeed: 139,

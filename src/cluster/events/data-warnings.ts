@@ -1,4 +1,5 @@
 /** Warns when a node lacks the cluster's state and map, or takes them with it. */
+import { listedNames } from '../../core/listed-names.ts';
 import { mapDoubtText } from '../../features/state/api/map-doubt-text.ts';
 import type { EventRouter, NodeEvent } from '../../membership/api/node-handle.ts';
 import type { PortWatches } from '../discovery/port-watches.ts';
@@ -34,6 +35,10 @@ export class DataWarnings {
     this.#warnings = warnings;
     this.#watches = watches;
     events.on('map-keys-unused', (event) => warnings.showOnce(unusedKeysText(event)));
+    events.on('disks-given-up', ({ names }) => {
+      const what = `locks go on without the data directory ${listedNames(names)}`;
+      warnings.show(`${what}, ${GIVEN_UP}`);
+    });
     events.on('synced-without-source', ({ lost }) => {
       const cause =
         watches.explainWait() ??
@@ -75,6 +80,9 @@ export class DataWarnings {
   }
 }
 
+const GIVEN_UP =
+  'so the last writes under them may be lost: remove HEARSAY_START_ALONE_AFTER or ' +
+  '`startAloneAfterMs` to wait for it next time';
 const MAY_BE_LAST = 'Without a `dataDir`, the map is lost when the last process that has it exits';
 const AWAITS_DATA =
   "joined, but the cluster's state and map are still syncing: await cluster.synced before you " +

@@ -7,6 +7,7 @@ import type { QueuedCall } from './lock-queue.ts';
 const LEASES_MAX = 5;
 const WANTED_MS_MIN = 30_000;
 const WARNINGS_PER_SECOND_MAX = 10;
+const HUNG = 'look for hung work, or set a limit with `holdMsMax`';
 
 interface Hold {
   readonly call: QueuedCall;
@@ -42,7 +43,7 @@ export class HoldWatch {
     const hold = this.#holds.get(idOrName);
     if (hold === undefined || hold.isOverdue) return;
     const { node } = this.#node.handle;
-    const { label, request } = hold.call;
+    const { kind, label, request } = hold.call;
     const now = this.#node.platform.now();
     const forMs = now - (hold.wantedMs ??= now);
     if (forMs < Math.max(WANTED_MS_MIN, LEASES_MAX * (request.leaseMs ?? LEASE_MS))) return;
@@ -52,7 +53,7 @@ export class HoldWatch {
     const seconds = Math.floor(forMs / 1000);
     node.warn(
       `this process has held the lock ${label} for over ${seconds} s while others were waiting: ` +
-        'look for hung work or a missing release(), or set a limit with `holdMsMax`',
+        (kind === 'handle' ? 'look for a missing release()' : HUNG),
     );
   }
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { LockCrowd } from '../../../../test/state/lock-crowd.ts';
+import { SILENT } from '../../../core/logger.ts';
 
 const DISKS = { dataDir: 'data' };
 
@@ -61,7 +62,11 @@ describe('with a referee', () => {
     const crowd = await LockCrowd.start('referee', 1, DISKS);
     await crowd.count('p0');
     await crowd.world.stop('p0');
-    expect(await crowd.count(await crowd.add({ startAloneAfterMs: 1000 }))).toEqual(['counted']);
+    const warnings: string[] = [];
+    const logger = { ...SILENT, warn: (text: string) => void warnings.push(text) };
+    const name = await crowd.add({ startAloneAfterMs: 1000, logger });
+    expect(await crowd.count(name)).toEqual(['counted']);
+    expect(warnings.join()).toMatch(/without the data directory data of p0.*remove HEARSAY/);
   });
 
   test('the disk of any copy has a durable write after a power failure', async () => {

@@ -10,14 +10,15 @@ export function obstacleText({ names, type }: CopyObstacle): string {
   return TEXTS[type].replace('…', () => names);
 }
 
-const ACCEPT_LOSS = 'restart the processes with HEARSAY_START_ALONE_AFTER=1 or `startAloneAfterMs`';
+const ACCEPT_LOSS =
+  'restart all processes with HEARSAY_START_ALONE_AFTER=1, and remove it again afterwards';
 const TEXTS: Readonly<Record<CopyObstacle['type'], string>> = {
   copy:
     'the last writes under locks are on …, which the lock leader cannot reach: repair the ' +
     `network or restart one of those. To go on without these writes, ${ACCEPT_LOSS}`,
   disk:
-    'the last writes under locks are in the data directory …: start a process with it. To go on ' +
-    `without these writes, ${ACCEPT_LOSS}`,
+    'the last writes under locks are in the data directory …: start a process with any one of ' +
+    `those. One that was emptied no longer counts. To go on without these writes, ${ACCEPT_LOSS}`,
   member: 'the lock leader is still copying the map from …: wait, and check that they respond',
   room:
     'the lock leader … cannot store the writes of earlier holders: delete keys or raise its ' +

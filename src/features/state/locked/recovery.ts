@@ -73,25 +73,25 @@ export class Recovery {
     const sources = this.#sourcesFor(gone);
     if (view.progress.isSyncing) return this.#obstacle('member', sources);
     // The last one to leave has handed its map over. If one has crashed, nobody may have it.
-    const isExcused =
-      gone.every((copy) => this.#hasLeft(copy)) || view.candidates?.isOverridden(env.now) === true;
-    const disks = gone.flatMap((copy) => (isExcused || !copy.disk ? [] : [copy.disk]));
+    const disks = gone.every((copy) => this.#hasLeft(copy))
+      ? []
+      : gone.flatMap((copy) => copy.disk ?? []);
     const isHeir = ({ nodeId }: Route): boolean =>
       disks.some(({ id }) => id === this.#sealed.get(nodeId)?.id);
     const awaited = sources.some(isHeir)
       ? []
       : disks.filter((one) => !disk.host.isDiskDeleted?.(one));
+    const names = awaited.map(({ name, path }) => `${path} of ${name}`);
     if (awaited.length > 0) {
       this.#seal(env, sources);
-      return obstacleOf(
-        'disk',
-        awaited.map(({ name, path }) => `${path} of ${name}`),
-      );
+      if (view.candidates?.isOverridden(env.now) !== true) return obstacleOf('disk', names);
     }
     // A member that has left may have handed its map to one that was pulled before.
     if (this.#pulls.values().some(({ from }) => this.#hasLeft(from))) this.cancel();
     const missing = sources.filter((source) => !this.#pull(env, source));
-    return missing.length > 0 ? this.#obstacle('member', missing) : undefined;
+    if (missing.length > 0) return this.#obstacle('member', missing);
+    if (awaited.length > 0) env.emit({ type: 'disks-given-up', names });
+    return undefined;
   }
 
   /** This node, the oldest members, the voters, and those that may have a copy's disk. */

@@ -186,7 +186,7 @@ export class WriteLeader {
     const isWaiting = obstacle !== undefined || isChanging;
     this.#waitingMs = isWaiting ? (this.#waitingMs ?? now) : undefined;
     const waitedMs = now - (this.#waitingMs ?? now);
-    const told = waitedMs >= REPORT_MS ? obstacle : undefined;
+    const told = waitedMs >= REPORT_MS || obstacle?.type === 'disk' ? obstacle : undefined;
     const { names, type } = record.obstacle ?? {};
     if (told?.type !== type || told?.names !== names) record.obstacle = told;
     const isPulling = state.type === 'recovering' && state.recovery.isPulling;
