@@ -5,10 +5,10 @@ import { createRequire } from 'node:module';
 const { RELEASE, POSTGRES, HEARSAY_REFEREE } = process.env;
 const load = createRequire(RELEASE ? `${RELEASE}/package.json` : import.meta.url);
 
-export async function join() {
+export async function join(more = {}) {
   const logger = { debug, info: console.log, warn: console.log, error: console.error };
   const { joinCluster } = load('hearsay');
-  const options = { logger, ...(POSTGRES && postgresOptions()) };
+  const options = { logger, ...more, ...(POSTGRES && postgresOptions()) };
   // The join must outlast the longest outage of the server.
   if (POSTGRES || HEARSAY_REFEREE) options.joinTimeoutMs = 60_000;
   console.log('joins');
