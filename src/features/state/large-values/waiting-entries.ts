@@ -15,6 +15,8 @@ export interface Origin {
   readonly shouldBroadcast: boolean;
   /** True if the sender may have missed deletions, see `MapCompleteness`. */
   readonly isDoubtful?: boolean;
+  /** True if this node needs all that the sender has, see `PULL_SHARE`. */
+  readonly isPulled?: boolean;
 }
 
 export interface Offer {

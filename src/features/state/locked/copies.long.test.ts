@@ -135,6 +135,17 @@ describe('with a referee', () => {
     expect(crowd.copies).toEqual([]);
   });
 
+  test('a leader without a backup gives way to the others', async () => {
+    const crowd = await LockCrowd.start('referee', 5);
+    await crowd.count('p0');
+    const { leader } = crowd;
+    crowd.world.partition([[leader]]);
+    await crowd.count(leader);
+    const other = crowd.names.find((name) => name !== leader)!;
+    expect(await crowd.count(other)).toEqual(['counted']);
+    expect(crowd.lost(other)).toBe(0);
+  });
+
   test("a copy's refusal reaches the writer", async () => {
     const crowd = await LockCrowd.start('referee', 1);
     await crowd.add({ tuning: { mapEntriesMax: 1 } });
@@ -170,6 +181,23 @@ describe('with a referee', () => {
     await crowd.world.run(60_000);
     expect(crowd.lost(cut)).toBe(0);
   });
+});
+
+test.for(['referee', 'voters'] as const)('%s: a full map has copies', async (setup) => {
+  const crowd = await LockCrowd.start(setup, 4, { tuning: { mapEntriesMax: 40 } });
+  const { names, nodes, world } = crowd;
+  const keys = ['count', ...Array.from({ length: 38 }, (_, i) => `key${i}`)];
+  await world.until(Promise.all(keys.map((key) => nodes['p0']!.map.set(key, 0))));
+  await world.run(2000);
+  for (const name of names) void nodes[name]!.map.set(name, 0, { replicas: 0 });
+  await world.run(5000);
+  expect(names.map((name) => nodes[name]!.map.has('p0'))).toEqual([true, false, false, false]);
+  expect(await crowd.count('p1')).toEqual(['counted']);
+  const { leader } = crowd;
+  await world.stop(leader);
+  const other = names.findLast((name) => name !== leader)!;
+  expect(await crowd.count(other)).toEqual(['counted']);
+  expect(crowd.lost(other)).toBe(0);
 });
 
 describe('with fixed addresses', () => {

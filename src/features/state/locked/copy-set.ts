@@ -122,7 +122,8 @@ export class CopySet {
     const { book, candidates, roster } = this.#parts.view;
     const nameOf = ({ address, nodeId }: Route): string =>
       roster.info(roster.slotOfPeer(book.peer(address, nodeId)))?.name ?? address;
-    const names = new Set(this.required.filter(({ nodeId }) => late.has(nodeId)).map(nameOf));
+    const isAwaited = ({ nodeId }: Route): boolean => late.has(nodeId) || this.#joiners.has(nodeId);
+    const names = new Set(this.required.filter(isAwaited).map(nameOf));
     const awaited = names.size > 0 ? [...names] : [...(candidates?.unreached(now) ?? [])];
     return awaited.length > 0 ? awaited : ['the members'];
   }

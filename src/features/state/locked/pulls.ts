@@ -31,6 +31,10 @@ export class Pulls {
     return new Pull(this.#parts, from);
   }
 
+  isSyncingWith(peer: Peer): boolean {
+    return this.#from(peer).length > 0;
+  }
+
   /** Returns true if a pull was waiting for that member. */
   handleOutcome(env: StateEnv, outcome: SyncOutcome): boolean {
     const pulls = this.#from(outcome.peer);

@@ -15,19 +15,32 @@ export interface LimitedParts {
 
 /** Additional room for the large values of own state, as a share of `valuesBytesMax`. */
 export const OWN_SHARE = 0.25;
+/**
+ * Additional room for the map entries of a pull, as a share of each limit. Concurrent writes leave
+ * the members of a full map with different keys, and none could become a copy without the others'.
+ */
+export const PULL_SHARE = 0.125;
 
-/** Returns the limit that an entry would exceed, for people. */
-export function exceededLimit(replica: LimitedParts, entry: Entry): string | undefined {
+/**
+ * Returns the limit that an entry would exceed, for people.
+ *
+ * @param share additional room for an entry of the map
+ */
+export function exceededLimit(replica: LimitedParts, entry: Entry, share = 0): string | undefined {
   const { ownNodeId, table } = replica;
-  return exceededValueLimit(replica, entry) ?? table.exceededLimit(entry, ownNodeId);
+  return exceededValueLimit(replica, entry, share) ?? table.exceededLimit(entry, ownNodeId, share);
 }
 
 /** Own state has extra room, which other members can't fill. */
-export function exceededValueLimit(replica: LimitedParts, entry: Entry): string | undefined {
+export function exceededValueLimit(
+  replica: LimitedParts,
+  entry: Entry,
+  share = 0,
+): string | undefined {
   const reference = referenceOf(entry);
   if (reference === undefined) return undefined;
   const isOwn = entry.type === 'state' && entry.owner === replica.ownNodeId;
-  const extraBytes = isOwn ? Math.floor(replica.values.store.bytesMax * OWN_SHARE) : 0;
+  const extraBytes = Math.floor(replica.values.store.bytesMax * (isOwn ? OWN_SHARE : share));
   return exceededStoreLimit(replica, reference, extraBytes);
 }
 
