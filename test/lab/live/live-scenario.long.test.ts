@@ -26,7 +26,7 @@ untilMs: 14s
   const [, comparison = ''] = out.split('with real agents (medians)');
   for (const change of ['start', 'join', 'event']) {
     const row = new RegExp(`${change} known to 100 %, ms +\\d+ +[\\d–]+ +\\d+ `);
-    expect(comparison, comparison).toMatch(row);
+    expect(comparison).toMatch(row);
   }
   expect(comparison).toMatch(/crash suspected, ms +\d+ +[\d–]+ +\d+ /);
   expect(comparison).toMatch(/false deaths +0.0 +[\d.–]+ +0.0 /);

@@ -111,7 +111,7 @@ test.for([
   await world.run(10);
   const refusal = /nothing was written.*lost the lock "n": call release\(\)/;
   await expect(world.until(increment(nodes.b))).rejects.toThrow(refusal);
-  expect(await settle(handle!.release())).toEqual(['LOCK_LOST']);
+  expect(await settle(handle.release())).toEqual(['LOCK_LOST']);
   await settle(increment(nodes.b));
   expect(nodes.b.map.get('n')).toBe(1);
 });

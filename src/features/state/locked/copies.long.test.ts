@@ -85,7 +85,7 @@ describe('with a referee', () => {
     const crowd = await LockCrowd.start('referee', 4, DISKS);
     await crowd.count('p0');
     await crowd.world.run(20_000);
-    for (const name of [...crowd.names]) {
+    for (const name of crowd.names.slice()) {
       await crowd.add();
       await crowd.world[end](name);
       await crowd.world.run(6000);
