@@ -56,7 +56,7 @@ export function isExact({ common, count }: MemberGroup): boolean {
   return areWhole && common.reduce((sum, tag) => sum + tag.count, 0) === count;
 }
 
-/** Four lines. */
+/** Eight lines. */
 const REASON_LENGTH_MAX = 600;
 /** Half a line. */
 const NAME_LENGTH_MAX = 40;
