@@ -24,7 +24,6 @@ import { EventHooks } from './hooks/event-hooks.ts';
 import { ClientLimits } from './http/client-limits.ts';
 import { exposureOf, httpSettings, type HttpSettings } from './http/http-options.ts';
 import { HttpServer } from './http/http-server.ts';
-import { EventLogs } from './events/event-logs.ts';
 import { ClientLocks } from './locks/client-locks.ts';
 import { Reloader, type ReloadedOptions } from './options/reload.ts';
 import type { AgentParts, ApiEnv } from './api/route.ts';
@@ -120,7 +119,6 @@ export class Agent {
     this.#parts = {
       cluster: this.cluster,
       history: this.#liveCluster.history,
-      events: new EventLogs(this.cluster),
       impairments: this.#liveCluster.impairments,
       keys: this.#liveCluster.keys,
       locks: new ClientLocks(this.cluster),
@@ -263,12 +261,14 @@ export class Agent {
     const settings = httpSettings(options);
     if (settings === undefined) return;
     const { httpApp } = await import('./http/http-app.ts');
+    const { isVital } = await import('./api/serve-routes.ts');
     const app = httpApp({
       api: await this.#api(),
+      isVital,
       settings: () => this.#httpSettings ?? settings,
       clients: this.#clients,
     });
-    this.#http = await HttpServer.open(settings, app.fetch);
+    this.#http = await HttpServer.open(settings, app.fetch, this.#clients.connections);
     this.#httpSettings = settings;
     const exposure = exposureOf(settings);
     if (exposure !== undefined) this.#liveCluster.options.logger?.warn(exposure);

@@ -239,8 +239,8 @@ export const MUTATIONS: readonly Mutation[] = [
     id: 'large-value-beyond-limit',
     what: 'a member stores a large value for which it has no room',
     file: 'features/state/store/state-replica.ts',
-    text: 'if (exceededLimit(this, entry) === undefined) return undefined;',
-    instead: 'if (this.table.exceededLimit(entry, this.ownNodeId) === undefined) return undefined;',
+    text: 'exceededLimit(this, entry, share)',
+    instead: 'this.table.exceededLimit(entry, this.ownNodeId, share)',
   },
   {
     id: 'shared-value-deleted',

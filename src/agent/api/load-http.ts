@@ -6,14 +6,11 @@ import type { RequestListener } from 'node:http';
 import { createRequire } from 'node:module';
 import type * as NodeServer from '@hono/node-server';
 import type * as Core from 'hono';
-import type * as BodyLimit from 'hono/body-limit';
 
 const require = createRequire(import.meta.url);
 
-export function loadHono() {
-  const { Hono } = require('hono') as typeof Core;
-  const { bodyLimit } = require('hono/body-limit') as typeof BodyLimit;
-  return { Hono, bodyLimit };
+export function loadHono(): typeof Core {
+  return require('hono') as typeof Core;
 }
 
 export type FetchCallback = (request: Request, env: object) => Response | Promise<Response>;

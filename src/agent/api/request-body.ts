@@ -1,35 +1,76 @@
 import { isUtf8 } from 'node:buffer';
 import type { z } from 'zod';
+import { changedNumberText } from '../client/changed-number.ts';
 import { BYTES_TYPE, mediaTypeOf } from '../client/media-types.ts';
-import { UsageError } from '../../core/index.ts';
+import { UsageError, type ErrorCode } from '../../core/index.ts';
 import { adviceFor } from '../../cluster/options/setting-schema.ts';
-import { fields, payload, takesBytes } from './fields.ts';
+import { PAYLOAD_LIMIT } from '../../features/send/messages.ts';
+import { content, fields, payload, takesBytes } from './fields.ts';
 import type { ApiContext, Route } from './route.ts';
+import { errorResponse } from './send-error.ts';
 
 /**
- * Returns the checked body of a request. An empty body counts as `{}`.
+ * Receives a body within the daemon's budget. Returns the response if it's too large.
+ *
+ * @throws HearsayError TOO_MANY_REQUESTS
+ */
+export async function receiveBody(
+  context: ApiContext,
+  schema: Route['body'],
+): Promise<Buffer<ArrayBuffer> | Response> {
+  const [{ outgoing }, budget] = [context.env, context.get('budget')];
+  const { bytesMax, code } = BODY_LIMITS.get(schema) ?? BODY_LIMIT;
+  const tooLarge = (): Response =>
+    errorResponse(new UsageError(code, `the body exceeds the limit of ${bytesMax} bytes`), 413);
+  const stated = Number(outgoing.req.headers['content-length'] ?? 0);
+  if (stated > bytesMax) return tooLarge();
+  await budget.reserve(outgoing, stated);
+  let [body, length] = [Buffer.allocUnsafe(stated), 0];
+  // The server drains a refused body, so that the connection's next request works.
+  const chunks = outgoing.req.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+  for await (const chunk of chunks) {
+    const end = length + chunk.length;
+    if (end > bytesMax) return tooLarge();
+    if (end > body.length) {
+      const size = Math.min(2 * end, bytesMax);
+      await budget.reserve(outgoing, size);
+      body = Buffer.concat([body], size);
+    }
+    length += chunk.copy(body, length);
+  }
+  return body.subarray(0, length);
+}
+
+/**
+ * Returns the checked value of a body. An empty body counts as `{}`.
  *
  * @throws UsageError BAD_OPTION or VALUE_UNUSABLE
  */
-export async function readBody({ req }: ApiContext, schema: Route['body'] = NONE) {
+export function parseBody(
+  { req }: ApiContext,
+  bytes: Buffer,
+  schema: Route['body'] = NONE,
+): unknown {
   const isContent = takesBytes(schema);
-  const bytes = new Uint8Array(await req.arrayBuffer());
+  const code = isContent ? 'VALUE_UNUSABLE' : 'BAD_OPTION';
   if (isContent && mediaTypeOf(req.header('content-type')) === BYTES_TYPE) return bytes;
   if (schema === payload && bytes.length === 0) return undefined;
   // A decoder would replace the other characters.
-  if (!isUtf8(bytes)) {
-    const text = `the body is not UTF-8: send UTF-8 JSON, or bytes as ${BYTES_TYPE}`;
-    throw new UsageError(isContent ? 'VALUE_UNUSABLE' : 'BAD_OPTION', text);
-  }
-  const text = new TextDecoder().decode(bytes);
+  if (!isUtf8(bytes))
+    throw new UsageError(code, `the body is not UTF-8: send UTF-8 JSON, or bytes as ${BYTES_TYPE}`);
+  const text = decoder.decode(bytes);
   try {
-    return checked(schema, text === '' && !isContent ? {} : JSON.parse(text), 'body');
+    const value: unknown = text === '' && !isContent ? {} : JSON.parse(text);
+    const changed = changedNumberText(text);
+    if (changed !== undefined) throw new UsageError(code, `${changed}: send it as a string`);
+    return checked(schema, value, 'body');
   } catch (error) {
+    if (error instanceof RangeError) throw new UsageError(code, 'the body is nested too deeply');
     if (!(error instanceof SyntaxError)) throw error;
-    if (!isContent) throw new UsageError('BAD_OPTION', 'the body is not valid JSON');
+    if (!isContent) throw new UsageError(code, 'the body is not valid JSON');
     const problem = text === '' ? 'the body is missing' : 'the body is not valid JSON';
     const advice = `send JSON (strings need double quotes), or bytes as ${BYTES_TYPE}`;
-    throw new UsageError('VALUE_UNUSABLE', `${problem}: ${advice}`);
+    throw new UsageError(code, `${problem}: ${advice}`);
   }
 }
 
@@ -47,3 +88,11 @@ export function checked(schema: z.ZodType, given: unknown, what: string): unknow
 }
 
 const NONE = fields({});
+const decoder = new TextDecoder();
+/** The largest body has 1 MiB of tags with JSON escapes. */
+const BODY_LIMIT = { bytesMax: 2 * 2 ** 20, code: 'BAD_OPTION' } as const;
+const BODY_LIMITS = new Map<Route['body'], { bytesMax: number; code: ErrorCode }>([
+  // The largest value with its JSON escapes.
+  [content, { bytesMax: 32 * 2 ** 20, code: 'VALUE_TOO_LARGE' }],
+  [payload, PAYLOAD_LIMIT],
+]);

@@ -14,6 +14,7 @@ import type { ClientLimits } from '../http/client-limits.ts';
 import type { ClientLocks } from '../locks/client-locks.ts';
 import type { RegisteredServices } from '../services/registered-services.ts';
 import type { MemberHistory } from '../../live/history/member-history.ts';
+import type { MemoryBudget } from './memory-budget.ts';
 
 /** Rights of a caller. Each role includes the ones before it. Without a token it is `none`. */
 export const ROLES = ['none', 'read', 'write', 'admin'] as const;
@@ -34,6 +35,7 @@ export interface Caller {
 
 export interface ApiEnv {
   readonly Bindings: { readonly outgoing: ServerResponse; readonly caller: Caller };
+  readonly Variables: { readonly budget: MemoryBudget };
 }
 export type ApiContext = Context<ApiEnv>;
 
@@ -41,7 +43,6 @@ export type ApiContext = Context<ApiEnv>;
 export interface AgentParts {
   readonly cluster: Cluster;
   readonly history: MemberHistory;
-  readonly events: EventLogs;
   readonly impairments: Impairments;
   readonly keys: Keys;
   readonly locks: ClientLocks;
@@ -52,6 +53,8 @@ export interface AgentParts {
 
 /** Adds the parts that only the routes need, and that load with them. */
 export interface RouteParts extends AgentParts {
+  readonly budget: MemoryBudget;
+  readonly events: EventLogs;
   readonly callReports: CallReports;
   readonly clientCalls: ClientCalls;
 }
@@ -74,6 +77,8 @@ export interface RouteDefinition<P extends string, Q extends z.ZodRawShape, B ex
   /** Role that a caller needs. */
   readonly role: TokenRole;
   readonly summary: string;
+  /** Set for renewals and health checks, which no other client's requests may delay or refuse. */
+  readonly isVital?: true;
   readonly query?: Q;
   /** Without a schema, the body is empty or `{}`. */
   readonly body?: B;

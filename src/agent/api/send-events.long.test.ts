@@ -5,6 +5,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { SILENT } from '../../core/logger.ts';
 import { EventStream } from '../../features/kit/event-stream.ts';
+import { LogReader } from '../events/log-reader.ts';
 
 const agents = new Agents();
 afterEach(() => {
@@ -44,11 +45,12 @@ test.each(STREAMS)('HEAD %s has the headers of the stream, and keeps nothing', a
 });
 
 test('pipelined streams end with their connection', async () => {
-  const { send, ended } = await setUp();
+  const { send } = await setUp();
+  const closed = vi.spyOn(LogReader.prototype, 'close');
   const socket = await send(STREAMS.map((path) => head('GET', path)).join(''));
   await once(socket, 'data');
   socket.destroy();
-  await until(() => ended.mock.calls.length > 0);
+  await until(() => closed.mock.calls.length > 0);
   expect(vi.getTimerCount()).toBe(0);
 });
 

@@ -1,32 +1,45 @@
-import type { ReadableStreamDefaultController, UnderlyingDefaultSource } from 'node:stream/web';
+/** Responds with server-sent events. Each has an id. */
 import { HearsayError } from '../../core/index.ts';
 import { EVENTS_TYPE } from '../client/media-types.ts';
-import type { ApiContext } from './route.ts';
-import { eventFrame } from '../events/event-log.ts';
+import { eventFrame, idLine, type EventSource, type Notice } from '../events/event-source.ts';
+import type { ApiContext, RouteParts } from './route.ts';
+import { sendPieces, type Piece } from './send-body.ts';
+
+export const RESUME_HEADERS = { 'Last-Event-ID': 'ID of the last event that the client received' };
 
 /**
- * Responds with server-sent events.
+ * Responds with a stream that a client can resume.
+ *
+ * @throws HearsayError TOO_MANY_REQUESTS, or the error with which the source refuses to open
+ */
+export async function sendLog(
+  { events }: RouteParts,
+  context: ApiContext,
+  source: EventSource,
+): Promise<Response> {
+  const lastId = context.req.header('last-event-id') || undefined;
+  const reader = events.open(source, lastId, context.env.outgoing);
+  const response = sendFrames(context, reader.pieces(), () => reader.close());
+  // After an error, a browser wouldn't return again, so a returning client waits in its stream.
+  if (lastId === undefined) await reader.start();
+  return response;
+}
+
+/**
+ * Responds with the events of one request, or with ones that each replace all earlier ones.
  *
  * @param source stream behind `notices`; ended with the response
  */
 export function sendEvents(
   context: ApiContext,
   source: { return(): unknown },
-  notices: AsyncIterable<{ readonly type: string }>,
+  notices: AsyncIterable<Notice>,
 ): Response {
-  return sendFrames(context, framesOf(notices), () => void source.return());
+  return sendFrames(context, framesOf(context, notices), () => void source.return());
 }
 
-/**
- * Responds with encoded events.
- *
- * @param stop called when the response has ended, for whatever reason
- */
-export function sendFrames(
-  context: ApiContext,
-  frames: AsyncIterable<string>,
-  stop: () => void,
-): Response {
+/** @param stop called when the response has ended, for whatever reason */
+function sendFrames(context: ApiContext, frames: AsyncIterable<Piece>, stop: () => void): Response {
   const { outgoing, caller } = context.env;
   // Nobody reads the body of these responses, so nothing would cancel it.
   if (context.req.method === 'HEAD' || outgoing.destroyed) {
@@ -37,48 +50,37 @@ export function sendFrames(
     stop();
     throw new HearsayError('TOO_MANY_REQUESTS', 'too many streams are open: close one');
   }
-  const source = new FrameSource(frames);
+  let isIdle = false;
+  const heartbeats = setInterval(() => {
+    // With an empty line, some clients would repeat the last id as an event.
+    if (isIdle && outgoing.writableLength === 0) outgoing.write(':\n');
+  }, HEARTBEAT_MS);
   outgoing.once('close', () => {
-    source.cancel();
+    clearInterval(heartbeats);
     stop();
   });
-  return new Response(new ReadableStream<Uint8Array>(source), { headers: { ...HEADERS } });
-}
-
-/** Passes events on as fast as the client reads them, and a comment if there is none. */
-class FrameSource implements UnderlyingDefaultSource<Uint8Array> {
-  readonly #frames: AsyncIterator<string>;
-  #timer: NodeJS.Timeout | undefined;
-
-  constructor(frames: AsyncIterable<string>) {
-    this.#frames = frames[Symbol.asyncIterator]();
-  }
-
-  start(controller: ReadableStreamDefaultController<Uint8Array>): void {
-    controller.enqueue(encoder.encode(': start\n\n')); // Sends the headers at once.
-    this.#timer = setInterval(() => {
-      if (controller.desiredSize! > 0) controller.enqueue(encoder.encode(':\n\n'));
-    }, HEARTBEAT_MS);
-  }
-
-  async pull(controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> {
-    try {
-      const { done, value } = await this.#frames.next();
-      if (done !== true) return controller.enqueue(encoder.encode(value));
-      controller.close();
-    } catch (error) {
-      controller.error(error);
+  async function* pieces(): AsyncGenerator<Piece> {
+    yield ': start\n'; // Sends the headers at once.
+    const iterator = frames[Symbol.asyncIterator]();
+    for (;;) {
+      isIdle = true;
+      const next = await iterator.next().finally(() => (isIdle = false));
+      if (next.done === true) return;
+      yield next.value;
     }
-    clearInterval(this.#timer);
   }
-
-  cancel(): void {
-    clearInterval(this.#timer);
-  }
+  return sendPieces(pieces(), HEADERS);
 }
 
-async function* framesOf(notices: AsyncIterable<{ readonly type: string }>) {
-  for await (const notice of notices) yield eventFrame(notice);
+async function* framesOf(context: ApiContext, notices: AsyncIterable<Notice>) {
+  const [{ outgoing }, budget] = [context.env, context.get('budget')];
+  let count = 0;
+  for await (const notice of notices) {
+    const frame = eventFrame(notice) + idLine(String(++count));
+    budget.force(outgoing, frame.length);
+    yield frame;
+    budget.release(outgoing);
+  }
 }
 
 const HEADERS = {
@@ -89,4 +91,3 @@ const HEADERS = {
 };
 /** Proxies close connections without traffic, most after a minute. */
 const HEARTBEAT_MS = 15_000;
-const encoder = new TextEncoder();

@@ -3,6 +3,8 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { HearsayError } from '../../core/index.ts';
 import type { CallReport, SkillReport } from '../client/calls/call-report.ts';
 import { collectCalls, type Collected } from './collect-calls.ts';
+import { reportFor } from './report-for-role.ts';
+import type { TokenRole } from '../api/route.ts';
 
 export interface Clock {
   now(): number;
@@ -30,7 +32,7 @@ export class CallReports {
   }
 
   /** Returns recent figures. A client that polls doesn't wait for a frozen member every time. */
-  async skills(): Promise<SkillReport> {
+  async skills(role: TokenRole = 'read'): Promise<SkillReport> {
     const last = this.#last;
     const overdueMs = last ? this.#clock.now() - last.askedMs - this.#reuseMs(last) : Infinity;
     let figures = last!;
@@ -39,7 +41,7 @@ export class CallReports {
       figures = (await (overdueMs > OVERDUE_MS_MAX ? done : prompt)) ?? figures;
     }
     const { skills, unanswered } = figures;
-    return { skills, unanswered, ageMs: this.#ageOf(figures) };
+    return reportFor(role, { skills, unanswered, ageMs: this.#ageOf(figures) });
   }
 
   /**
@@ -47,7 +49,7 @@ export class CallReports {
    *
    * @throws HearsayError TOO_MANY_REQUESTS
    */
-  async calls(skill: string | null): Promise<CallReport> {
+  async calls(skill: string | null, role: TokenRole = 'read'): Promise<CallReport> {
     const lists = this.#lists;
     if (!lists.has(skill)) {
       if (lists.size >= LISTS_MAX)
@@ -57,7 +59,7 @@ export class CallReports {
     }
     const figures = await lists.get(skill)!;
     const { calls, hasMore, skills, unanswered } = figures;
-    return { skills, unanswered, ageMs: this.#ageOf(figures), calls, hasMore };
+    return reportFor(role, { skills, unanswered, ageMs: this.#ageOf(figures), calls, hasMore });
   }
 
   #refresh(): { done: Promise<Figures>; prompt: Promise<Figures | undefined> } {

@@ -7,7 +7,7 @@ import type { ServiceStreamOptions } from '../../features/services/api/callers.t
 import { isTraced } from '../../membership/api/diagnostics.ts';
 import { checkRole } from '../../membership/trust/rights.ts';
 import type { ApiContext, RouteParts } from '../api/route.ts';
-import { contentResponse } from '../api/send-content.ts';
+import { sendContent } from '../api/send-body.ts';
 import { errorFields, errorResponse } from '../api/send-error.ts';
 import { sendEvents } from '../api/send-events.ts';
 import type { CallNotice } from '../client/messages.ts';
@@ -42,7 +42,7 @@ export async function callSkill(
     const result = await services.send(skill, payload, options);
     // Closes the connection if the client doesn't read the result.
     if (!options.signal.aborted) caller.streams?.allowStream(outgoing, caller.isRevoked);
-    return contentResponse(context, result ?? null);
+    return sendContent(context, result ?? null);
   } catch (error) {
     if (!(error instanceof HearsayError)) throw error;
     // A 4xx status would promise that the handler didn't run.

@@ -18,7 +18,9 @@ export const slotFigures = z.object({
   failed: count,
   isFailing: flag,
   medianMs: count,
-  lastError: z.object({ text: z.string().max(WHY_LENGTH_MAX), agoMs: count }).exactOptional(),
+  lastError: z
+    .object({ text: z.string().max(WHY_LENGTH_MAX), kind: name.exactOptional(), agoMs: count })
+    .exactOptional(),
 });
 
 export const waitFigures = z.object({ waiting: count, oldestWaitMs: count, gaveUp: count });

@@ -1,8 +1,6 @@
 /** Encodes values for the control socket: JSON as `value`, bytes as `base64`. */
 import type { Content } from '../../features/kit/content.ts';
-import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
-import type { Overflow } from '../../features/kit/event-stream.ts';
-import type { JsonContent, WatchNotice } from '../client/messages.ts';
+import type { JsonContent } from '../client/messages.ts';
 
 export function encodeContent(content: Content | undefined): JsonContent {
   if (content === undefined) return {};
@@ -10,10 +8,15 @@ export function encodeContent(content: Content | undefined): JsonContent {
   return { base64: content.toBase64() };
 }
 
-/** Encodes a change of the state or the map, without the previous value. */
-export function encodeChange(change: StateChange | MapChange): Exclude<WatchNotice, Overflow> {
-  const { value, before: _, ...rest } = change;
-  return { ...rest, ...encodeContent(value) };
+/** Encodes an event of the library for JSON. A change loses its previous value. */
+export function encodeNotice(notice: object): object {
+  const fields = Object.keys(notice).flatMap((name): [string, unknown][] => {
+    if (name === 'before' && 'value' in notice) return []; // Reading it would decode it.
+    const field = (notice as Record<string, unknown>)[name];
+    if (name === 'value') return Object.entries(encodeContent(field as Content | undefined));
+    return [[name, field instanceof Error ? field.message : field]];
+  });
+  return Object.fromEntries(fields);
 }
 
 /** Returns undefined if both fields are missing. */

@@ -1,86 +1,122 @@
+import { EventEmitter } from 'node:events';
+import type { ServerResponse } from 'node:http';
 import { expect, test } from 'vitest';
-import type { ClusterEvent } from '../../cluster/events/events.ts';
 import { EventStream } from '../../features/kit/event-stream.ts';
-import { EventLog, type EventLogOptions, type TakeSnapshot } from './event-log.ts';
+import { MemoryBudget } from '../api/memory-budget.ts';
+import { EventLogs } from './event-logs.ts';
+import type { EventSource } from './event-source.ts';
 
-const takeSnapshot = ((missed) => ({ type: 'snapshot', missed })) as TakeSnapshot;
+const snapshot = { bytes: () => 0, take: (missed: unknown) => [{ type: 'snapshot', missed }] };
+const turn = async () => new Promise((resolve) => setImmediate(resolve));
 
-function startLog(options: Omit<EventLogOptions, 'cluster' | 'hasData'> = {}) {
-  const source = new EventStream<ClusterEvent>({ bufferMax: 100 });
-  const log = new EventLog({ cluster: { events: () => source }, hasData: true, ...options });
+function startSource(more: Partial<EventSource> = { snapshot }, logs = newLogs()) {
+  const stream = new EventStream<{ type: string; n: number; text: string }>({ bufferMax: 10_000 });
+  const source = { key: crypto.randomUUID(), open: () => stream, ...more };
   /** Adds events with these numbers. */
-  const add = async (...numbers: number[]): Promise<void> => {
-    for (const forgotten of numbers) source.push({ type: 'slept', forMs: 0, forgotten });
-    await new Promise((resolve) => setImmediate(resolve));
+  const add = async (numbers: number[], bytes = 0): Promise<void> => {
+    for (const n of numbers) stream.push({ type: 'event', n, text: 'x'.repeat(bytes) });
+    await turn();
+    await turn();
   };
-  return { log, source, add };
+  return { stream, add, read: async (lastId?: string) => readLog(logs, source, lastId) };
 }
 
-/** Reads from a log as a client does: a number for an event, the missed ones for a snapshot. */
-function readLog(log: EventLog, lastId?: string) {
-  const stop = new AbortController();
-  const frames = log.read(lastId, takeSnapshot, stop.signal);
-  const client = { stop, lastId: '', next };
-  const unread: string[] = [];
+function newLogs(): EventLogs {
+  return new EventLogs(new MemoryBudget(5 * 2 ** 20));
+}
+
+/** Reads as a client does: a number for an event, and the missed ones for any other notice. */
+async function readLog(logs: EventLogs, source: EventSource, lastId?: string) {
+  const reader = logs.open(source, lastId, new EventEmitter() as ServerResponse);
+  if (lastId === undefined) await reader.start();
+  const pieces = reader.pieces();
+  const client = { close: () => reader.close(), lastId: '', next };
+  let unread = '';
   async function next(): Promise<number | string | undefined> {
-    if (unread.length === 0)
-      unread.push(...((await frames.next()).value?.split(/(?<=\n\n)/) ?? []));
-    const value = unread.shift();
-    if (value === undefined) return undefined;
-    client.lastId = /^id: (.*)$/m.exec(value)?.[1] ?? '';
-    const event = JSON.parse(/^data: (.*)$/m.exec(value)?.[1] ?? '') as Record<string, unknown>;
-    return event['type'] === 'snapshot'
-      ? `missed ${String(event['missed'])}`
-      : Number(event['forgotten']);
+    while (!unread.includes('\n\n')) {
+      const { value } = await pieces.next();
+      if (value === undefined) return undefined;
+      unread += Buffer.from(value).toString();
+    }
+    const [frame = ''] = unread.split('\n\n', 1);
+    unread = unread.slice(frame.length + 2);
+    client.lastId = /^id: (.*)$/m.exec(frame)![1]!;
+    const data = /^data: (.*)$/m.exec(frame)?.[1] ?? '{}';
+    const { dropped, missed = dropped, n, type } = JSON.parse(data) as Record<string, number>;
+    return type === undefined ? 'only an id' : (n ?? `missed ${missed}`);
   }
   return client;
 }
 
-test('a stream that resumes misses nothing', async () => {
-  const { log, add } = startLog();
-  const first = readLog(log);
+const range = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
+
+test.for([0, 100_000])('a stream that resumes misses nothing of %i bytes', async (bytes) => {
+  const { add, read } = startSource();
+  const first = await read();
   expect(await first.next()).toBe('missed 0');
-  await add(1, 2, 3);
+  await add([1, 2, 3], bytes);
   expect([await first.next(), await first.next()]).toEqual([1, 2]);
-  first.stop.abort();
-  await add(4);
-  const second = readLog(log, first.lastId);
+  first.close();
+  await add([4], bytes);
+  const second = await read(first.lastId);
   expect([await second.next(), await second.next()]).toEqual([3, 4]);
   const next = second.next();
-  await add(5);
+  await add([5], bytes);
   expect(await next).toBe(5);
 });
 
 test('a stream that needs dropped events gets their number in a new snapshot', async () => {
-  const { log, add } = startLog({ eventsMax: 2 });
-  const reader = readLog(log);
-  await reader.next();
-  await add(1, 2, 3);
-  expect(await reader.next()).toBe('missed 3');
-  await add(4);
-  expect(await reader.next()).toBe(4);
+  const { add, read } = startSource();
+  const first = await read();
+  await first.next();
+  first.close();
+  await add(range(5000));
+  const second = await read(first.lastId);
+  expect(await second.next()).toBe('missed 5000');
+  await add([4]);
+  expect(await second.next()).toBe(4);
 });
 
-test('ids of other agents and invalid ones start with a snapshot', async () => {
-  const { log, add } = startLog();
-  const reader = readLog(log);
+test('without a snapshot, it goes on with the oldest event, even if it had none', async () => {
+  const { add, read } = startSource({});
+  const [first, connected] = [await read(), await read()];
+  expect([await first.next(), await connected.next()]).toEqual(['only an id', 'only an id']);
+  await add(range(5000));
+  expect(await connected.next()).toBe(1);
+  first.close();
+  connected.close();
+  await add([5001]);
+  const second = await read(first.lastId);
+  expect([await second.next(), await second.next()]).toEqual(['missed 905', 906]);
+});
+
+test.for([{ snapshot }, {}])('ids of other agents and invalid ones mean a loss', async (more) => {
+  const { add, read } = startSource(more);
+  const reader = await read();
   await reader.next();
-  await add(1);
+  await add([1]);
   await reader.next();
   const [id] = reader.lastId.split('.');
-  for (const lastId of ['other.1', `${id}.2`, `${id}.-1`, `${id}.`, 'x', '']) {
-    expect(await readLog(log, lastId).next()).toBe('missed null');
-  }
+  for (const lastId of ['other.1', `${id}.2`, `${id}.-1`, `${id}.`, 'x'])
+    expect(await (await read(lastId)).next()).toBe('missed null');
+});
+
+test('a client that is cut off in a snapshot gets another one', async () => {
+  const take = (missed: unknown) => [...snapshot.take(missed), { type: 'key', n: 1 }];
+  const { read } = startSource({ snapshot: { ...snapshot, take } });
+  const first = await read();
+  await first.next();
+  expect(await (await read(first.lastId)).next()).toBe('missed null');
 });
 
 test('large events are dropped earlier, and the end of the node ends the streams', async () => {
-  const { log, source, add } = startLog({ bytesMax: 250 });
-  const reader = readLog(log);
-  await reader.next();
-  await add(1, 2, 3, 4);
-  expect(await reader.next()).toBe('missed 4');
+  const logs = newLogs();
+  const [busy, quiet] = [startSource({ snapshot }, logs), startSource({ snapshot }, logs)];
+  const [reader, other] = [await busy.read(), await quiet.read()];
+  await Promise.all([reader.next(), other.next(), quiet.add([1])]);
+  await busy.add([1, 2, 3, 4], 2 * 2 ** 20);
+  expect([await reader.next(), await other.next()]).toEqual(['missed 4', 1]);
   const next = reader.next();
-  source.end();
+  busy.stream.end();
   expect(await next).toBeUndefined();
-  expect(log.isEnded).toBe(true);
 });

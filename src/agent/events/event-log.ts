@@ -1,163 +1,142 @@
 import { randomBytes } from 'node:crypto';
-import type { Cluster } from '../../cluster/cluster.ts';
-import type { ClusterEvent } from '../../cluster/events/events.ts';
-import type { EventStream } from '../../features/kit/event-stream.ts';
-import type { AgentEvent } from '../client/messages.ts';
-import { encodeChange } from '../control/control-content.ts';
+import { Fifo } from '../../core/limits/fifo.ts';
+import type { Overflow } from '../../features/kit/event-stream.ts';
+import { SMALL_BYTES } from '../api/memory-budget.ts';
+import type { Piece } from '../api/send-body.ts';
+import { eventFrame, type EventSource, type Notice, type Notices } from './event-source.ts';
 
-/** Returns the first event of a stream. */
-export type TakeSnapshot = (missed: number | null) => Extract<AgentEvent, { type: 'snapshot' }>;
-
-export interface EventLogOptions {
-  readonly cluster: Pick<Cluster, 'events'>;
-  /** True to include changes of the state and the map. */
-  readonly hasData: boolean;
-  /** Limits of the memory. */
-  readonly eventsMax?: number;
-  readonly bytesMax?: number;
+export interface Reader {
+  /** Number of the next event that it needs. Undefined while it waits for a snapshot. */
+  readonly position: number | undefined;
+  /** Called if there's an event for it, or the log has ended. */
+  wake(): void;
+  handleDrop(frame: Uint8Array): void;
 }
 
-/**
- * Latest events of the cluster, each encoded once for all streams.
- *
- * Each stream reads at its own speed. If the log has dropped events that a stream still needs, the
- * stream gets a new snapshot instead.
- */
+/** The latest events of one source, each encoded once. Each stream reads at its own speed. */
 export class EventLog {
+  /** Distinguishes this log from others, also from those of other agents. */
+  readonly id = randomBytes(6).toString('base64url');
+  readonly source: EventSource;
+  readonly readers = new Set<Reader>();
   /** True if a client can have an id of this log. */
   wasRead = false;
-  /** Distinguishes this log from earlier ones, and from those of other agents. */
-  readonly #id = randomBytes(6).toString('base64url');
-  readonly #options: Required<EventLogOptions>;
-  readonly #source: EventStream<ClusterEvent>;
-  #frames: string[] = [];
-  #bytes = 0;
+  isEnded = false;
+  bytes = 0;
   /** Number of the next event. */
-  #next = 1;
-  #isEnded = false;
-  readonly #waiting = new Set<() => void>();
-  #wakeUp: NodeJS.Timeout | undefined;
+  next = 1;
+  readonly #events: Notices;
+  readonly #frames = new Fifo<Piece>();
+  readonly #onChange: (addedBytes: number) => void;
+  #isWaking = false;
   #wokenMs = -Infinity;
 
-  constructor(options: EventLogOptions) {
-    this.#options = { eventsMax: EVENTS_MAX, bytesMax: BYTES_MAX, ...options };
-    this.#source = options.cluster.events();
+  /** @throws HearsayError with which the source refuses to open */
+  constructor(source: EventSource, onChange: (addedBytes: number) => void) {
+    this.source = source;
+    this.#onChange = onChange;
+    this.#events = source.open();
     void this.#record();
   }
 
-  get isEnded(): boolean {
-    return this.#isEnded;
+  /** Number of the oldest event that it has. */
+  get first(): number {
+    return this.next - this.#frames.length;
   }
 
-  /** Stops recording, and ends all streams. */
-  close(): void {
-    void this.#source.return();
-  }
-
-  /**
-   * Returns the events after `lastId` in the format of server-sent events, until the node leaves or
-   * `signal` is aborted. A text has one or more events. Without `lastId`, a snapshot comes first.
-   */
-  async *read(
-    lastId: string | undefined,
-    takeSnapshot: TakeSnapshot,
-    signal: AbortSignal,
-  ): AsyncGenerator<string, void> {
-    this.wasRead = true;
-    let position = this.#positionAfter(lastId);
-    if (position === undefined) {
-      position = this.#next;
-      yield this.#snapshotFrame(takeSnapshot, lastId === undefined ? 0 : null);
-    }
-    while (!signal.aborted) {
-      const oldest = this.#next - this.#frames.length;
-      if (position < oldest) {
-        const missed = this.#next - position;
-        position = this.#next;
-        yield this.#snapshotFrame(takeSnapshot, missed);
-      } else if (position < this.#next) {
-        const frames = this.#frames.slice(position - oldest, position - oldest + BATCH_MAX);
-        position += frames.length;
-        yield frames.join('');
-      } else if (this.#isEnded) {
-        return;
-      } else {
-        await this.#nextEvent(signal);
-      }
-    }
+  frameAt(position: number): Piece | undefined {
+    return this.#frames.at(position - this.first);
   }
 
   /** Undefined if the id is not from this log. */
-  #positionAfter(lastId: string | undefined): number | undefined {
-    const [log, number = ''] = lastId?.split('.') ?? [];
+  positionAfter(lastId: string): number | undefined {
+    const [log, number = ''] = lastId.split('.');
     const position = /^[0-9]{1,15}$/.test(number) ? Number(number) + 1 : Infinity;
-    return log === this.#id && position <= this.#next ? position : undefined;
+    return log === this.id && position <= this.next ? position : undefined;
   }
 
-  #snapshotFrame(takeSnapshot: TakeSnapshot, missed: number | null): string {
-    return eventFrame(takeSnapshot(missed), `${this.#id}.${this.#next - 1}`);
+  dropOldest(): void {
+    const frame = this.#frames.shift()!;
+    this.#count(-bytesOf(frame));
+    if (typeof frame !== 'string') for (const reader of this.readers) reader.handleDrop(frame);
   }
 
-  async #nextEvent(signal: AbortSignal): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const wake = (): void => {
-        this.#waiting.delete(wake);
-        signal.removeEventListener('abort', wake);
-        resolve();
-      };
-      this.#waiting.add(wake);
-      signal.addEventListener('abort', wake);
-    });
+  /** Stops recording, and frees the memory. */
+  close(): void {
+    void this.#events.return();
+    this.#dropAll();
   }
 
   async #record(): Promise<void> {
-    for await (const event of this.#source) {
-      if (event.type !== 'state-changed' && event.type !== 'map-changed') this.#add(event);
-      else if (this.#options.hasData) this.#add(encodeChange(event));
+    for await (const notice of this.#events) {
+      if (isOverflow(notice)) {
+        this.#dropAll();
+        this.next += notice.dropped;
+      } else if (this.source.includes?.(notice) !== false) {
+        const frame = frameOf(notice);
+        this.#frames.push(frame);
+        this.next++;
+        this.#count(bytesOf(frame));
+      } else continue;
+      this.#wakeSoon();
     }
-    this.#isEnded = true;
-    this.#wakeReaders();
+    this.isEnded = true;
+    this.#wakeSoon();
   }
 
-  #add(event: { readonly type: string }): void {
-    const frame = eventFrame(event, `${this.#id}.${this.#next}`);
-    this.#frames.push(frame);
-    this.#bytes += frame.length;
-    this.#next++;
-    const { bytesMax, eventsMax } = this.#options;
-    while (this.#frames.length > eventsMax || (this.#bytes > bytesMax && this.#frames.length > 1)) {
-      this.#bytes -= this.#frames.shift()?.length ?? 0;
+  #dropAll(): void {
+    while (this.#frames.length > 0) this.dropOldest();
+  }
+
+  #count(addedBytes: number): void {
+    this.bytes += addedBytes;
+    this.#onChange(addedBytes);
+  }
+
+  /** Many streams are woken less often: each write to each of them costs more than an event. */
+  #wakeSoon(): void {
+    if (this.#isWaking) return;
+    this.#isWaking = true;
+    const pauseMs = Math.min(this.readers.size * PAUSE_MS_PER_READER, PAUSE_MS_MAX);
+    const waitMs = this.#wokenMs + pauseMs - performance.now();
+    if (waitMs >= 1) setTimeout(this.#wake, waitMs);
+    else setImmediate(this.#wake);
+  }
+
+  readonly #wake = (): void => {
+    this.#isWaking = false;
+    this.#wokenMs = performance.now();
+    let needed = this.next;
+    for (const reader of this.readers) {
+      needed = Math.min(needed, reader.position ?? needed);
+      reader.wake();
     }
-    this.#wakeReaders();
-  }
-
-  /** Wakes them at once, but not often: each write to each stream costs more than an event. */
-  #wakeReaders(): void {
-    if (this.#wakeUp !== undefined) return;
-    const waitMs = Math.max(0, this.#wokenMs + WRITE_INTERVAL_MS - performance.now());
-    this.#wakeUp = setTimeout(() => {
-      this.#wakeUp = undefined;
-      this.#wokenMs = performance.now();
-      for (const wake of this.#waiting) wake();
-    }, waitMs);
-  }
+    while (this.first < needed && (this.#frames.length > KEPT_MAX || this.bytes > KEPT_BYTES_MAX))
+      this.dropOldest();
+  };
 }
 
-/** A stream that reconnects after a few minutes in a calm cluster misses nothing. */
-const EVENTS_MAX = 4096;
-const BYTES_MAX = 8 * 2 ** 20;
-/** Not visible to people. 100 streams then take a tenth of a core at most. */
-const WRITE_INTERVAL_MS = 50;
-/** Events that a stream gets at once. */
-const BATCH_MAX = 256;
-
-/** Returns an event in the format of server-sent events. Its name is its `type`. */
-export function eventFrame(event: { readonly type: string }, id?: string): string {
-  const idLine = id === undefined ? '' : `id: ${id}\n`;
-  return `event: ${event.type}\ndata: ${JSON.stringify(event, errorsAsText)}\n${idLine}\n`;
+/** Several logs can have the same change, and a large one is slow to encode. */
+function frameOf(notice: Notice): Piece {
+  const frame = largeFrames.get(notice) ?? eventFrame(notice);
+  if (typeof frame !== 'string' || frame.length <= SMALL_BYTES) return frame;
+  return largeFrames.getOrInsert(notice, Buffer.from(frame));
 }
 
-/** JSON would write an Error as `{}`. */
-function errorsAsText(_key: string, value: unknown): unknown {
-  return value instanceof Error ? value.message : value;
+function bytesOf(frame: Piece): number {
+  return frame.length + FRAME_BYTES;
 }
+
+function isOverflow(notice: Notice): notice is Overflow {
+  return notice.type === 'overflow';
+}
+
+const largeFrames = new WeakMap<Notice, Uint8Array>();
+/** The memory of a frame beside its text. */
+const FRAME_BYTES = 100;
+/** The events that all streams have read. In a calm cluster, they cover a few minutes. */
+const KEPT_MAX = 4096;
+const KEPT_BYTES_MAX = 8 * 2 ** 20;
+/** 100 streams then take a tenth of a core at most, and people don't notice. */
+const PAUSE_MS_PER_READER = 0.5;
+const PAUSE_MS_MAX = 50;

@@ -1,69 +1,76 @@
-import type { Cluster } from '../../cluster/cluster.ts';
-import { EventLog, type TakeSnapshot } from './event-log.ts';
+import type { ServerResponse } from 'node:http';
+import type { MemoryBudget } from '../api/memory-budget.ts';
+import { EventLog } from './event-log.ts';
+import type { EventSource } from './event-source.ts';
+import { LogReader } from './log-reader.ts';
 
-export interface EventStreamRequest {
-  /** True to include changes of the state and the map. */
-  readonly hasData: boolean;
-  /** Id of the last event that the client has. */
-  readonly lastId: string | undefined;
-  readonly takeSnapshot: TakeSnapshot;
-  readonly signal: AbortSignal;
-}
-
-/** Records events while there are streams, and for some minutes longer, so that they can resume. */
+/**
+ * Records events while there are streams, and for some minutes longer, so that they can resume.
+ * The logs use the room that the budget has free.
+ */
 export class EventLogs {
-  readonly #cluster: Cluster;
-  readonly #logs = new Map<boolean, OpenLog>();
+  readonly #budget: MemoryBudget;
+  readonly #logs = new Set<EventLog>();
+  /** The logs without readers, oldest first. */
+  readonly #unread = new Map<EventLog, NodeJS.Timeout>();
+  #bytes = 0;
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
+  constructor(budget: MemoryBudget) {
+    this.#budget = budget;
+    budget.onShrink = () => this.#trim();
   }
 
   /**
-   * Returns events in the format of server-sent events. The caller must abort the signal.
+   * The caller must close the reader.
    *
-   * @throws HearsayError NOT_RUNNING
+   * @throws HearsayError with which the source refuses to open
    */
-  read({
-    hasData,
-    lastId,
-    signal,
-    takeSnapshot,
-  }: EventStreamRequest): AsyncGenerator<string, void> {
-    const open = this.#open(hasData);
-    open.streams++;
-    clearTimeout(open.timer);
-    // Not a `finally` in a generator, because that runs only if the client reads on.
-    signal.addEventListener('abort', () => {
-      if (--open.streams > 0) return;
-      if (open.log.wasRead)
-        open.timer = setTimeout(() => this.#close(hasData, open), KEEP_MS).unref();
-      else this.#close(hasData, open);
+  open(source: EventSource, lastId: string | undefined, response: ServerResponse): LogReader {
+    const fits = ({ id, isEnded, source: { key } }: EventLog): boolean =>
+      key === source.key && !isEnded && (!source.isPrivate || id === lastId?.split('.')[0]);
+    const log = this.#logs.values().find(fits) ?? this.#add(source);
+    clearTimeout(this.#unread.get(log));
+    this.#unread.delete(log);
+    const onClose = (): void => this.#handleClose(log);
+    return new LogReader({ log, lastId, response, budget: this.#budget, onClose });
+  }
+
+  #add(source: EventSource): EventLog {
+    const log = new EventLog(source, (addedBytes) => {
+      this.#bytes += addedBytes;
+      if (addedBytes > 0) this.#trim(addedBytes);
     });
-    return open.log.read(lastId, takeSnapshot, signal);
+    this.#logs.add(log);
+    return log;
   }
 
-  /** Also frees the memory of the recorded events. */
-  #close(hasData: boolean, open: OpenLog): void {
-    open.log.close();
-    if (this.#logs.get(hasData) === open) this.#logs.delete(hasData);
+  #handleClose(log: EventLog): void {
+    if (log.readers.size > 0) return;
+    if (!log.wasRead) return this.#close(log);
+    this.#unread.set(log, setTimeout(() => this.#close(log), KEEP_MS).unref());
+    if (this.#unread.size > UNREAD_MAX) this.#close(this.#unread.keys().next().value!);
   }
 
-  #open(hasData: boolean): OpenLog {
-    const known = this.#logs.get(hasData);
-    if (known !== undefined && !known.log.isEnded) return known;
-    const log = new EventLog({ cluster: this.#cluster, hasData });
-    const open = { log, streams: 0, timer: undefined };
-    this.#logs.set(hasData, open);
-    return open;
+  #close(log: EventLog): void {
+    clearTimeout(this.#unread.get(log));
+    this.#unread.delete(log);
+    this.#logs.delete(log);
+    log.close();
   }
-}
 
-interface OpenLog {
-  readonly log: EventLog;
-  streams: number;
-  timer: NodeJS.Timeout | undefined;
+  /** The largest log gives way, so a busy source costs a quiet one nothing. */
+  #trim(newBytes = 0): void {
+    while (this.#bytes > Math.max(this.#budget.freeBytes, BYTES_MIN, newBytes))
+      this.#logs
+        .values()
+        .reduce((a, b) => (b.bytes > a.bytes ? b : a))
+        .dropOldest();
+  }
 }
 
 /** Enough for a restart of a proxy or a change of the network. */
 const KEEP_MS = 5 * 60_000;
+/** As many as there can be streams. */
+const UNREAD_MAX = 512;
+/** Keeps small events flowing while large requests use the whole budget. */
+const BYTES_MIN = 4 * 2 ** 20;

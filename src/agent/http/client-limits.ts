@@ -1,9 +1,10 @@
 import type { ServerResponse } from 'node:http';
 import { BoundedMap } from '../../core/limits/bounded-map.ts';
 import { RateLimit } from '../../core/limits/rate-limit.ts';
+import { Connections } from './connections.ts';
 
 export interface ClientLimitOptions {
-  /** Requests of one IP address in a second. */
+  /** Requests of one client in a second. */
   readonly requestsMax?: number;
   /** Open streams of all clients. */
   readonly streamsMax?: number;
@@ -14,8 +15,9 @@ export interface ClientLimitOptions {
   readonly stallMs?: number;
 }
 
-/** Limits what clients can use: requests, open streams, and memory for unread events. */
+/** Limits what clients can use: connections, requests and open streams. */
 export class ClientLimits {
+  readonly connections = new Connections();
   readonly #options: Required<ClientLimitOptions>;
   readonly #requests = new BoundedMap<string, RateLimit>(CLIENTS_MAX);
   /** Open streams, each with the check of its token. */
@@ -25,10 +27,10 @@ export class ClientLimits {
     this.#options = { requestsMax: 500, streamsMax: 512, stallMs: 30_000, ...options };
   }
 
-  /** Counts a request. Returns false if this IP address sends too many. */
-  allowRequest(ip: string): boolean {
-    const known = this.#requests.get(ip) ?? new RateLimit(this.#options.requestsMax);
-    this.#requests.set(ip, known);
+  /** Counts a request. Returns false if this client sends too many. */
+  allowRequest(client: string): boolean {
+    const known = this.#requests.get(client) ?? new RateLimit(this.#options.requestsMax);
+    this.#requests.set(client, known);
     return known.allow(performance.now());
   }
 
@@ -56,5 +58,5 @@ export class ClientLimits {
   }
 }
 
-/** Number of IP addresses with a counter. */
+/** Number of clients with a counter. */
 const CLIENTS_MAX = 4096;

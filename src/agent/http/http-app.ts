@@ -4,7 +4,7 @@ import type { HttpBindings } from '@hono/node-server';
 import type { Context, Hono } from 'hono';
 import { HearsayError, parseHostPort } from '../../core/index.ts';
 import { loadHono } from '../api/load-http.ts';
-import type { ApiEnv, Caller } from '../api/route.ts';
+import type { ApiEnv, Caller, TokenRole } from '../api/route.ts';
 import { errorResponse, unknownRoute } from '../api/send-error.ts';
 import { ClientLimits } from './client-limits.ts';
 import type { HttpSettings } from './http-options.ts';
@@ -15,32 +15,45 @@ export interface HttpAppOptions {
   /** Returns the current settings, because they can change at run time. */
   readonly settings: () => HttpSettings;
   readonly clients?: ClientLimits;
+  readonly isVital?: (method: string, path: string) => boolean;
 }
 
 interface HttpEnv {
   readonly Bindings: HttpBindings;
+  /** Undefined if the token is not valid. */
+  readonly Variables: { readonly role: TokenRole | undefined };
 }
 
 export function httpApp(options: HttpAppOptions): Hono<HttpEnv> {
-  const { api, settings, clients = new ClientLimits() } = options;
+  const { api, isVital, settings, clients = new ClientLimits() } = options;
   const app = new (loadHono().Hono)<HttpEnv>();
   app.onError((error) => errorResponse(error));
   app.notFound(({ req }) => unknownRoute(req));
-  app.use(async ({ env }, next) => {
-    if (clients.allowRequest(env.incoming.socket.remoteAddress ?? '')) return next();
-    const error = new HearsayError('TOO_MANY_REQUESTS', 'too many requests: wait a second');
-    const response = errorResponse(error);
-    response.headers.set('retry-after', '1');
-    return response;
+  app.use(async (context, next) => {
+    const { env, req } = context;
+    const authorization = req.header('authorization') ?? null;
+    const role = settings().tokens.roleOf(authorization);
+    context.set('role', role);
+    if (role !== undefined && isVital?.(req.method, req.path) === true) return next();
+    const isKnown = role !== undefined && role !== 'none';
+    // All programs of a machine have its address, and a loop of reads must not stop their writes.
+    const kind = isKnown
+      ? `${req.method === 'GET'} ${settings().tokens.indexOf(authorization)}`
+      : '';
+    if (!clients.allowRequest(`${env.incoming.socket.remoteAddress} ${kind}`))
+      throw new HearsayError('TOO_MANY_REQUESTS', 'too many requests: wait a second');
+    if (!isKnown || clients.connections.keep(env.outgoing)) return next();
+    const text = `${clients.connections.requestsMax} requests are already open: try again`;
+    throw new HearsayError('TOO_MANY_REQUESTS', text);
   });
-  const callApi = async ({ env, req }: Context<HttpEnv>): Promise<Response> => {
+  const callApi = async (context: Context<HttpEnv>): Promise<Response> => {
+    const [{ env, req }, role] = [context, context.get('role')];
     const { hosts, mayImpair, tokens } = settings();
     const refusal =
       foreignOrigin(req.raw, hosts) ??
       (tokens.size === 0 ? foreignHost(req.raw, hosts) : undefined); // A website has no token.
     if (refusal !== undefined) return errorResponse(new HearsayError('NO_ACCESS', refusal));
     const authorization = req.header('authorization') ?? null;
-    const role = tokens.roleOf(authorization);
     if (role === undefined) {
       return errorResponse(new HearsayError('NO_ACCESS', 'this token is not valid'), 401);
     }

@@ -5,7 +5,9 @@ import { UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import { loadHttp, requestListener, type FetchCallback } from '../api/load-http.ts';
+import { SMALL_BYTES } from '../api/memory-budget.ts';
 import { listenError } from '../options/listen-address.ts';
+import { Connections } from './connections.ts';
 import type { ServerSettings } from './http-options.ts';
 import { CertificateChain } from '../../live/net/certificate-chain.ts';
 
@@ -17,10 +19,14 @@ export class HttpServer {
   readonly #server: Server;
 
   /** @throws HearsayError PORT_IN_USE, ADDRESS_UNAVAILABLE, or BAD_OPTION for the certificate */
-  static async open(settings: ServerSettings, fetch: FetchCallback): Promise<HttpServer> {
+  static async open(
+    settings: ServerSettings,
+    fetch: FetchCallback,
+    connections = new Connections(),
+  ): Promise<HttpServer> {
     const { host, port } = settings;
     const server = createServer(settings, fetch);
-    server.maxConnections = CONNECTIONS_MAX;
+    server.on('connection', (socket) => connections.add(socket));
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(listenError('http', error, settings)));
       server.listen({ host, port, exclusive: true }, resolve);
@@ -65,9 +71,9 @@ export async function closeServer(server: Server): Promise<void> {
 function createServer(settings: ServerSettings, fetch: FetchCallback): Server {
   const { tls } = settings;
   const listener = requestListener(fetch);
-  if (tls === undefined) return loadHttp().createServer(TIMEOUTS, listener);
+  if (tls === undefined) return loadHttp().createServer(LIMITS, listener);
   checkCertificate(settings);
-  return process.getBuiltinModule('node:https').createServer({ ...TIMEOUTS, ...tls }, listener);
+  return process.getBuiltinModule('node:https').createServer({ ...LIMITS, ...tls }, listener);
 }
 
 /** @throws UsageError BAD_OPTION if the certificate is damaged or has another key */
@@ -81,12 +87,12 @@ export function checkCertificate({ tls }: ServerSettings): void {
   }
 }
 
-/** Closes the connections of clients that send slowly. */
-const TIMEOUTS = {
+/** Bounds the time and memory of clients that send or read slowly. */
+const LIMITS = {
+  highWaterMark: SMALL_BYTES,
   headersTimeout: 10_000,
   requestTimeout: 60_000,
   connectionsCheckingInterval: 5000,
 };
-const CONNECTIONS_MAX = 2048;
 /** Time for responses to finish. */
 const GRACE_MS = 500;

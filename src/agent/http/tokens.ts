@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash as digest, timingSafeEqual } from 'node:crypto';
 import { withoutComments } from '../../live/files/text-file.ts';
 import { UsageError } from '../../core/index.ts';
 import { ROLES, type TokenRole } from '../api/route.ts';
@@ -33,9 +33,13 @@ export class Tokens {
   roleOf(authorization: string | null): TokenRole | undefined {
     if (this.size === 0) return 'admin'; // Only with `insecure`.
     if (authorization === null) return 'none';
-    const hash = hashOf(authorization.replace(/^Bearer +/i, ''));
-    const matches = this.#roles.filter((known) => timingSafeEqual(known.hash, hash));
-    return matches[0]?.role;
+    return this.#roles[this.indexOf(authorization)]?.role;
+  }
+
+  /** Tells the valid tokens apart. -1 for any other. */
+  indexOf(authorization: string | null): number {
+    const hash = hashOf(authorization?.replace(/^Bearer +/i, '') ?? '');
+    return this.#roles.map((known) => timingSafeEqual(known.hash, hash)).indexOf(true);
   }
 }
 
@@ -65,7 +69,7 @@ function parseLines(lines: readonly string[]): HashedToken[] {
 }
 
 function hashOf(token: string): Buffer {
-  return createHash('sha256').update(token).digest();
+  return digest('sha256', token, 'buffer');
 }
 
 /** Characters of RFC 6750. Shorter tokens could be guessed. */

@@ -153,7 +153,7 @@ function reasonOf(error: unknown): Pick<HearsayError, 'code' | 'message'> {
   throw error;
 }
 
-/** Their renewals need half of the requests that one IP address may send. */
+/** Each has a connection, and a renewal per second. */
 const CALLS_MAX = 256;
 /** Time for a client to stop after its lease has ended. A function of `lock` has as much. */
 const STOP_MS = 1000;

@@ -13,13 +13,14 @@ export const callRoutes = [
     summary: 'Count the running, waiting and failed calls of each skill',
     query: { skill: z.string().default('') },
     answer: skillReport,
-    async handle({ agent: { callReports, cluster }, query: { skill } }) {
-      if (skill === '') return callReports.skills();
+    async handle({ agent: { callReports, cluster }, context, query: { skill } }) {
+      const { role } = context.env.caller;
+      if (skill === '') return callReports.skills(role);
       const instances = cluster.services.all().filter(({ service }) => service === skill);
       // Looking up a server must not depend on all members.
       if (instances.length > 0 && instances.every((each) => hasServer(cluster, each)))
         return { skills: [], unanswered: [], ageMs: 0 };
-      const report = await callReports.skills();
+      const report = await callReports.skills(role);
       return { ...report, skills: report.skills.filter(({ name }) => name === skill) };
     },
   }),
@@ -28,9 +29,9 @@ export const callRoutes = [
     summary: 'List the open calls of all members, without their payloads',
     query: { skill: z.string().default('') },
     answer: callReport,
-    async handle({ agent, query: { skill } }) {
+    async handle({ agent, context, query: { skill } }) {
       if (skill !== '') checkServiceName(skill);
-      return agent.callReports.calls(skill || null);
+      return agent.callReports.calls(skill || null, context.env.caller.role);
     },
   }),
   route('POST', '/v1/calls/{skill}', {

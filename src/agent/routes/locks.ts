@@ -32,12 +32,14 @@ export const lockRoutes = [
   route('PUT', '/v1/leases/{lease}', {
     role: 'write',
     summary: 'Renew a lease and return its remaining time',
+    isVital: true,
     answer: z.object({ validForMs: z.int().describe('Measured from when this request was sent') }),
     handle: ({ agent, path }) => ({ validForMs: agent.locks.renew(path.lease) }),
   }),
   route('DELETE', '/v1/leases/{lease}', {
     role: 'write',
     summary: 'Release a lock immediately',
+    isVital: true,
     answer: z.object({ released: z.boolean().describe('False if the lease had already ended') }),
     handle: async ({ agent, path }) => ({ released: await agent.locks.release(path.lease) }),
   }),

@@ -10,12 +10,14 @@ export const monitoringRoutes = [
   route('GET', '/v1/health/live', {
     role: 'none',
     summary: 'Liveness check: succeeds as long as the process is responsive',
+    isVital: true,
     answer: health,
     handle: ({ agent }) => healthOf(agent.cluster),
   }),
   route('GET', '/v1/health/ready', {
     role: 'none',
     summary: 'Readiness check: 200 if the node has joined and can accept work, otherwise 503',
+    isVital: true,
     answer: health,
     statuses: [200, 503],
     handle: ({ agent: { cluster }, context }) =>

@@ -114,7 +114,7 @@ test('a refused request changes nothing', async () => {
     expect(text).not.toContain(first);
   }
   vi.spyOn(ClientLimits.prototype, 'allowRequest').mockReturnValue(false);
-  for (const name of CHANGING.map(nameOf)) {
+  for (const name of CHANGING.filter(({ isVital }) => !isVital).map(nameOf)) {
     const { status } = await send(agent, name, admin, bodies[name]);
     expect([name, status, await stateOf()]).toEqual([name, 429, before]);
   }

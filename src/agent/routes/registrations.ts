@@ -19,6 +19,7 @@ export const registrationRoutes = [
   route('PUT', '/v1/services/{name}/{port}', {
     role: 'write',
     summary: 'Register a service instance, or renew its registration',
+    isVital: true,
     query: hostQuery,
     body: fields({
       ttlMs: z

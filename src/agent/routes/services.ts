@@ -9,14 +9,14 @@ import { flag } from '../api/fields.ts';
 import { route } from '../api/route.ts';
 import { errorResponse } from '../api/send-error.ts';
 import { sendEvents } from '../api/send-events.ts';
-import { hasServer, knownInstances, viewDoubt } from '../services/view-limits.ts';
+import { answerOf, hasServer, viewDoubt } from '../services/view-limits.ts';
 
 export const serviceRoutes = [
   route('GET', '/v1/services', {
     role: 'read',
     summary: 'List the instances of all services, including unhealthy ones',
     answer: answers.serviceInstances,
-    handle: ({ agent }) => agent.cluster.services.all(),
+    handle: ({ agent: { cluster } }) => orError(answerOf(cluster, cluster.services.all())),
   }),
   route('GET', '/v1/services/{name}', {
     role: 'read',
@@ -26,9 +26,11 @@ export const serviceRoutes = [
     events: z.object({ type: z.literal('instances'), instances: answers.serviceInstances }),
     handle: ({ agent: { cluster }, context, path, query }) => {
       const filter = { where: parseTags([query.tag]) };
-      if (!query.watch) return cluster.services.list(path.name, filter);
-      const lists = cluster.services.watch(path.name, filter);
-      return sendEvents(context, { return: async () => lists.return!() }, notices(cluster, lists));
+      const answer = (): Answer => answerOf(cluster, cluster.services.list(path.name, filter));
+      if (!query.watch) return orError(answer());
+      const changes = cluster.services.watch(path.name, filter);
+      const lists = notices(cluster, changes, answer);
+      return sendEvents(context, { return: async () => changes.return!() }, lists);
     },
   }),
   route('GET', '/v1/prometheus/targets', {
@@ -42,27 +44,42 @@ export const serviceRoutes = [
       const listed = cluster.services
         .all()
         .filter(({ service }) => query.service === '' || service === query.service);
-      const targets = knownInstances(cluster, listed)
-        .filter((instance) => (instance.isHealthy || query.all) && hasServer(cluster, instance))
-        .map((instance) => ({ targets: [instance.address], labels: labelsOf(instance) }));
-      const doubt = targets.length === 0 ? viewDoubt(cluster) : undefined;
-      if (doubt === undefined) return targets;
-      // Prometheus keeps its targets after an error, but drops them after an empty list.
-      const text = `the targets are unknown, because this daemon ${doubt}`;
-      return errorResponse(new HearsayError('NO_SUCH_MEMBER', text), 503);
+      const isTarget = (one: ServiceInstance): boolean =>
+        (one.isHealthy || query.all) && hasServer(cluster, one);
+      const answer = answerOf(cluster, listed, isTarget);
+      if (answer instanceof HearsayError) return orError(answer);
+      return answer.map((one) => ({ targets: [one.address], labels: labelsOf(one) }));
     },
   }),
 ];
 
+type Answer = ReturnType<typeof answerOf>;
+
+function orError(answer: Answer): object {
+  return answer instanceof HearsayError ? errorResponse(answer, 503) : answer;
+}
+
 /** Each notice repeats the whole list, so a pause after it merges the changes of a burst. */
 async function* notices(
   cluster: Cluster,
-  lists: AsyncIterable<ServiceInstance[]>,
+  changes: AsyncIterator<unknown>,
+  answer: () => Answer,
 ): AsyncGenerator<{ type: 'instances'; instances: ServiceInstance[] }> {
-  for await (const instances of lists) {
+  let [change, last, isInDoubt] = [changes.next(), '', false];
+  for (;;) {
+    // No event says that a doubt is over.
+    const retry = isInDoubt ? [sleep(DOUBT_MS, undefined, { ref: false })] : [];
+    const result = await Promise.race([change, ...retry]);
+    // The empty list of a stopped node would look like an outage.
+    if (result?.done === true || cluster.phase === 'stopped') return;
+    if (result !== undefined) change = changes.next();
+    isInDoubt = viewDoubt(cluster) !== undefined;
+    const instances = answer();
+    const text = JSON.stringify(instances);
+    if (instances instanceof HearsayError || text === last) continue;
+    last = text;
     yield { type: 'instances', instances };
     await sleep(instances.length * PAUSE_MS_PER_INSTANCE, undefined, { ref: false });
-    if (cluster.phase === 'stopped') return; // Its empty list would look like an outage.
   }
 }
 
@@ -79,5 +96,6 @@ function labelsOf({ service, member, isHealthy, tags }: ServiceInstance): Record
   );
 }
 
+const DOUBT_MS = 250;
 /** 100 ms for 1,000 instances. It limits a stream to about 2 MB/s. */
 const PAUSE_MS_PER_INSTANCE = 0.1;

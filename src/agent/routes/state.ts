@@ -1,21 +1,13 @@
 /** Routes for the state and the map. The body of a key is its value, as JSON or as bytes. */
 import { z } from 'zod';
-import type { MapChange, StateChange } from '../../features/state/api/changes.ts';
-import type { SharedMap } from '../../features/state/api/shared-map.ts';
-import type { MemberState } from '../../features/state/api/state.ts';
 import { SERVICE_PREFIX } from '../../features/services/instance.ts';
-import type { Overflow } from '../../features/kit/event-stream.ts';
-import type { WatchNotice } from '../client/messages.ts';
 import { HearsayError } from '../../core/index.ts';
-import { encodeChange, encodeContent } from '../control/control-content.ts';
-import { contentResponse } from '../api/send-content.ts';
-import { sendEvents } from '../api/send-events.ts';
+import { sendEntries, sendValue, watchOf, type Entries } from '../api/send-entries.ts';
+import { RESUME_HEADERS, sendLog } from '../api/send-events.ts';
 import * as answers from '../api/answers.ts';
 import { content, dottedMember, flag } from '../api/fields.ts';
 import { memberOf } from './membership.ts';
 import { route, type AgentParts, type ApiContext, type Route } from '../api/route.ts';
-
-type ReadableEntries = MemberState | SharedMap;
 
 const deleted = z.object({ deleted: z.boolean() });
 
@@ -86,7 +78,7 @@ function checkWritable(key: string, { env }: ApiContext): void {
 function readRoutes(
   path: string,
   what: string,
-  entriesFor: (agent: AgentParts, path: Readonly<Record<string, string>>) => ReadableEntries,
+  entriesFor: (agent: AgentParts, path: Readonly<Record<string, string>>) => Entries,
   moreQuery: object = {},
 ): Route[] {
   return [
@@ -95,17 +87,13 @@ function readRoutes(
       summary: `List ${what}, or watch it for changes`,
       query: { prefix: z.string().default(''), watch: flag, ...moreQuery },
       answer: answers.listedEntries,
+      headers: RESUME_HEADERS,
       events: answers.event,
-      handle: ({ agent, context, path, query: { prefix, watch, ...query } }) => {
-        const entries = entriesFor(agent, { ...path, ...query });
-        if (!watch) {
-          return [...entries.entries(prefix)].map(([key, value]) => ({
-            key,
-            ...encodeContent(value),
-          }));
-        }
-        const changes = entries.watch(prefix, { present: true });
-        return sendEvents(context, changes, watchNotices(changes));
+      handle: async ({ agent, context, path: names, query: { prefix, watch, ...query } }) => {
+        const entries = entriesFor(agent, { ...names, ...query });
+        if (!watch) return sendEntries(context, entries, prefix);
+        const key = JSON.stringify([path, names, query, prefix]);
+        return sendLog(agent, context, { key, ...watchOf(agent.cluster, entries, prefix) });
       },
     }),
     route('GET', `${path}/{key}`, {
@@ -113,24 +101,8 @@ function readRoutes(
       summary: `Read a key from ${what}`,
       query: { ...moreQuery },
       answer: content,
-      handle: ({ agent, context, path, query }) =>
+      handle: async ({ agent, context, path, query }) =>
         sendValue(context, entriesFor(agent, { ...path, ...query }), path['key'] ?? ''),
     }),
   ];
-}
-
-/** @throws HearsayError NO_SUCH_KEY */
-function sendValue(context: ApiContext, entries: ReadableEntries, key: string): Response {
-  const value = entries.get(key);
-  if (value !== undefined) return contentResponse(context, value);
-  const why = entries.has(key) ? 'the value has not arrived yet' : 'this key does not exist';
-  throw new HearsayError('NO_SUCH_KEY', `${key}: ${why}`);
-}
-
-async function* watchNotices(
-  changes: AsyncIterable<StateChange | MapChange | Overflow>,
-): AsyncGenerator<WatchNotice> {
-  for await (const change of changes) {
-    yield change.type === 'overflow' ? change : encodeChange(change);
-  }
 }

@@ -1,11 +1,7 @@
 import { z } from 'zod';
-import type { Content } from '../../features/kit/content.ts';
-import type { EventStream } from '../../features/kit/event-stream.ts';
-import type { TopicNotice } from '../../features/topics/api/topic-notice.ts';
-import type { FollowNotice } from '../client/messages.ts';
 import { HearsayError, UsageError } from '../../core/index.ts';
-import { decodeContent, encodeContent } from '../control/control-content.ts';
-import { sendEvents } from '../api/send-events.ts';
+import { decodeContent } from '../control/control-content.ts';
+import { RESUME_HEADERS, sendLog } from '../api/send-events.ts';
 import * as answers from '../api/answers.ts';
 import { fields, flag, json } from '../api/fields.ts';
 import { route } from '../api/route.ts';
@@ -34,11 +30,14 @@ export const topicRoutes = [
     role: 'read',
     summary: 'Stream events on a topic. With `replay`, stored events come first',
     query: { replay: flag },
+    headers: RESUME_HEADERS,
     events: answers.event,
-    handle: ({ agent, context, path, query }) => {
-      const events = agent.cluster.topic(path.topic).events(query);
-      return sendEvents(context, events, followNotices(events));
-    },
+    handle: async ({ agent, context, path, query }) =>
+      sendLog(agent, context, {
+        key: `topic ${query.replay} ${path.topic}`,
+        isPrivate: query.replay,
+        open: () => agent.cluster.topic(path.topic).events(query),
+      }),
   }),
   route('GET', '/v1/traces', {
     role: 'read',
@@ -63,16 +62,3 @@ export const topicRoutes = [
     },
   }),
 ];
-
-async function* followNotices(
-  events: EventStream<TopicNotice<Content>>,
-): AsyncGenerator<FollowNotice> {
-  for await (const notice of events) {
-    if (notice.type === 'event') {
-      const { value, ...rest } = notice;
-      yield { ...rest, ...encodeContent(value) };
-    } else {
-      yield notice;
-    }
-  }
-}

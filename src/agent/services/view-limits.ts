@@ -1,6 +1,6 @@
 /** What an agent can tell a proxy about services, although it may be the one that is cut off. */
 import type { Cluster } from '../../cluster/cluster.ts';
-import { withoutStream } from '../../core/index.ts';
+import { HearsayError, withoutStream } from '../../core/index.ts';
 import { SERVICE_PREFIX, type ServiceInstance } from '../../features/services/instance.ts';
 import { liveClusterOf } from '../../live/live-cluster.ts';
 import { hasLostMembers, isIsolated, mayBeCutOff } from '../membership/cut-off.ts';
@@ -35,6 +35,22 @@ export function knownInstances(cluster: Cluster, listed: ServiceInstance[]): Ser
   const own = listed.filter(isOwn);
   const knowsMembers = hasLostMembers(cluster) || live.isOnlySeed;
   return knowsMembers && !own.some(({ service }) => mayRunElsewhere(cluster, service)) ? own : [];
+}
+
+/**
+ * Returns the instances that a client may take for all there are, or the error that makes it keep
+ * its last list.
+ */
+export function answerOf(
+  cluster: Cluster,
+  listed: ServiceInstance[],
+  isWanted: (instance: ServiceInstance) => boolean = () => true,
+): ServiceInstance[] | HearsayError {
+  const known = knownInstances(cluster, listed).filter(isWanted);
+  const doubt = known.length === 0 ? viewDoubt(cluster) : undefined;
+  if (doubt === undefined) return known;
+  const text = `the instances are unknown, because this daemon ${doubt}: try again`;
+  return new HearsayError('NO_SUCH_MEMBER', text);
 }
 
 /** False for a served skill or an offer with port 0, which is listed with its member's address. */

@@ -11,7 +11,7 @@ import { httpSettings } from '../../agent/http/http-options.ts';
 import { HttpServer } from '../../agent/http/http-server.ts';
 import { fields } from '../../agent/api/fields.ts';
 import { loadHono } from '../../agent/api/load-http.ts';
-import { readBody } from '../../agent/api/request-body.ts';
+import { parseBody } from '../../agent/api/request-body.ts';
 import type { ApiEnv } from '../../agent/api/route.ts';
 import { errorResponse } from '../../agent/api/send-error.ts';
 import type { Access } from '../../agent/client/messages.ts';
@@ -50,7 +50,8 @@ function demoApi(controls: DemoControls): Hono<ApiEnv> {
   });
   api.get('/v1/demo', (context) => context.json(controls.state));
   api.post('/v1/demo', async (context) => {
-    const { node, action } = (await readBody(context, requestBody)) as DemoRequest;
+    const body = Buffer.from(await context.req.arrayBuffer());
+    const { node, action } = parseBody(context, body, requestBody) as DemoRequest;
     await controls.run(action, node);
     return context.json(controls.state);
   });

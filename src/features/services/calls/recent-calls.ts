@@ -1,4 +1,4 @@
-import { publicText } from '../public-text.ts';
+import { kindOf, publicText } from '../public-text.ts';
 import { FAILURES_MIN } from './breaker.ts';
 import type { SlotFigures } from './report.ts';
 
@@ -9,32 +9,42 @@ export class RecentCalls {
   /** Oldest first. */
   readonly #calls: { readonly endMs: number; readonly ms: number; readonly isFailed: boolean }[] =
     [];
-  #lastFailure: { readonly error: unknown; readonly atMs: number } | undefined;
+  #lastFailure:
+    | { readonly error: unknown; readonly kind: string; readonly atMs: number }
+    | undefined;
 
-  add(startMs: number, now: number, failure?: { readonly threw: unknown }): void {
+  add(
+    startMs: number,
+    now: number,
+    failure?: { readonly threw: unknown; readonly kind?: string },
+  ): void {
     if (this.#calls.length === CALLS_MAX) this.#calls.shift();
     this.#calls.push({ endMs: now, ms: now - startMs, isFailed: failure !== undefined });
-    if (failure !== undefined) this.#lastFailure = { error: failure.threw, atMs: now };
+    if (failure === undefined) return;
+    const { kind = kindOf(failure.threw), threw } = failure;
+    this.#lastFailure = { error: threw, kind, atMs: now };
   }
 
   /** In a backlog, a healthy handler can start too late, so the error says how long it ran. */
   addTimeout(startMs: number, now: number): void {
     const threw = `the call timed out after running for ${Math.round(now - startMs)} ms`;
-    this.add(startMs, now, { threw });
+    this.add(startMs, now, { threw, kind: threw });
   }
 
   figures(now: number): Figures {
     const calls = this.#calls.filter(({ endMs }) => now - endMs < RECENT_MS);
     const failed = calls.filter(({ isFailed }) => isFailed).length;
     const hasRecovered = !calls.slice(-RECOVERY_CALLS).some(({ isFailed }) => isFailed);
-    const { atMs = -Infinity, error } = this.#lastFailure ?? {};
+    const { atMs = -Infinity, error, kind = '' } = this.#lastFailure ?? {};
     const agoMs = Math.round(now - atMs);
     return {
       recent: calls.length,
       failed,
       isFailing: failed >= Math.max(FAILURES_MIN, calls.length / 2) && !hasRecovered,
       medianMs: Math.round(calls.sort((a, b) => a.ms - b.ms)[calls.length >> 1]?.ms ?? 0),
-      ...(agoMs < RECENT_MS && { lastError: { text: publicText(error) || NO_MESSAGE, agoMs } }),
+      ...(agoMs < RECENT_MS && {
+        lastError: { text: publicText(error) || NO_MESSAGE, kind, agoMs },
+      }),
     };
   }
 }

@@ -51,7 +51,13 @@ export interface SlotFigures {
   /** Their median duration, in ms. */
   readonly medianMs: number;
   /** Its last failure, if that was in the last 5 minutes. */
-  readonly lastError?: { readonly text: string; readonly agoMs: number };
+  readonly lastError?: {
+    /** Its message. A `read` token gets `kind` instead, because messages often quote a payload. */
+    readonly text: string;
+    /** Its class and code, if the member has reported them. */
+    readonly kind?: string;
+    readonly agoMs: number;
+  };
 }
 
 /** The calls that wait for a skill in their callers. */

@@ -1,4 +1,4 @@
-import type { HeldValue } from '../entries/value.ts';
+import { lengthOf, type HeldValue } from '../entries/value.ts';
 import { badArgument, checkCount, checkOptionNames, checkText } from '../../../core/arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
@@ -62,6 +62,20 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     this.#source = source;
   }
 
+  /** @internal For readers that must know the size of an answer before they decode it. */
+  get undecoded(): Undecoded {
+    return {
+      bytesOf: (key) => lengthOf(this.#value(key)),
+      bytesUnder: (prefix) =>
+        Iterator.from(this.#entries(prefix, 'so-far')).reduce(
+          (bytes, { key, value }) => bytes + ENTRY_BYTES + key.length + lengthOf(value),
+          0,
+        ),
+      snapshot: (prefix, extent) =>
+        [...this.#entries(prefix, extent)].values().map(this.#source.toChange),
+    };
+  }
+
   /** Number of keys. */
   get size(): number {
     return this.#source.size();
@@ -119,8 +133,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     checkText(`${label}.watch: prefix`, prefix);
     checkCount('bufferMax', bufferMax, 1);
     const start = literalPrefix(node, label, prefix);
-    const source = this.#source;
-    const existing = present ? [...(source.entriesSoFar?.(start) ?? source.entries(start))] : [];
+    const existing = present ? [...this.#entries(prefix, 'so-far')] : [];
     const isChange = (event: { readonly type: string }): event is C => event.type === type;
     const listener = (event: { readonly type: string }): void => {
       if (event.type === 'closed') stream.end();
@@ -144,10 +157,27 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
     return this.#source.value(typeof key === 'number' ? String(key) : key);
   }
 
-  #entries(prefix: string): Iterable<E> {
-    return this.#source.entries(literalPrefix(this.#handle.node, this.#source.label, prefix));
+  #entries(prefix: string, extent: Extent = 'whole'): Iterable<E> {
+    const source = this.#source;
+    const start = literalPrefix(this.#handle.node, source.label, prefix);
+    return (
+      (extent === 'so-far' ? source.entriesSoFar?.(start) : undefined) ?? source.entries(start)
+    );
   }
 }
 
+interface Undecoded {
+  bytesOf(key: string): number;
+  /** The memory that a `snapshot` can keep alive. */
+  bytesUnder(prefix: string): number;
+  /** The present entries as changes, which are only decoded when they're read. */
+  snapshot(prefix: string, extent: Extent): IteratorObject<KeyValueChange>;
+}
+
+/** `whole` throws while the entries are incomplete. */
+type Extent = 'whole' | 'so-far';
+
+/** The memory of an entry beside its key and value. */
+const ENTRY_BYTES = 100;
 export const WATCH_OPTIONS = ['present', 'bufferMax', 'signal'];
 export const CHANGES_MAX = 4096;
