@@ -24,7 +24,8 @@ export async function receiveBody(
     errorResponse(new UsageError(code, `the body exceeds the limit of ${bytesMax} bytes`), 413);
   const stated = Number(outgoing.req.headers['content-length'] ?? 0);
   if (stated > bytesMax) return tooLarge();
-  await budget.reserve(outgoing, stated);
+  // A body is copied as it's parsed.
+  await budget.reserve(outgoing, stated > OWN_BUFFER_BYTES ? 2 * stated : stated);
   let [body, length] = [Buffer.allocUnsafe(stated), 0];
   // The server drains a refused body, so that the connection's next request works.
   const chunks = outgoing.req.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
@@ -48,7 +49,7 @@ export async function receiveBody(
  */
 export function parseBody(
   { req }: ApiContext,
-  bytes: Buffer,
+  bytes: Buffer<ArrayBuffer>,
   schema: Route['body'] = NONE,
 ): unknown {
   const isContent = takesBytes(schema);
@@ -59,6 +60,8 @@ export function parseBody(
   if (!isUtf8(bytes))
     throw new UsageError(code, `the body is not UTF-8: send UTF-8 JSON, or bytes as ${BYTES_TYPE}`);
   const text = decoder.decode(bytes);
+  // Frees it at once, because the value makes several more copies.
+  if (bytes.length > OWN_BUFFER_BYTES) bytes.buffer.transfer(0);
   try {
     const value: unknown = text === '' && !isContent ? {} : JSON.parse(text);
     const changed = changedNumberText(text);
@@ -88,6 +91,8 @@ export function checked(schema: z.ZodType, given: unknown, what: string): unknow
 }
 
 const NONE = fields({});
+/** Far above the size up to which buffers share a pool. */
+const OWN_BUFFER_BYTES = 2 ** 20;
 const decoder = new TextDecoder();
 /** The largest body has 1 MiB of tags with JSON escapes. */
 const BODY_LIMIT = { bytesMax: 2 * 2 ** 20, code: 'BAD_OPTION' } as const;

@@ -1,82 +1,120 @@
 /** Sends answers within the daemon's budget, and large ones only as fast as the client reads. */
-import type { ReadableStreamDefaultController, UnderlyingDefaultSource } from 'node:stream/web';
+import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
 import type { Content } from '../../features/kit/content.ts';
 import { BYTES_TYPE } from '../client/media-types.ts';
 import { inTurn } from './in-turn.ts';
 import { SMALL_BYTES } from './memory-budget.ts';
 import type { ApiContext } from './route.ts';
 
-export type Piece = string | Uint8Array;
+export type Piece = string | Uint8Array | Chunks;
+
+/** A large piece that several clients can share. */
+export interface Chunks {
+  /** The memory that it keeps alive. */
+  readonly length: number;
+  readonly chunks: Iterable<string | Uint8Array>;
+}
+
+/**
+ * Returns the next piece of a body, a promise to wait for, or undefined at its end. It's no
+ * generator, because a suspended one keeps its last values alive, and those can be large.
+ */
+export type TakePiece = () => Piece | Promise<unknown> | undefined;
+
+export type Answer = Response | Promise<Response>;
+type Headers = Readonly<Record<string, string>>;
+
 export const JSON_HEADERS = { 'content-type': 'application/json' };
+export const BYTES_HEADERS = { 'content-type': BYTES_TYPE };
 
 /** @throws HearsayError TOO_MANY_REQUESTS, but only for a request without effects */
-export function sendJson(context: ApiContext, answer: unknown): Response {
+export function sendJson(context: ApiContext, answer: unknown): Answer {
   return sendWhole(context, JSON.stringify(answer), JSON_HEADERS);
 }
 
 /** The same, but bytes are sent as they are. */
-export function sendContent(context: ApiContext, value: Content): Response {
+export function sendContent(context: ApiContext, value: Content): Answer {
   if (!(value instanceof Uint8Array)) return sendJson(context, value);
-  return sendWhole(context, value, { 'content-type': BYTES_TYPE });
+  return sendWhole(context, value, BYTES_HEADERS);
 }
 
 /** The caller accounts for the memory of the pieces. */
-export function sendPieces(
-  pieces: Iterable<Piece> | AsyncIterable<Piece>,
-  headers: Readonly<Record<string, string>>,
-): Response {
-  const body = new ReadableStream(new SliceSource(pieces), { highWaterMark: 0 });
-  return new Response(body, { headers: { ...headers } });
+export function sendPieces({ env, req }: ApiContext, take: TakePiece, headers: Headers): Answer {
+  if (req.method === 'HEAD') return new Response(null, { headers: { ...headers } });
+  env.outgoing.writeHead(200, headers);
+  // Hono would send the headers again if this resolved.
+  return new Promise((_, reject) => void new BodyWriter(env.outgoing, take).run().catch(reject));
 }
 
-/** Joins short texts, because each write costs more than its bytes. */
-export function* joined(texts: Iterable<string>): Generator<string> {
-  let batch = '';
-  for (const text of texts) {
-    batch += text;
-    if (batch.length < SMALL_BYTES) continue;
-    yield batch;
-    batch = '';
-  }
-  if (batch !== '') yield batch;
-}
-
-function sendWhole(context: ApiContext, body: Piece, headers: Record<string, string>): Response {
-  if (body.length <= SMALL_BYTES) return new Response(body, { headers: { ...headers } });
+export function sendWhole(context: ApiContext, body: Piece, headers: Headers): Answer {
+  if (!isChunks(body) && body.length <= SMALL_BYTES)
+    return new Response(body, { headers: { ...headers } });
   const [{ outgoing }, budget] = [context.env, context.get('budget')];
-  const length = Buffer.byteLength(body);
+  const length = typeof body === 'string' ? Buffer.byteLength(body) : body.length;
   // A route that has reserved room has only estimated it.
   if (context.req.method === 'GET' && !budget.hasShare(outgoing)) budget.take(outgoing, length);
   else budget.force(outgoing, length);
-  const bytes = typeof body === 'string' ? Buffer.from(body) : body;
-  return sendPieces([bytes], { ...headers, 'content-length': String(length) });
+  const pieces = [body];
+  return sendPieces(context, () => pieces.pop(), { ...headers, 'content-length': String(length) });
 }
 
 /** Slices show the budget whether a client makes progress, and let other requests in between. */
-class SliceSource implements UnderlyingDefaultSource<Uint8Array> {
-  readonly #pieces: Iterator<Piece> | AsyncIterator<Piece>;
-  #rest: Uint8Array | undefined;
+class BodyWriter {
+  readonly #response: ServerResponse;
+  readonly #take: TakePiece;
+  #rest: Iterator<string | Uint8Array, undefined> | undefined;
   #isBusy = false;
 
-  constructor(pieces: Iterable<Piece> | AsyncIterable<Piece>) {
-    this.#pieces =
-      Symbol.iterator in pieces ? pieces[Symbol.iterator]() : pieces[Symbol.asyncIterator]();
+  constructor(response: ServerResponse, take: TakePiece) {
+    this.#response = response;
+    this.#take = take;
   }
 
-  async pull(controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> {
-    const bytes = await (this.#isBusy ? inTurn(async () => this.#next()) : this.#next());
-    if (bytes === undefined) return controller.close();
-    this.#isBusy = bytes.length >= SMALL_BYTES;
-    this.#rest = bytes.length > SLICE_BYTES ? bytes.subarray(SLICE_BYTES) : undefined;
-    controller.enqueue(bytes.subarray(0, SLICE_BYTES));
+  async run(): Promise<void> {
+    const response = this.#response;
+    try {
+      while (!response.writableEnded && !response.destroyed) {
+        await (this.#isBusy ? inTurn(() => this.#step()) : this.#step());
+        // A broken connection ends the loop.
+        if (response.writableNeedDrain) await once(response, 'drain').catch(() => {});
+      }
+    } catch (error) {
+      response.destroy();
+      throw error;
+    }
   }
 
-  async #next(): Promise<Uint8Array | undefined> {
-    if (this.#rest !== undefined) return this.#rest;
-    const next = await this.#pieces.next();
-    if (next.done === true) return undefined;
-    return typeof next.value === 'string' ? Buffer.from(next.value) : next.value;
+  /** Joins short texts, because each write costs more than its bytes. */
+  #step(): Promise<unknown> | void {
+    const response = this.#response;
+    const slice = this.#rest?.next().value;
+    if (slice !== undefined) return void response.write(slice);
+    let [text, piece] = ['', this.#take()];
+    for (; typeof piece === 'string' && piece.length <= SMALL_BYTES; piece = this.#take()) {
+      text += piece;
+      if (text.length >= SMALL_BYTES) break;
+    }
+    const isFull = text.length >= SMALL_BYTES;
+    if (text !== '') response.write(text);
+    [this.#rest, this.#isBusy] = [undefined, !(piece instanceof Promise)];
+    if (piece instanceof Promise) return piece;
+    if (piece === undefined) response.end();
+    else if (!isFull)
+      this.#rest = (isChunks(piece) ? piece : chunksOf(piece)).chunks[Symbol.iterator]();
   }
 }
 
-const SLICE_BYTES = 256 * 1024;
+export function chunksOf(text: string | Uint8Array): Chunks {
+  const bytes = typeof text === 'string' ? Buffer.from(text) : text;
+  const chunks = Array.from({ length: Math.ceil(bytes.length / SLICE_BYTES) }, (_, i) =>
+    bytes.subarray(i * SLICE_BYTES, (i + 1) * SLICE_BYTES),
+  );
+  return { length: bytes.length, chunks };
+}
+
+function isChunks(piece: Piece): piece is Chunks {
+  return typeof piece === 'object' && 'chunks' in piece;
+}
+
+const SLICE_BYTES = 64 * 1024;

@@ -1,15 +1,17 @@
-/** Sends keys of the state or the map. They can be large, so they wait for room before encoding. */
+/** Sends keys of the state or the map. They can be large, so they wait for room first. */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { HearsayError } from '../../core/index.ts';
 import type { SharedMap } from '../../features/state/api/shared-map.ts';
 import type { MemberState } from '../../features/state/api/state.ts';
-import type { ListedEntry } from '../client/messages.ts';
-import { encodeContent } from '../control/control-content.ts';
+import { lengthOf } from '../../features/state/entries/value.ts';
+import { encodeNotice } from '../control/control-content.ts';
 import { overflowOf, type EventSource, type Notice } from '../events/event-source.ts';
 import { inTurn } from './in-turn.ts';
 import { SMALL_BYTES } from './memory-budget.ts';
 import type { ApiContext } from './route.ts';
-import { joined, JSON_HEADERS, sendContent, sendJson, sendPieces } from './send-body.ts';
+import { BYTES_HEADERS, JSON_HEADERS, type Answer, type TakePiece } from './send-body.ts';
+import { sendContent, sendJson, sendPieces, sendWhole } from './send-body.ts';
+import { noticeJson, storedOf } from './stored-values.ts';
 
 export type Entries = MemberState | SharedMap;
 
@@ -19,7 +21,10 @@ export async function sendValue(
   entries: Entries,
   key: string,
 ): Promise<Response> {
-  return withRoom(context, entries.undecoded.bytesOf(key), () => {
+  return withRoom(context, lengthOf(entries.undecoded.get(key)), () => {
+    const stored = storedOf(entries.undecoded.get(key));
+    if (stored !== undefined)
+      return sendWhole(context, stored, stored.kind === 'json' ? JSON_HEADERS : BYTES_HEADERS);
     const value = entries.get(key);
     if (value !== undefined) return sendContent(context, value);
     throw new HearsayError('NO_SUCH_KEY', `${key}: this key does not exist`);
@@ -34,11 +39,9 @@ export async function sendEntries(
 ): Promise<Response> {
   const bytes = entries.undecoded.bytesUnder(prefix);
   return withRoom(context, bytes, () => {
-    const listed = entries.undecoded
-      .snapshot(prefix, 'whole')
-      .map(({ key, value }): ListedEntry => ({ key, ...encodeContent(value) }));
-    if (bytes <= SMALL_BYTES) return sendJson(context, listed.toArray());
-    return sendPieces(joined(listTexts(listed)), JSON_HEADERS);
+    const changes = entries.undecoded.snapshot(prefix, 'whole');
+    if (bytes > SMALL_BYTES) return sendPieces(context, listPieces(changes), JSON_HEADERS);
+    return sendJson(context, changes.map((change) => encodeNotice(change, LISTED)).toArray());
   });
 }
 
@@ -63,21 +66,21 @@ function* afterLoss(missed: number | null, changes: Iterable<Notice>): Generator
   yield* changes;
 }
 
-async function withRoom(
-  context: ApiContext,
-  bytes: number,
-  send: () => Response,
-): Promise<Response> {
+async function withRoom(context: ApiContext, bytes: number, send: () => Answer): Promise<Response> {
   if (bytes <= SMALL_BYTES) return send();
   await context.get('budget').reserve(context.env.outgoing, bytes);
   return inTurn(send);
 }
 
-function* listTexts(items: Iterable<object>): Generator<string> {
-  let separator = '[';
-  for (const item of items) {
-    yield separator + JSON.stringify(item);
-    separator = ',';
-  }
-  yield separator === '[' ? '[]' : ']';
+function listPieces(changes: Iterator<object, undefined>): TakePiece {
+  let step: 'first' | 'next' | 'done' = 'first';
+  return () => {
+    if (step === 'done') return undefined;
+    const [isFirst, { value }] = [step === 'first', changes.next()];
+    step = value === undefined ? 'done' : 'next';
+    if (value === undefined) return isFirst ? '[]' : ']';
+    return noticeJson(isFirst ? '[' : ',', value, '', LISTED);
+  };
 }
+
+const LISTED = ['key', 'value'];

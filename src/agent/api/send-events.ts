@@ -3,7 +3,7 @@ import { HearsayError } from '../../core/index.ts';
 import { EVENTS_TYPE } from '../client/media-types.ts';
 import { eventFrame, idLine, type EventSource, type Notice } from '../events/event-source.ts';
 import type { ApiContext, RouteParts } from './route.ts';
-import { sendPieces, type Piece } from './send-body.ts';
+import { sendPieces, type Answer, type TakePiece } from './send-body.ts';
 
 export const RESUME_HEADERS = { 'Last-Event-ID': 'ID of the last event that the client received' };
 
@@ -19,10 +19,11 @@ export async function sendLog(
 ): Promise<Response> {
   const lastId = context.req.header('last-event-id') || undefined;
   const reader = events.open(source, lastId, context.env.outgoing);
-  const response = sendFrames(context, reader.pieces(), () => reader.close());
+  if (!admitStream(context, () => reader.close()))
+    return sendPieces(context, () => undefined, HEADERS);
   // After an error, a browser wouldn't return again, so a returning client waits in its stream.
   if (lastId === undefined) await reader.start();
-  return response;
+  return sendFrames(context, () => reader.take());
 }
 
 /**
@@ -34,53 +35,56 @@ export function sendEvents(
   context: ApiContext,
   source: { return(): unknown },
   notices: AsyncIterable<Notice>,
-): Response {
-  return sendFrames(context, framesOf(context, notices), () => void source.return());
+): Answer {
+  if (!admitStream(context, () => void source.return()))
+    return sendPieces(context, () => undefined, HEADERS);
+  const [{ outgoing }, budget] = [context.env, context.get('budget')];
+  const iterator = notices[Symbol.asyncIterator]();
+  const results: IteratorResult<Notice>[] = [];
+  let count = 0;
+  return sendFrames(context, () => {
+    budget.release(outgoing);
+    const result = results.pop();
+    if (result === undefined) return iterator.next().then((next) => results.push(next));
+    if (result.done === true) return undefined;
+    const frame = eventFrame(result.value, idLine(String(++count)));
+    budget.force(outgoing, frame.length);
+    return frame;
+  });
 }
 
-/** @param stop called when the response has ended, for whatever reason */
-function sendFrames(context: ApiContext, frames: AsyncIterable<Piece>, stop: () => void): Response {
-  const { outgoing, caller } = context.env;
-  // Nobody reads the body of these responses, so nothing would cancel it.
-  if (context.req.method === 'HEAD' || outgoing.destroyed) {
-    stop();
-    return new Response(null, { headers: { ...HEADERS } });
+/**
+ * Returns false if nobody would read the stream.
+ *
+ * @param stop called when the response has ended, for whatever reason
+ */
+function admitStream({ env: { caller, outgoing }, req }: ApiContext, stop: () => void): boolean {
+  const isRead = req.method !== 'HEAD' && !outgoing.destroyed;
+  if (isRead && caller.streams?.allowStream(outgoing, caller.isRevoked) !== false) {
+    outgoing.once('close', stop);
+    return true;
   }
-  if (caller.streams?.allowStream(outgoing, caller.isRevoked) === false) {
-    stop();
-    throw new HearsayError('TOO_MANY_REQUESTS', 'too many streams are open: close one');
-  }
+  stop();
+  if (isRead) throw new HearsayError('TOO_MANY_REQUESTS', 'too many streams are open: close one');
+  return false;
+}
+
+function sendFrames(context: ApiContext, take: TakePiece): Answer {
+  const { outgoing } = context.env;
+  // Comments have no empty line, because some clients would take that for an event.
+  const start = [': start\n']; // Sends the headers at once.
   let isIdle = false;
   const heartbeats = setInterval(() => {
-    // With an empty line, some clients would repeat the last id as an event.
-    if (isIdle && outgoing.writableLength === 0) outgoing.write(':\n');
-  }, HEARTBEAT_MS);
-  outgoing.once('close', () => {
-    clearInterval(heartbeats);
-    stop();
-  });
-  async function* pieces(): AsyncGenerator<Piece> {
-    yield ': start\n'; // Sends the headers at once.
-    const iterator = frames[Symbol.asyncIterator]();
-    for (;;) {
-      isIdle = true;
-      const next = await iterator.next().finally(() => (isIdle = false));
-      if (next.done === true) return;
-      yield next.value;
-    }
-  }
-  return sendPieces(pieces(), HEADERS);
-}
-
-async function* framesOf(context: ApiContext, notices: AsyncIterable<Notice>) {
-  const [{ outgoing }, budget] = [context.env, context.get('budget')];
-  let count = 0;
-  for await (const notice of notices) {
-    const frame = eventFrame(notice) + idLine(String(++count));
-    budget.force(outgoing, frame.length);
-    yield frame;
-    budget.release(outgoing);
-  }
+    if (outgoing.destroyed) clearInterval(heartbeats);
+    else if (isIdle && outgoing.writableLength === 0) outgoing.write(':\n');
+  }, HEARTBEAT_MS).unref();
+  outgoing.once('close', () => clearInterval(heartbeats));
+  const next: TakePiece = () => {
+    const piece = start.pop() ?? take();
+    isIdle = piece instanceof Promise;
+    return piece;
+  };
+  return sendPieces(context, next, HEADERS);
 }
 
 const HEADERS = {

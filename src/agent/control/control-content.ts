@@ -9,8 +9,8 @@ export function encodeContent(content: Content | undefined): JsonContent {
 }
 
 /** Encodes an event of the library for JSON. A change loses its previous value. */
-export function encodeNotice(notice: object): object {
-  const fields = Object.keys(notice).flatMap((name): [string, unknown][] => {
+export function encodeNotice(notice: object, names: readonly string[]): object {
+  const fields = names.flatMap((name): [string, unknown][] => {
     if (name === 'before' && 'value' in notice) return []; // Reading it would decode it.
     const field = (notice as Record<string, unknown>)[name];
     if (name === 'value') return Object.entries(encodeContent(field as Content | undefined));

@@ -3,6 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { expect, test } from 'vitest';
 import { EventStream } from '../../features/kit/event-stream.ts';
 import { MemoryBudget } from '../api/memory-budget.ts';
+import type { Chunks } from '../api/send-body.ts';
 import { EventLogs } from './event-logs.ts';
 import type { EventSource } from './event-source.ts';
 
@@ -29,14 +30,15 @@ function newLogs(): EventLogs {
 async function readLog(logs: EventLogs, source: EventSource, lastId?: string) {
   const reader = logs.open(source, lastId, new EventEmitter() as ServerResponse);
   if (lastId === undefined) await reader.start();
-  const pieces = reader.pieces();
   const client = { close: () => reader.close(), lastId: '', next };
   let unread = '';
   async function next(): Promise<number | string | undefined> {
     while (!unread.includes('\n\n')) {
-      const { value } = await pieces.next();
-      if (value === undefined) return undefined;
-      unread += Buffer.from(value).toString();
+      const piece = reader.take();
+      if (piece === undefined) return undefined;
+      if (piece instanceof Promise) await piece;
+      else if (typeof piece === 'string') unread += piece;
+      else for (const chunk of (piece as Chunks).chunks) unread += String(chunk);
     }
     const [frame = ''] = unread.split('\n\n', 1);
     unread = unread.slice(frame.length + 2);

@@ -2,15 +2,17 @@ import { randomBytes } from 'node:crypto';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { Overflow } from '../../features/kit/event-stream.ts';
 import { SMALL_BYTES } from '../api/memory-budget.ts';
-import type { Piece } from '../api/send-body.ts';
+import { chunksOf, type Chunks } from '../api/send-body.ts';
 import { eventFrame, type EventSource, type Notice, type Notices } from './event-source.ts';
+
+type Frame = string | Chunks;
 
 export interface Reader {
   /** Number of the next event that it needs. Undefined while it waits for a snapshot. */
   readonly position: number | undefined;
   /** Called if there's an event for it, or the log has ended. */
   wake(): void;
-  handleDrop(frame: Uint8Array): void;
+  handleDrop(frame: Chunks): void;
 }
 
 /** The latest events of one source, each encoded once. Each stream reads at its own speed. */
@@ -26,7 +28,7 @@ export class EventLog {
   /** Number of the next event. */
   next = 1;
   readonly #events: Notices;
-  readonly #frames = new Fifo<Piece>();
+  readonly #frames = new Fifo<Frame>();
   readonly #onChange: (addedBytes: number) => void;
   #isWaking = false;
   #wokenMs = -Infinity;
@@ -44,7 +46,7 @@ export class EventLog {
     return this.next - this.#frames.length;
   }
 
-  frameAt(position: number): Piece | undefined {
+  frameAt(position: number): Frame | undefined {
     return this.#frames.at(position - this.first);
   }
 
@@ -68,21 +70,24 @@ export class EventLog {
   }
 
   async #record(): Promise<void> {
-    for await (const notice of this.#events) {
-      if (isOverflow(notice)) {
-        this.#dropAll();
-        this.next += notice.dropped;
-      } else if (this.source.includes?.(notice) !== false) {
-        const frame = frameOf(notice);
-        this.#frames.push(frame);
-        this.next++;
-        this.#count(bytesOf(frame));
-      } else continue;
-      this.#wakeSoon();
-    }
-    this.isEnded = true;
-    this.#wakeSoon();
+    // `for await` would keep the last event alive, with a value that may be replaced since.
+    const events = this.#events[Symbol.asyncIterator]();
+    while (!this.isEnded) await events.next().then(this.#add);
   }
+
+  readonly #add = (result: IteratorResult<Notice>): void => {
+    if (result.done === true) this.isEnded = true;
+    else if (isOverflow(result.value)) {
+      this.#dropAll();
+      this.next += result.value.dropped;
+    } else if (this.source.includes?.(result.value) !== false) {
+      const frame = frameOf(result.value);
+      this.#frames.push(frame);
+      this.next++;
+      this.#count(bytesOf(frame));
+    } else return;
+    this.#wakeSoon();
+  };
 
   #dropAll(): void {
     while (this.#frames.length > 0) this.dropOldest();
@@ -116,14 +121,12 @@ export class EventLog {
   };
 }
 
-/** Several logs can have the same change, and a large one is slow to encode. */
-function frameOf(notice: Notice): Piece {
-  const frame = largeFrames.get(notice) ?? eventFrame(notice);
-  if (typeof frame !== 'string' || frame.length <= SMALL_BYTES) return frame;
-  return largeFrames.getOrInsert(notice, Buffer.from(frame));
+function frameOf(notice: Notice): Frame {
+  const frame = eventFrame(notice);
+  return typeof frame === 'string' && frame.length > SMALL_BYTES ? chunksOf(frame) : frame;
 }
 
-function bytesOf(frame: Piece): number {
+function bytesOf(frame: Frame): number {
   return frame.length + FRAME_BYTES;
 }
 
@@ -131,7 +134,6 @@ function isOverflow(notice: Notice): notice is Overflow {
   return notice.type === 'overflow';
 }
 
-const largeFrames = new WeakMap<Notice, Uint8Array>();
 /** The memory of a frame beside its text. */
 const FRAME_BYTES = 100;
 /** The events that all streams have read. In a calm cluster, they cover a few minutes. */

@@ -1,5 +1,6 @@
 /** What a resumable stream consists of, and its format. */
-import { encodeNotice } from '../control/control-content.ts';
+import type { Chunks } from '../api/send-body.ts';
+import { noticeJson } from '../api/stored-values.ts';
 
 export interface Notice {
   readonly type: string;
@@ -36,9 +37,9 @@ export function overflowOf(missed: number | null): Notice & { readonly dropped: 
   return { type: 'overflow', dropped: missed };
 }
 
-/** Returns a server-sent event without its `idLine`. Its name is its `type`. */
-export function eventFrame(notice: Notice): string {
-  return `event: ${notice.type}\ndata: ${JSON.stringify(encodeNotice(notice))}\n`;
+/** Returns a server-sent event, which an `idLine` must follow. Its name is its `type`. */
+export function eventFrame(notice: Notice, after = ''): string | Chunks {
+  return noticeJson(`event: ${notice.type}\ndata: `, notice, `\n${after}`);
 }
 
 /** Ends an event. By itself, it only tells a client where to resume. */

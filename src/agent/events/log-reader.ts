@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { inTurn } from '../api/in-turn.ts';
-import { SMALL_BYTES, type MemoryBudget } from '../api/memory-budget.ts';
-import { joined, type Piece } from '../api/send-body.ts';
+import type { MemoryBudget } from '../api/memory-budget.ts';
+import type { Chunks, Piece, TakePiece } from '../api/send-body.ts';
 import type { EventLog, Reader } from './event-log.ts';
 import { eventFrame, idLine, overflowOf, type Notice } from './event-source.ts';
 
@@ -14,14 +14,19 @@ export interface ReaderOptions {
   readonly onClose: () => void;
 }
 
+interface Opening {
+  readonly next: Notice | undefined;
+  readonly rest: Iterator<Notice, undefined>;
+}
+
 /** One client's place in a log. It gets each event once, or learns that it has missed some. */
 export class LogReader implements Reader {
   position: number | undefined;
   readonly #options: ReaderOptions;
   /** What comes before the event at `position`. */
-  #opening: Iterable<Notice> | undefined;
+  #opening: Opening | undefined;
   /** The large frame that is on its way. */
-  #sending: Uint8Array | undefined;
+  #sending: Chunks | undefined;
   #woken: PromiseWithResolvers<void> | undefined;
 
   constructor(options: ReaderOptions) {
@@ -41,29 +46,25 @@ export class LogReader implements Reader {
   }
 
   /** Ends when the source does, or after `close`. */
-  async *pieces(): AsyncGenerator<Piece, void> {
-    const { budget, log, response } = this.#options;
+  take(): ReturnType<TakePiece> {
+    const [{ budget, log, response }, { position }] = [this.#options, this];
     log.wasRead = true;
-    while (this.#isOpen) {
-      const { position } = this;
-      if (this.#opening !== undefined) {
-        yield* joined(this.#openingFrames(this.#opening));
-        this.#opening = undefined;
-        budget.release(response);
-      } else if (position === undefined || position < log.first) {
-        // It fails only if the client or the node has gone.
-        await this.#restart(position ?? null).catch(() => this.close());
-      } else if (position === log.next) {
-        if (log.isEnded) return;
-        await (this.#woken = Promise.withResolvers()).promise;
-      } else if (typeof log.frameAt(position) === 'string') yield this.#takeSmallFrames();
-      else {
-        yield (this.#sending = log.frameAt(position) as Uint8Array);
-        [this.#sending, this.position] = [undefined, position + 1];
-        budget.release(response);
-        yield this.#idLine;
-      }
+    if (!this.#isOpen) return undefined;
+    if (this.#opening !== undefined) return this.#takeOpening(this.#opening);
+    budget.release(response);
+    if (this.#sending !== undefined) {
+      [this.#sending, this.position] = [undefined, position! + 1];
+      return this.#idLine;
     }
+    // A restart fails only if the client or the node has gone.
+    if (position === undefined || position < log.first)
+      return this.#restart(position ?? null).catch(() => this.close());
+    const frame = log.frameAt(position);
+    if (frame === undefined)
+      return log.isEnded ? undefined : (this.#woken = Promise.withResolvers()).promise;
+    if (typeof frame !== 'string') return (this.#sending = frame);
+    this.position = position + 1;
+    return frame + this.#idLine;
   }
 
   wake(): void {
@@ -71,7 +72,7 @@ export class LogReader implements Reader {
   }
 
   /** This stream now keeps the frame alive, so it counts as its own. */
-  handleDrop(frame: Uint8Array): void {
+  handleDrop(frame: Chunks): void {
     const { budget, response } = this.#options;
     if (frame !== this.#sending) return;
     queueMicrotask(() => frame === this.#sending && budget.force(response, frame.length));
@@ -97,35 +98,26 @@ export class LogReader implements Reader {
     if (snapshot === undefined) {
       // Older events of a shared log are from before this client, or it may have had them.
       this.position = from || isPrivate === true ? log.first : log.next;
-      this.#opening = from === 0 ? [] : [overflowOf(from && this.position - from)];
-      return;
+      return this.#open(from === 0 ? [] : [overflowOf(from && this.position - from)]);
     }
     this.position = undefined;
     if (from !== 0) await snapshot.whole?.();
     await budget.reserve(response, await inTurn(() => snapshot.bytes()));
     await inTurn(() => nextTurn()); // The log then has every change that the snapshot has.
     this.position = log.next;
-    this.#opening = snapshot.take(from && log.next - from);
+    this.#open(snapshot.take(from && log.next - from));
+  }
+
+  #open(notices: Iterable<Notice>): void {
+    const rest = notices[Symbol.iterator]() as Opening['rest'];
+    this.#opening = { next: rest.next().value, rest };
   }
 
   /** A client that returns with an id from its middle starts again. */
-  *#openingFrames(notices: Iterable<Notice>): Generator<string> {
-    let frame = '';
-    for (const notice of notices) {
-      if (frame !== '') yield frame + idLine(`${this.#options.log.id}.-`);
-      frame = eventFrame(notice);
-    }
-    yield frame + this.#idLine;
-  }
-
-  #takeSmallFrames(): string {
-    let text = '';
-    while (text.length < SMALL_BYTES) {
-      const frame = this.#options.log.frameAt(this.position!);
-      if (typeof frame !== 'string') break;
-      this.position!++;
-      text += frame + this.#idLine;
-    }
-    return text;
+  #takeOpening({ rest, next }: Opening): Piece {
+    const following = next && rest.next().value;
+    this.#opening = following && { next: following, rest };
+    const id = following === undefined ? this.#idLine : idLine(`${this.#options.log.id}.-`);
+    return next === undefined ? id : eventFrame(next, id);
   }
 }

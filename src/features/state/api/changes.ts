@@ -44,6 +44,11 @@ export function fromHeld(value: HeldValue): Content {
   return fromValue({ kind: value.kind, bytes: wholeOf(value.content) });
 }
 
+/** The value of a change, without decoding it. Undefined for other events. */
+export function heldValueOf(event: object): HeldValue | undefined {
+  return (event as { readonly [HELD]?: HeldValues })[HELD]?.value;
+}
+
 /** Size of the key and the values of a change; 0 for other events. */
 export function changeBytesOf(event: object): number {
   const held = (event as { readonly [HELD]?: HeldValues })[HELD];

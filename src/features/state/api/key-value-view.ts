@@ -37,7 +37,7 @@ export interface KeyValueSource<C extends KeyValueChange, E extends KeyValueEntr
   entries(prefix: string): Iterable<E>;
   /** Like `entries`, if that can throw because they are incomplete. */
   entriesSoFar?(prefix: string): Iterable<E>;
-  /** Returns the change event for an existing entry. */
+  /** Returns the change event for an existing entry. It decodes its value at each read. */
   readonly toChange: (entry: E) => C;
   /** True if the change belongs to this source. */
   readonly includesChange: (change: C) => boolean;
@@ -65,7 +65,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   /** @internal For readers that must know the size of an answer before they decode it. */
   get undecoded(): Undecoded {
     return {
-      bytesOf: (key) => lengthOf(this.#value(key)),
+      get: (key) => this.#value(key),
       bytesUnder: (prefix) =>
         Iterator.from(this.#entries(prefix, 'so-far')).reduce(
           (bytes, { key, value }) => bytes + ENTRY_BYTES + key.length + lengthOf(value),
@@ -149,7 +149,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
       onEnd,
       signal,
     });
-    for (const entry of existing) stream.pushLazily(() => toChange(entry));
+    for (const entry of existing) stream.pushLazily(() => ({ ...toChange(entry) }));
     return stream as EventStream<unknown> as EventStream<ChangeTo<C, T>>;
   }
 
@@ -167,11 +167,11 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
 }
 
 interface Undecoded {
-  bytesOf(key: string): number;
+  get(key: string): HeldValue | undefined;
   /** The memory that a `snapshot` can keep alive. */
   bytesUnder(prefix: string): number;
   /** The present entries as changes, which are only decoded when they're read. */
-  snapshot(prefix: string, extent: Extent): IteratorObject<KeyValueChange>;
+  snapshot(prefix: string, extent: Extent): IteratorObject<KeyValueChange, undefined>;
 }
 
 /** `whole` throws while the entries are incomplete. */

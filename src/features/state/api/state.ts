@@ -6,7 +6,7 @@ import { checkOneKey } from '../../kit/redis-habits.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
 import type { WriteOptions } from './write-options.ts';
 import type { Write, WriteWaits } from './write-waits.ts';
-import { fromHeld, type StateChange } from './changes.ts';
+import { translateStateChange, type StateChange } from './changes.ts';
 
 /**
  * One member's state: keys and values that only that member writes and all members can read.
@@ -26,14 +26,15 @@ export class MemberState extends KeyValueView<StateChange, ReadableEntry<StateEn
       value: (key) => handle.feature?.get(name, key),
       size: () => handle.feature?.entries(name).toArray().length ?? 0,
       entries: (prefix) => handle.feature?.entries(name, prefix) ?? [],
-      toChange: ({ key, value, version }) => ({
-        type: 'state-changed',
-        name,
-        key,
-        value: fromHeld(value),
-        before: undefined,
-        version,
-      }),
+      toChange: ({ key, value, version }) =>
+        translateStateChange({
+          type: 'state-changed',
+          name,
+          key,
+          value,
+          before: undefined,
+          version,
+        }),
       includesChange: (change) => change.name === name,
     });
     this.name = name;
