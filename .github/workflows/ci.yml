@@ -37,7 +37,7 @@ jobs:
       - name: Install, build and play the demo
         run: npm start -- --once
       - name: Run npm under a lock
-        run: node dist/cli/main.js lock ci -- npm --version
+        run: node dist/cli/main.js lock ci --app -- npm --version
       - name: Quick tests
         run: npm test
       - name: Static checks

@@ -133,7 +133,7 @@ describe.concurrent('a connection of hearsay', () => {
     t.expect(await command('info', '--json')).not.toContain('sesame');
     app.child.stdin.end();
     t.expect(await outputOf(app)).not.toContain('sesame');
-    t.expect(await command('lock', 'report', '--', 'node', '-p', '6 * 7')).toContain('42');
+    t.expect(await command('lock', 'report', '--app', '--', 'node', '-p', '6 * 7')).toContain('42');
   });
 
   test('asks for pg, and also finds it in the working folder', async (t) => {

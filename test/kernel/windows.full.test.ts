@@ -42,11 +42,12 @@ test('`hearsay lock` runs npm with awkward arguments, and returns its exit code'
     '你好',
   ];
   const pairs = values.map((value, i) => `config.v${i}=${value}`);
-  await hearsay('lock', 'deploy', '--', 'npm', 'pkg', 'set', ...pairs);
+  await hearsay('lock', 'deploy', '--app', '--', 'npm', 'pkg', 'set', ...pairs);
   const { config } = JSON.parse(fs.readFileSync(join(wine.project, 'package.json'), 'utf8'));
   expect(Object.values(config)).toEqual(values);
   wine.write('fail.cmd', '@echo in %HEARSAY_LOCK%\r\n@exit 42\r\n');
-  const lock = async (...words: string[]) => wine.hearsay('lock', 'deploy', '--', ...words).ended;
+  const lock = async (...words: string[]) =>
+    wine.hearsay('lock', 'deploy', '--app', '--', ...words).ended;
   expect(await lock('fail')).toEqual({ code: 42, text: expect.stringContaining('in deploy') });
   expect(await lock('fail', 'two\nlines')).toMatchObject({ code: ExitCode.CommandUnusable });
 });

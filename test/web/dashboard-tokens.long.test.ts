@@ -29,7 +29,9 @@ test('a token with a foreign character leads back to the form', async (context) 
 
 test('the link of a restarted dashboard works in the same tab', async (context) => {
   const env = { HEARSAY_ONE_MACHINE: '1', HEARSAY_CLUSTER: 'links' };
-  await firstLine(program.spawn(['lock', 'x', '--', 'sh', '-c', 'echo held; sleep 600'], { env }));
+  await firstLine(
+    program.spawn(['lock', 'x', '--app', '--', 'sh', '-c', 'echo held; sleep 600'], { env }),
+  );
   const serve = async (port: string) => {
     const child = program.spawn(['dashboard', '--http', port], { env });
     return { child, link: /http:\S+/.exec(await firstLine(child))![0] };

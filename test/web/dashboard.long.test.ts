@@ -122,7 +122,9 @@ test('the dashboard of an application is titled with its cluster', async (contex
     HEARSAY_ONE_MACHINE: '1',
     HEARSAY_CLUSTER: 'shop',
   };
-  await firstLine(program.spawn(['lock', 'x', '--', 'sh', '-c', 'echo held; sleep 600'], { env }));
+  await firstLine(
+    program.spawn(['lock', 'x', '--app', '--', 'sh', '-c', 'echo held; sleep 600'], { env }),
+  );
   const [url] = /http:\S+/.exec(await firstLine(program.spawn(['dashboard'], { env })))!;
   const page = await browser.open(context, url);
   await page.getByText('1 held, 0 waiting').waitFor();
@@ -133,7 +135,9 @@ test('the dashboard of an application is titled with its cluster', async (contex
 
 test('the dashboard checks the minimums from --expect, even after a reload', async (context) => {
   const env = { HEARSAY_ONE_MACHINE: '1', HEARSAY_CLUSTER: 'stock' };
-  await firstLine(program.spawn(['lock', 'x', '--', 'sh', '-c', 'echo held; sleep 600'], { env }));
+  await firstLine(
+    program.spawn(['lock', 'x', '--app', '--', 'sh', '-c', 'echo held; sleep 600'], { env }),
+  );
   const command = ['dashboard', '--expect', '0', '--expect', 'role=db:1'];
   const [url] = /http:\S+/.exec(await firstLine(program.spawn(command, { env })))!;
   const page = await browser.open(context, url);

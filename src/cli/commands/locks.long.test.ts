@@ -104,7 +104,7 @@ test('the command of a killed guest has ended when the next holder starts', asyn
   writeFileSync(join(cwd, 'package.json'), '{"name":"killed"}');
   const env = { HEARSAY_ONE_MACHINE: '1' };
   const run = (script: string) =>
-    startCommand(program, ['lock', 'x', '--', 'sh', '-c', script], { cwd, env });
+    startCommand(program, ['lock', 'x', '--app', '--', 'sh', '-c', script], { cwd, env });
   const first = run(
     'trap "" TERM; echo holds; while sleep 0.01; do echo first >> log; done & wait',
   );
@@ -131,9 +131,9 @@ test('without an agent, commands share the locks of the application in their fol
   writeFileSync(join(cwd, 'package.json'), '{"name":"shop"}');
   const env = { HEARSAY_ONE_MACHINE: '1' };
   const hearsay = (...args: string[]) => startCommand(program, args, { cwd, env });
-  const first = hearsay('lock', 'x', '--', ...STUBBORN);
+  const first = hearsay('lock', 'x', '--app', '--', ...STUBBORN);
   const [, token] = await first.printed(/holds (\d+)/);
-  const second = hearsay('lock', 'x', '--', 'sh', '-c', 'echo $HEARSAY_LOCK_TOKEN');
+  const second = hearsay('lock', 'x', '--app', '--', 'sh', '-c', 'echo $HEARSAY_LOCK_TOKEN');
   await second.printed(/holds it/);
   expect(JSON.parse((await hearsay('locks', '--json').ended).out)).toMatchObject({
     locks: [{ name: 'x', token: Number(token), waiters: [expect.any(String)] }],

@@ -41,6 +41,12 @@ export function hasRunHere(): boolean {
   return clustersAt(applicationAt(process.cwd(), process.env), process.env).length > 0;
 }
 
+/** True if a command that finds nothing running should report the application, not the agent. */
+export function mayMeanApplication(role: GuestRole): boolean {
+  if (hasRunHere() || hiddenClustersText() !== undefined) return true;
+  return role === 'voter' && isPackage(applicationAt(process.cwd(), process.env));
+}
+
 /** Names the clusters of the working directory that the variables of this shell rule out. */
 export function hiddenClustersText(): string | undefined {
   const names = (variables: Variables): string[] =>

@@ -128,6 +128,9 @@ async function checkChoice(client: HearsayClient, role: GuestRole | undefined): 
 /**
  * Like `withAgent`. With `--app` or without any agent, joins the cluster of the application in the
  * working directory as a guest: an `observer` to read and write, or a `voter` to take locks.
+ *
+ * Only a voter with `--app` may start that cluster. Any other command may be meant for an agent
+ * that is down, and a new cluster would grant the locks that are held in the agent's.
  */
 export async function withCluster<T>(
   flags: ControlFlags,
@@ -139,21 +142,20 @@ export async function withCluster<T>(
   const explain = (error: unknown): never => {
     const isMissing = error instanceof HearsayError && error.code === 'NO_AGENT';
     if (wantsApp || !isMissing) throw withMemberAdvice(error);
-    throw new HearsayError('NO_AGENT', `no daemon is running, and ${error.message}`, {
+    const advice = role === 'voter' ? START_ADVICE : '';
+    throw new HearsayError('NO_AGENT', `no daemon is running, and ${error.message}${advice}`, {
       cause: error,
     });
   };
   // Loading takes most of the time of a command.
   const { findApplication, noApplicationError } = await import('./find-application.ts');
-  const application = await findApplication(role).catch(explain);
-  // Beside an agent that was killed, a new cluster would grant the locks of the agent's cluster.
-  const isAgentDown =
-    !wantsApp && application?.isStopped !== false && existsSync(await findSocket(undefined));
-  if (isAgentDown) return withAgent(flags, run);
+  const application = await findApplication(role, wantsApp && role === 'voter').catch(explain);
   if (application === undefined) {
-    const { hasRunHere, hiddenClustersText } = await import('./clusters-here.ts');
-    if (wantsApp || hasRunHere() || hiddenClustersText()) throw noApplicationError();
-    return withAgent(flags, run);
+    const { mayMeanApplication } = await import('./clusters-here.ts');
+    // A killed agent leaves its socket behind.
+    const isAgentMeant =
+      !wantsApp && (!mayMeanApplication(role) || existsSync(await findSocket(undefined)));
+    return isAgentMeant ? withAgent(flags, run) : explain(noApplicationError());
   }
   const { visitApplication } = await import('./visit-application.ts');
   const { cluster } = application.discovery.options;
@@ -163,6 +165,10 @@ export async function withCluster<T>(
     return run(agent.client());
   }).catch(explain);
 }
+
+const START_ADVICE =
+  "; to take one of the application's locks before it starts, pass --app, but not for a lock " +
+  'that daemons share';
 
 function withMemberAdvice(error: unknown): unknown {
   if (!(error instanceof HearsayError) || error.code !== 'NO_SUCH_MEMBER') return error;

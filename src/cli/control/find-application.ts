@@ -16,21 +16,27 @@ export interface FoundApplication {
   readonly discovery: Discovery;
   /** True if it is known that no process of the application runs. */
   readonly isStopped: boolean;
+  /** True if the guest may start the cluster, instead of joining a process of the application. */
+  readonly mayStart: boolean;
 }
 
 /**
- * A running cluster wins, because a shell often lacks the NODE_ENV of the service. Otherwise a
- * voter takes the cluster that ran last, or the one that the application would choose now.
+ * A running cluster wins, because a shell often lacks the NODE_ENV of the service. Otherwise
+ * `mayStart` selects the cluster that ran last, or the one that the application would choose now.
  *
  * @throws HearsayError BAD_OPTION if several clusters run, NO_AGENT, or like `joinCluster`
  */
-export async function findApplication(role: GuestRole): Promise<FoundApplication | undefined> {
+export async function findApplication(
+  role: GuestRole,
+  mayStart = false,
+): Promise<FoundApplication | undefined> {
   const variables = process.env;
   const here = applicationAt(process.cwd(), variables);
   const context = { variables, application: here, isObserver: role === 'observer' };
   const found = (discovery: Discovery, isStopped: boolean): FoundApplication => ({
     discovery: asGuest(discovery, role),
     isStopped,
+    mayStart,
   });
   const known = variables['HEARSAY_JOIN'] ? [] : clustersAt(here, variables);
   const running = await onlyRunning(known, here);
@@ -38,7 +44,7 @@ export async function findApplication(role: GuestRole): Promise<FoundApplication
   if (hasNetwork(variables)) return found(discover({}, context), false);
   const last = known.find(({ application }) => application.root === here.root);
   if (last?.source === 'network') throw new HearsayError('NO_AGENT', networkText(here));
-  if (role === 'observer') return undefined;
+  if (!mayStart) return undefined;
   if (last !== undefined) return found(discoverKnown(last, role, variables), true);
   return isPackage(here) ? found(discover({}, context), true) : undefined;
 }
@@ -93,8 +99,10 @@ function discoverKnown(known: FoundCluster, role: GuestRole, variables: Variable
     throw new UsageError('NO_SECRET', text);
   }
   const keys = hasGivenSecret ? (secret === undefined ? { secretFile } : { secret }) : {};
+  // `false` would override HEARSAY_ONE_MACHINE, which is how a container gets locks.
+  const oneMachine = source === 'machine' || undefined;
   return discover(
-    { cluster: givenName, oneMachine: source === 'machine', ...keys },
+    { cluster: givenName, oneMachine, ...keys },
     {
       application,
       variables: {

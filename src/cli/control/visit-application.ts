@@ -16,11 +16,11 @@ import type { FoundApplication } from './find-application.ts';
 /**
  * Calls `run` while the guest is a member.
  *
- * @throws HearsayError NO_AGENT if no process of the application answers an observer, or confirms
- * its writes
+ * @throws HearsayError NO_AGENT if no process of the application answers, unless the guest may
+ * start the cluster, or if none confirms its writes
  */
 export async function visitApplication<T>(
-  { discovery }: FoundApplication,
+  { discovery, mayStart }: FoundApplication,
   run: (agent: Agent) => Promise<T>,
   http: HttpOptions = {},
 ): Promise<T> {
@@ -44,7 +44,7 @@ export async function visitApplication<T>(
     });
     const live = liveClusterOf('visit', agent.cluster);
     const advice = process.env['HEARSAY_JOIN'] ? ADVICE + SEEDS_ADVICE : ADVICE;
-    if (onlyLooks && !(await hasApplication(agent, discovery)))
+    if (!mayStart && !(await hasApplication(agent, discovery, onlyLooks)))
       throw missing(live.missing.length > 0 ? missingText(live.missing) : advice);
     if (onlyLooks) await backdateMembers(agent.cluster, live.history);
     const result = await run(agent);
@@ -65,11 +65,15 @@ async function handOver({ cluster }: Agent): Promise<void> {
 }
 
 /** Agents do not count, because a check of a stopped agent must fail although its peers run. */
-async function hasApplication({ cluster }: Agent, { type }: Discovery): Promise<boolean> {
+async function hasApplication(
+  { cluster }: Agent,
+  { type }: Discovery,
+  onlyLooks: boolean,
+): Promise<boolean> {
   const { done } = await cluster.query(DISCOVERY_QUERY, undefined, { limit: 1 }).next();
   if (done !== true) return true;
-  // `hearsay lock` may run alone. As a guest it gets no query, but it leads.
-  return type === 'one-machine' && cluster.locks().then(Array.isArray, () => false);
+  // `hearsay lock --app` may run alone. As a guest it gets no query, but it leads.
+  return onlyLooks && type === 'one-machine' && cluster.locks().then(Array.isArray, () => false);
 }
 
 const ADVICE =

@@ -168,7 +168,7 @@ test('`hearsay lock` excludes an application that starts later with its NODE_ENV
   const before = start();
   await before.line(/^holds/);
   await before.kill();
-  const words = ['lock', 'work', '--', 'sh', '-c', 'echo runs; read line'];
+  const words = ['lock', 'work', '--app', '--', 'sh', '-c', 'echo runs; read line'];
   const command = program.spawn(words, { cwd, env: shell });
   await firstLine(command);
   const app = start();
