@@ -95,3 +95,10 @@ test.for([{ CI: 'true' }, { NODE_ENV: 'production' }])(
     expect(run(APP_LOCK, { ...env, ...ONE_MACHINE })).toMatchObject(RAN);
   },
 );
+
+test('in a pod, an earlier run on one machine does not excuse the next', () => {
+  const { run } = project();
+  const pod = { KUBERNETES_SERVICE_HOST: '127.0.0.1', NODE_ENV: 'production' };
+  expect(run(APP_LOCK, { ...pod, ...ONE_MACHINE })).toMatchObject(RAN);
+  expect(run(APP_LOCK, pod)).toMatchObject({ code: 2, out: '' });
+});

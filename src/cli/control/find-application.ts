@@ -2,12 +2,13 @@
 import { HearsayError, UsageError } from '../../core/index.ts';
 import { applicationAt } from '../../live/discovery/application.ts';
 import type { Application } from '../../live/discovery/application.ts';
+import { isUnattended } from '../../live/discovery/container.ts';
 import { discover, type Discovery } from '../../live/discovery/discover.ts';
 import { asGuest } from '../../live/discovery/guest.ts';
 import { clusterNameOf } from '../../live/discovery/machine/cluster-folder.ts';
 import type { FoundCluster } from '../../live/discovery/machine/cluster-folder.ts';
 import { runningIn } from '../../live/discovery/machine/process-files.ts';
-import { planDiscovery, type Variables } from '../../live/discovery/plan.ts';
+import { planDiscovery, type Surroundings, type Variables } from '../../live/discovery/plan.ts';
 import type { GuestRole } from '../../membership/members/guest.ts';
 import { clustersAt, hiddenClustersText, isPackage } from './clusters-here.ts';
 
@@ -45,8 +46,10 @@ export async function findApplication(
   const last = known.find(({ application }) => application.root === here.root);
   if (last?.source === 'network') throw new HearsayError('NO_AGENT', networkText(here));
   if (!mayStart) return undefined;
-  if (last !== undefined) return found(discoverKnown(last, role, variables), true);
-  return isPackage(here) ? found(discover({}, context), true) : undefined;
+  // A new cluster follows the application's rules, so that it never runs apart from replicas.
+  const starting = { isUnattended: () => isUnattended(variables) };
+  if (last !== undefined) return found(discoverKnown(last, role, variables, starting), true);
+  return isPackage(here) ? found(discover({}, { ...context, ...starting }), true) : undefined;
 }
 
 export function noApplicationError(): HearsayError {
@@ -91,7 +94,12 @@ async function onlyRunning(
 }
 
 /** Repeats the choices of the application, which this shell may lack. */
-function discoverKnown(known: FoundCluster, role: GuestRole, variables: Variables): Discovery {
+function discoverKnown(
+  known: FoundCluster,
+  role: GuestRole,
+  variables: Variables,
+  surroundings: Pick<Surroundings, 'isUnattended'> = {},
+): Discovery {
   const { application, givenName, hasGivenSecret, source } = known;
   const { HEARSAY_SECRET: secret, HEARSAY_SECRET_FILE: secretFile } = variables;
   if (hasGivenSecret && (secret ?? secretFile) === undefined) {
@@ -104,6 +112,7 @@ function discoverKnown(known: FoundCluster, role: GuestRole, variables: Variable
   return discover(
     { cluster: givenName, oneMachine, ...keys },
     {
+      ...surroundings,
       application,
       variables: {
         ...variables,

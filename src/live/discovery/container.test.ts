@@ -5,6 +5,9 @@ import { isUnattended } from './container.ts';
 test.for([
   [{}, undefined, true],
   [{ NODE_ENV: 'production', CI: 'false' }, undefined, true],
+  [{ NODE_ENV: 'production', CI: 'true' }, undefined, true],
+  [{ NODE_ENV: 'production' }, 1, true],
+  [{ NODE_ENV: 'development' }, 1, false],
   [{}, 0, false],
   [{}, 2, false],
   [{ CI: 'true' }, undefined, false],

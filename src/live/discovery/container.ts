@@ -16,10 +16,15 @@ export function isContainer(): boolean | undefined {
   return [...marks, mounts].map(exists).includes(undefined) ? undefined : false;
 }
 
-/** False at a terminal, in a test runner and in CI, where a container has no replicas. */
+/**
+ * False at a terminal, in a test runner and in CI, where a container has no replicas. Production
+ * images often keep `CI` from their build or run with a terminal, so NODE_ENV overrides those two.
+ */
 export function isUnattended(variables: Variables): boolean {
+  const environment = environmentOf(variables);
+  if (environment === 'production') return true;
   const isCi = parseSwitch(variables['CI']?.trim() || '0') !== false;
-  if (isCi || isTestEnvironment(environmentOf(variables))) return false;
+  if (isCi || isTestEnvironment(environment)) return false;
   // Loaded here, because only an unconfigured container needs it.
   return ![0, 1, 2].some(process.getBuiltinModule('tty').isatty);
 }

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { withCode } from '../../../test/support/with-code.ts';
+import type { UsageError } from '../../core/index.ts';
+import { isUnattended } from './container.ts';
 import {
   planDiscovery,
   usesDiscovery,
@@ -92,6 +94,33 @@ test('an unattended container refuses to start, unless it is told how to find th
   expect(unattended({ HEARSAY_ONE_MACHINE: '1' }).type).toBe('one-machine');
   expect(unattended({ HEARSAY_JOIN: 'peers' }).type).toBe('network');
   expect(unattended({}, false).type).toBe('one-machine');
+});
+
+const PRODUCTION = { NODE_ENV: 'production', CI: 'true' };
+const ALLOWED = { ...PRODUCTION, HEARSAY_ONE_MACHINE: '1' };
+const FLY = { FLY_APP_NAME: 'shop', FLY_MACHINE_ID: '1' };
+
+test.for([
+  ['a server', false, PRODUCTION, 'one-machine', 'one-machine'],
+  ['a container in CI', true, { CI: 'true' }, 'one-machine', 'one-machine'],
+  ['a container in production', true, PRODUCTION, 'NO_DISCOVERY', 'one-machine'],
+  ['the only container', true, ALLOWED, 'one-machine', 'one-machine'],
+  ['a pod in CI', true, { ...KUBERNETES, CI: 'true' }, 'NO_DISCOVERY', 'one-machine'],
+  ['a pod in a test', true, { ...KUBERNETES, NODE_ENV: 'test' }, 'NO_DISCOVERY', 'one-machine'],
+  ['a pod in production', true, { ...KUBERNETES, ...PRODUCTION }, 'NO_DISCOVERY', 'NO_DISCOVERY'],
+  ['the only pod', true, { ...KUBERNETES, ...ALLOWED }, 'one-machine', 'one-machine'],
+  ['Fly.io', false, { ...FLY, ...PRODUCTION }, 'network', 'NO_DISCOVERY'],
+  ['Cloud Run', true, { K_SERVICE: 'shop', ...PRODUCTION }, 'NO_PEER_NETWORK', 'NO_DISCOVERY'],
+] as const)('%s, without and with `oneMachine`', ([, isContainer, variables, ...expected]) => {
+  const surroundings = { variables, isContainer, isUnattended: () => isUnattended(variables) };
+  const outcome = (options: Surroundings['options']): string => {
+    try {
+      return planDiscovery({ ...surroundings, options }).type;
+    } catch (error) {
+      return (error as UsageError).code;
+    }
+  };
+  expect([outcome({}), outcome({ oneMachine: true })]).toEqual(expected);
 });
 
 test.for([

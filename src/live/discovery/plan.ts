@@ -74,16 +74,25 @@ export function planDiscovery({ variables, options, ...surroundings }: Surroundi
     : hasRefereeVariable
       ? 'HEARSAY_REFEREE'
       : undefined;
+  const platform = PLATFORMS.find(({ isHere }) => isHere(read));
   if (
     options.oneMachine ??
     (!hasSeeds && !hasRefereeSeeds && isOn('HEARSAY_ONE_MACHINE', variables))
   ) {
     const setting = options.oneMachine ? '`oneMachine`' : 'HEARSAY_ONE_MACHINE';
     const other = hasSeeds ? '`seeds`' : (referee ?? (joined.length > 0 && 'HEARSAY_JOIN'));
-    if (other === false) return { type: 'one-machine', why: `${setting} is set` };
-    throw new UsageError('BAD_OPTION', `${setting} conflicts with ${other}: remove one of them`);
+    if (other !== false)
+      throw new UsageError('BAD_OPTION', `${setting} conflicts with ${other}: remove one of them`);
+    // The option travels with the code. Only the variable describes this deployment.
+    if (platform && !isOn('HEARSAY_ONE_MACHINE', variables) && surroundings.isUnattended?.()) {
+      throw new UsageError(
+        'NO_DISCOVERY',
+        `\`oneMachine\` is set, but on ${platform.name} this process may have replicas: remove ` +
+          `the option and set up discovery, or ${ONE_MACHINE_ADVICE}`,
+      );
+    }
+    return { type: 'one-machine', why: `${setting} is set` };
   }
-  const platform = PLATFORMS.find(({ isHere }) => isHere(read));
   const hasSeedList = given.length + joined.length > 0;
   const isIsolated = platform?.isIsolated?.(hasSeedList, hasSeeds || referee !== undefined);
   // With `advertise`, the operator has a network of their own.
