@@ -1,4 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { AppProcess } from '../../../test/support/app-process.ts';
 import { root } from '../../../test/support/ensure-built.ts';
@@ -64,4 +65,14 @@ test('without a writable home folder, it needs its own credentials', async () =>
 test('a misspelled variable stops the start', () => {
   const { code, error } = program.run(FLAGS, { env: { HEARSAY_SEEDS: '127.0.0.1:1' } });
   expect([code, error]).toEqual([2, expect.stringContaining('use HEARSAY_JOIN')]);
+});
+
+test('SIGUSR1 opens no debugger', async () => {
+  const env = { NODE_OPTIONS: '--inspect-port=0' };
+  const { child, ended } = await program.agent('a', [], { env });
+  const log = text(child.stderr);
+  child.kill('SIGUSR1');
+  expect(program.run(['info', '--name', 'a']).code).toBe(0);
+  child.kill();
+  expect([await ended, await log]).toEqual([0, expect.not.stringContaining('Debugger')]);
 });

@@ -82,6 +82,14 @@ test('a signal is passed on, and the lock stays while the command cleans up', as
   expect((await holder.ended).code).toBe(5);
 });
 
+test('SIGUSR1 goes to the command, and opens no debugger', async () => {
+  const { hearsay } = await start();
+  const holder = hearsay('lock', 'x', '--', 'sh', '-c', "trap 'exit 5' USR1; echo holds; read a");
+  await holder.printed(/holds/);
+  holder.child.kill('SIGUSR1');
+  expect(await holder.ended).toMatchObject({ code: 5, error: expect.not.stringMatching(/Debug/) });
+});
+
 test('if the agent leaves, the command and its children are killed', async () => {
   const { agent, hearsay } = await start();
   const holder = hearsay('lock', 'x', '--', ...STUBBORN);

@@ -78,8 +78,8 @@ async function reportWait(client: HearsayClient, name: string, signal: AbortSign
   }
 }
 
-/** They do not ask a process to end. Node.js keeps SIGUSR1 for its debugger. */
-const OTHER_SIGNALS: readonly NodeJS.Signals[] = ['SIGUSR2', 'SIGWINCH'];
+/** They do not ask a process to end. */
+const OTHER_SIGNALS: readonly NodeJS.Signals[] = ['SIGUSR1', 'SIGUSR2', 'SIGWINCH'];
 /** A shorter wait needs no explanation. */
 const PAUSE_MS_MIN = 1000;
 /** Each report asks the leader, and many commands can wait. */
