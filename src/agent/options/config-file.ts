@@ -70,6 +70,10 @@ export class ConfigFile {
     this.#file = new YamlFile(path, { content, textOnly: true });
     // Copies, because a slice of the text would keep all of it in memory, with its tokens.
     this.config = structuredClone(this.#withAbsolutePaths(parseSettings(this.#file, schema)));
+    // It's half written, or its template has failed. The defaults would start another cluster.
+    if (Object.keys(this.config).length === 0) {
+      throw new UsageError('BAD_OPTION', `${path} sets no options: add some, or don't use it`);
+    }
   }
 
   /** Adds the position in this file to an error about an option that the file sets. */

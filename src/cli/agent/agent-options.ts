@@ -4,11 +4,14 @@ import type { AgentOptions } from '../../agent/options/agent-options.ts';
 import type { AgentConfig } from '../../agent/options/config-file.ts';
 import type { CheckedOptions } from '../../cluster/options/join-cluster-options.ts';
 import { parseSwitch, parseTags, splitList } from '../../core/setting-text.ts';
+import { applicationAt } from '../../live/discovery/application.ts';
+import { isOn, type Variables } from '../../live/discovery/plan.ts';
 import { savedName } from '../../live/disk/data-dir-owner.ts';
 import { readSecretFile } from '../../live/keys/secret-file.ts';
 import { readOption, readSecretText } from '../../live/files/text-file.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import { UsageError, HearsayError } from '../../core/index.ts';
+import { isPackage } from '../control/clusters-here.ts';
 import { ignoredVariables } from '../environment.ts';
 import { repeatedFlagWarnings } from '../repeated-flags.ts';
 import type { Agent } from '../../agent/agent.ts';
@@ -61,24 +64,15 @@ export interface AgentCommandOptions extends AgentOptions {
   readonly logger: StderrLog;
 }
 
-/**
- * Reads the configuration file and calls `use`. Errors name the place in the file.
- *
- * @param isReload true to refuse a file without options, because it may be half written
- */
+/** Reads the configuration file and calls `use`. Errors name the place in the file. */
 export async function withAgentOptions<R>(
   command: Command,
   flags: AgentFlags,
   use: (options: AgentCommandOptions) => R | Promise<R>,
-  isReload = false,
 ): Promise<R> {
   if (flags.config === undefined) return use(agentOptions(command, flags, {}));
   const { ConfigFile } = await import('../../agent/options/config-file.ts');
   const file = new ConfigFile(flags.config);
-  if (isReload && Object.keys(file.config).length === 0) {
-    const text = `${flags.config} sets no options: restart the daemon to use the defaults`;
-    throw new UsageError('BAD_OPTION', text);
-  }
   try {
     return await use(agentOptions(command, flags, file.config));
   } catch (error) {
@@ -138,7 +132,7 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
     given('log') ?? log ?? flags.log,
     given('logFormat') ?? logFormat ?? flags.logFormat,
   );
-  checkUnusedSources(logger, command, flags, file);
+  checkUnusedSources(logger, command, fromFlags.seeds ?? file.seeds ?? []);
   return {
     ...others,
     ...definedOnly(fromFlags),
@@ -161,22 +155,31 @@ function agentOptions(command: Command, flags: AgentFlags, file: AgentConfig): A
   };
 }
 
-/** @throws UsageError BAD_OPTION for a misspelled variable */
-function checkUnusedSources(
-  logger: StderrLog,
-  command: Command,
-  flags: AgentFlags,
-  file: AgentConfig,
-): void {
+/** @throws UsageError BAD_OPTION for a variable that is misspelled, or that an agent can't obey */
+function checkUnusedSources(logger: StderrLog, command: Command, seeds: readonly string[]): void {
   const ignored = ignoredVariables(process.env, settingsOf(command));
   if (ignored.length > 0) throw new UsageError('BAD_OPTION', ignored.join('; '));
-  // It may be meant for an application beside the agent.
+  // With seeds, the agent finds its cluster, and the variable is for an application beside it.
+  const variable = seeds.length === 0 ? applicationVariable(process.env) : undefined;
+  if (variable !== undefined) {
+    throw new UsageError(
+      'BAD_OPTION',
+      `a daemon can't find an application through ${variable}: pass --join, or unset the ` +
+        'variable to start a separate cluster; commands such as `hearsay members` need no daemon',
+    );
+  }
   if (process.env['HEARSAY_REFEREE'])
     logger.warn('the variable HEARSAY_REFEREE has no effect on a daemon');
   for (const text of repeatedFlagWarnings(command)) logger.warn(text);
-  if (flags.config !== undefined && Object.keys(file).length === 0) {
-    logger.warn(`${flags.config} sets no options: using the defaults`);
-  }
+}
+
+/** Returns the variable that asks to find the processes of an application without seeds. */
+function applicationVariable(variables: Variables): string | undefined {
+  if (variables['HEARSAY_REFEREE']) return 'HEARSAY_REFEREE';
+  // Outside a package it names no application, as in a shell of a development container.
+  const isAsked =
+    isOn('HEARSAY_ONE_MACHINE', variables) && isPackage(applicationAt(process.cwd(), variables));
+  return isAsked ? 'HEARSAY_ONE_MACHINE' : undefined;
 }
 
 /** A group can lack a file. The node refuses it then. */
@@ -249,7 +252,7 @@ export async function reloadAgent(
       const changed = agent.reload(next);
       return { ...changed, applied: [...changed.applied, ...log.copySettings(next.logger)] };
     };
-    const { applied, needRestart, warning } = await withAgentOptions(command, flags, reload, true);
+    const { applied, needRestart, warning } = await withAgentOptions(command, flags, reload);
     const text = `reloaded: ${applied.join(', ') || 'nothing'} changed`;
     const restart =
       needRestart.length > 0 && `restart the daemon to change ${needRestart.join(', ')}`;

@@ -76,3 +76,20 @@ test('SIGUSR1 opens no debugger', async () => {
   child.kill();
   expect([await ended, await log]).toEqual([0, expect.not.stringContaining('Debugger')]);
 });
+
+test.for([
+  ['HEARSAY_ONE_MACHINE', '1', []],
+  ['HEARSAY_ONE_MACHINE', '1', ['--cluster', 'shop']],
+  ['HEARSAY_REFEREE', 'kubernetes:shop', []],
+] as const)("in an application's folder, %s=%s %j needs seeds", async ([name, value, flags]) => {
+  const options = { cwd: root, env: { [name]: value } };
+  const { code, error } = program.run([...FLAGS, ...flags], options);
+  expect([code, error]).toEqual([2, expect.stringContaining(`through ${name}`)]);
+  const { address } = await program.agent('seed', flags);
+  expect((await program.agent('a', [...flags, '--join', address], options)).members).toBe(2);
+});
+
+test('outside a package, HEARSAY_ONE_MACHINE does not stop the start', async () => {
+  const options = { cwd: program.folder, env: { HEARSAY_ONE_MACHINE: '1' } };
+  expect((await program.agent('a', [], options)).members).toBe(1);
+});
