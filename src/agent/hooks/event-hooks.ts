@@ -172,7 +172,7 @@ export class EventHooks {
   #enqueuer(name: string, hook: EventHook, limits: HookLimits): (call: HookCall) => void {
     const lane = new Lane(limits, this.#dropReporter(name, limits));
     return (call) => {
-      const run = async (): Promise<void> => this.#runForEvent(name, hook, call);
+      const run = async (): Promise<boolean> => this.#runForEvent(name, hook, call);
       this.#queue.push(call.subject, { lane, bytes: Buffer.byteLength(call.input), run });
     };
   }
@@ -210,9 +210,8 @@ export class EventHooks {
     return outputContent(output);
   }
 
-  /** Ignores the output. */
-  async #runForEvent(name: string, hook: EventHook, call: HookCall): Promise<void> {
-    const { logger } = this.#options;
+  /** Ignores the output, and logs a failure. Resolves to true if the command has succeeded. */
+  async #runForEvent(name: string, hook: EventHook, call: HookCall): Promise<boolean> {
     try {
       await this.#run({
         command: hook.command,
@@ -221,12 +220,15 @@ export class EventHooks {
         timeoutMs: EVENT_MS_MAX,
       });
       hook.hangs = false;
+      return true;
     } catch (error) {
       const text = `the command for ${name} failed: ${(error as Error).message} (${call.subject})`;
-      if (!(error instanceof ShellCommandError) || error.why !== 'hung') return logger.warn(text);
-      if (hook.hangs === true) return logger.info(text);
-      hook.hangs = true;
-      logger.warn(`${text}. ${HANG_ADVICE}`);
+      const { logger } = this.#options;
+      const isHung = error instanceof ShellCommandError && error.why === 'hung';
+      if (isHung && hook.hangs === true) logger.info(text);
+      else logger.warn(isHung ? `${text}. ${HANG_ADVICE}` : text);
+      hook.hangs ||= isHung;
+      return false;
     }
   }
 

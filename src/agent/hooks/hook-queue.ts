@@ -38,7 +38,7 @@ export interface HookTask {
   readonly lane: Lane;
   readonly bytes: number;
   /** Never rejects. */
-  readonly run: () => Promise<void>;
+  readonly run: () => Promise<unknown>;
 }
 
 export class HookQueue {

@@ -24,7 +24,7 @@ export interface MemberBatchesOptions {
   readonly limits: HookLimits;
   readonly liveMembers: () => readonly Member[];
   /** Never rejects. */
-  readonly run: (batch: MemberBatch) => Promise<void>;
+  readonly run: (batch: MemberBatch) => Promise<unknown>;
   /** `isFirst` is true once for each batch. */
   readonly onDropped: (isFirst: boolean) => void;
 }

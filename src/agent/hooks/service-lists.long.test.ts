@@ -1,9 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import type { AgentOptions } from '../options/agent-options.ts';
+import { viewDoubt } from '../services/view-limits.ts';
+import { ServiceLists } from './service-lists.ts';
 
 const agents = new Agents();
 const WAIT = { timeout: 30_000 };
@@ -82,6 +84,46 @@ test('changes during a slow run cause one more run', async () => {
   writeFileSync(gate, '');
   await until('a:1*200');
   expect(runs()).toHaveLength(2);
+});
+
+test('a failed command is retried with the latest list, until it succeeds', async () => {
+  const gate = join(agents.folder, 'proxy-is-up');
+  const { on, runs, until } = recorder(`test -e ${gate}`);
+  const { agent } = await agents.start({ name: 'a', on });
+  const offer = agent.cluster.services.offer('web', { port: 1 });
+  await until('a:1*1');
+  offer.update({ weight: 2 });
+  await expect.poll(() => runs().slice(-2), WAIT).toEqual(['a:1*2', 'a:1*2']);
+  writeFileSync(gate, '');
+  await expect.poll(() => agent.info().handlers.done, WAIT).toBe(1);
+  expect(runs().at(-1)).toBe('a:1*2');
+});
+
+test('retries back off up to a limit, despite load reports, and end with a success', async () => {
+  const { cluster } = (await agents.start({ name: 'a', tuning: { reconnectIntervalMs: 100 } }))
+    .agent;
+  const offer = cluster.services.offer('web', { port: 1 });
+  await vi.waitUntil(() => viewDoubt(cluster) === undefined, WAIT);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const run = vi.fn<() => Promise<boolean>>().mockResolvedValue(false);
+  const lists = new ServiceLists(cluster, run);
+  const runsWithin = async (seconds: number): Promise<number> => {
+    run.mockClear();
+    for (let second = 0; second < seconds; second++) {
+      offer.setLoad(second);
+      await vi.advanceTimersByTimeAsync(1000);
+    }
+    return run.mock.calls.length;
+  };
+  expect([await runsWithin(40), await runsWithin(305)]).toEqual([6, 10]);
+  run.mockResolvedValue(true);
+  expect(await runsWithin(100)).toBe(1);
+  run.mockResolvedValue(false);
+  lists.repeat();
+  expect(await runsWithin(40)).toBe(6);
+  lists.stop();
+  expect(await runsWithin(100)).toBe(0);
 });
 
 test('a reload runs a new command, but not one that is unchanged or removed', async () => {

@@ -1,6 +1,7 @@
 /**
  * Passes the healthy service instances to the `service-changed` hook, at the start and after every
- * change. Each run gets the whole list, so nothing is queued however slow the command is.
+ * change. Each run gets the whole list, so nothing is queued however slow the command is. A run
+ * that fails is retried with the latest list.
  *
  * A proxy must not lose its servers because its own agent is cut off. The list then keeps the
  * instances of dead members, and an agent that has no list yet doesn't run the command.
@@ -14,7 +15,7 @@ import { after } from '../membership/wave-timer.ts';
 
 export class ServiceLists {
   readonly #cluster: Cluster;
-  readonly #run: (lines: readonly string[]) => Promise<void>;
+  readonly #run: (lines: readonly string[]) => Promise<boolean>;
   readonly #unfollow: () => void;
   /** What the last run got. Undefined before the first one. */
   #listed: readonly ServiceInstance[] | undefined;
@@ -22,9 +23,11 @@ export class ServiceLists {
   #state: 'idle' | 'busy' | 'stopped' = 'idle';
   #isDue = false;
   #keepUntilMs = -Infinity;
+  #retryMs = RETRY_MS_MIN;
+  #cancelRetry: (() => void) | undefined;
 
-  /** @param run gets a line for each instance, and never rejects */
-  constructor(cluster: Cluster, run: (lines: readonly string[]) => Promise<void>) {
+  /** @param run gets a line for each instance, and resolves to true if it has succeeded */
+  constructor(cluster: Cluster, run: (lines: readonly string[]) => Promise<boolean>) {
     this.#cluster = cluster;
     this.#run = run;
     this.#unfollow = cluster.services.onChange(() => this.#schedule());
@@ -41,6 +44,7 @@ export class ServiceLists {
   stop(): void {
     this.#state = 'stopped';
     this.#unfollow();
+    this.#cancelRetry?.();
     this.#cluster.off('joined', this.#schedule);
   }
 
@@ -77,7 +81,15 @@ export class ServiceLists {
     const input = lines.join('');
     if (input === this.#input) return;
     this.#input = input;
-    await this.#run(lines);
+    this.#cancelRetry?.();
+    if (await this.#run(lines)) this.#retryMs = RETRY_MS_MIN;
+    else this.#retryLater();
+  }
+
+  /** A changed list doesn't wait for this, because it may be what the command needs. */
+  #retryLater(): void {
+    this.#cancelRetry = after(this.#retryMs, () => this.repeat());
+    this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
   }
 
   /** Returns the listed instances that may only be gone because the agent is cut off. */
@@ -104,3 +116,7 @@ function instanceLine(instance: ServiceInstance): string {
 const RETURN_MS = 5000;
 /** Merges a burst of changes, and limits a proxy to two reloads a second. */
 const MERGE_MS = 500;
+/** A proxy that is restarting is back within seconds. */
+const RETRY_MS_MIN = 1000;
+/** Bounds how long a repaired proxy keeps an old list. A broken one logs twice a minute. */
+const RETRY_MS_MAX = 30_000;
