@@ -16,7 +16,7 @@ import { isLabel, type DnsSettings } from './dns-options.ts';
 import { ServiceZone, type Lookup } from './service-zone.ts';
 import { TCP_BYTES_MAX, TcpClients } from './tcp-clients.ts';
 import { ANSWERS_PER_SECOND, CLIENT_ANSWERS_PER_SECOND } from './udp-limits.ts';
-import { REMOTE_UDP_BYTES_MAX, UdpLimits } from './udp-limits.ts';
+import { udpBytesMaxTo, UdpLimits } from './udp-limits.ts';
 
 interface DnsParts {
   readonly cluster: Cluster;
@@ -104,12 +104,10 @@ export class DnsServer {
   }
 
   #udpResponse(query: Query, ip: string): Buffer | undefined {
-    const bytesMax = udpBytesMaxOf(query);
-    if (isLoopback(ip)) return this.#respond(query, Math.min(bytesMax, LOCAL_UDP_BYTES_MAX));
     const now = performance.now();
-    const decision = this.#limits.decide(now, ip);
+    const decision = isLoopback(ip) ? 'answer' : this.#limits.decide(now, ip);
     if (decision === 'answer')
-      return this.#respond(query, Math.min(bytesMax, REMOTE_UDP_BYTES_MAX));
+      return this.#respond(query, Math.min(udpBytesMaxOf(query), udpBytesMaxTo(ip)));
     this.#counts.rateLimited++;
     if (this.#limitWarnings.add(now) > 0) {
       this.#logger.warn(
@@ -163,8 +161,6 @@ export class DnsServer {
   }
 }
 
-/** HAProxy's limit. macOS can't send much more in one datagram. */
-const LOCAL_UDP_BYTES_MAX = 8192;
 const WARNING_MS = 3_600_000;
 /** Enough for parallel lookups that have yet to open their connections. */
 const TRUNCATED_ANSWERS_MAX = 10;
