@@ -1,4 +1,5 @@
-import { UsageError } from '../../core/index.ts';
+import { formatAddress, ipOf, UsageError } from '../../core/index.ts';
+import { isWildcard, reachableIp } from '../../live/net/interface-address.ts';
 import { parseListenAddress, type ListenAddress } from '../options/listen-address.ts';
 
 /** Options of an agent for its DNS server. */
@@ -36,7 +37,17 @@ export function dnsSettings({ serveDns, serveDnsDomain }: DnsOptions): DnsSettin
         `consul or cluster.internal, not ${JSON.stringify(serveDnsDomain)}`,
     );
   }
-  return { ...parseListenAddress('serveDns', serveDns, 8600), domain };
+  const { host, port } = parseListenAddress('serveDns', serveDns, 8600);
+  const ip = ipOf(formatAddress(host, 1) ?? host);
+  // Node.js can't tell which address a datagram was sent to, or choose the source of a reply.
+  if (isWildcard(ip)) {
+    throw new UsageError(
+      'BAD_OPTION',
+      `serveDns: on ${ip}, replies can come from another address than the one asked, and ` +
+        `clients discard those: use the address that they ask, such as ${reachableIp(ip)}`,
+    );
+  }
+  return { host, port, domain };
 }
 
 /** True for a lower-case label of a host name (RFC 1123). */

@@ -5,7 +5,6 @@ import type { Logger } from '../../cluster/events/logger.ts';
 import { BoundedMap, HearsayError, isLoopback, ReportLimit } from '../../core/index.ts';
 import { printable } from '../../core/printable.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
-import { isWildcard } from '../../live/net/interface-address.ts';
 import { closeSockets, openSockets, type Sockets } from '../../live/net/sockets.ts';
 import type { AgentInfo } from '../client/agent-info.ts';
 import { listenError } from '../options/listen-address.ts';
@@ -51,13 +50,6 @@ export class DnsServer {
     });
     if (!isLoopback(host))
       parts.logger.warn('anyone on the network can look up services, because DNS has no tokens');
-    // Node.js can't tell which address a datagram was sent to, or choose the source of a reply.
-    if (isWildcard(host)) {
-      parts.logger.warn(
-        `DNS replies on ${host} come from this machine's primary address, so UDP clients that ` +
-          'ask another one discard them: listen on the address that they use',
-      );
-    }
     return new DnsServer(sockets, domain, parts);
   }
 
