@@ -21,16 +21,24 @@ test('an address target exists only while it has an instance', async () => {
   expect(await rcode()).toBe('NXDOMAIN');
 });
 
-test('a name that is not a label is absent, with one warning', async () => {
+test('a name that is not a label fails, with one warning', async () => {
   const warn = vi.fn<(text: string) => void>();
   const { ask, services } = await start({ logger: { ...SILENT, warn } });
   for (const port of [80, 81]) {
     services.offer('Search', { port, host: '10.0.0.9' });
-    expect((await ask('Search.service.hearsay')).rcode).toBe('NXDOMAIN');
+    expect((await ask('Search.service.hearsay')).rcode).toBe('SERVFAIL');
   }
   services.serve('text.summarize', () => 1);
   expect((await ask('0a000009.addr.hearsay')).rcode).toBe('NXDOMAIN');
   expect(warn.mock.calls).toEqual([[expect.stringContaining('"Search" is not in DNS')]]);
+});
+
+test('a host name fails queries for addresses, with one warning', async () => {
+  const warn = vi.fn<(text: string) => void>();
+  const { ask, services } = await start({ logger: { ...SILENT, warn } });
+  services.offer('web', { port: 80, host: 'web.example.com' });
+  for (const type of ['A', 'AAAA'] as const) expect((await ask(WEB, type)).rcode).toBe('SERVFAIL');
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/service web, .* host name/)]]);
 });
 
 test('100 instances arrive over TCP, and as many as fit over UDP', async () => {

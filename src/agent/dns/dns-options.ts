@@ -51,7 +51,7 @@ export function dnsSettings({ serveDns, serveDnsDomain }: DnsOptions): DnsSettin
 }
 
 /** True for a lower-case label of a host name (RFC 1123). */
-export function isLabel(text: string): boolean {
+function isLabel(text: string): boolean {
   return /^(?!-)[a-z\d-]{1,63}(?<!-)$/.test(text);
 }
 

@@ -17,7 +17,7 @@ test('it lists the healthy instances of other members as A, AAAA and SRV records
   services.offer('web', { port: 80, weight: 4 });
   services.offer('web', { port: 81 });
   services.offer('web', { port: 82, host: '2001:DB8:0::1', weight: 0.000_01 });
-  services.offer('web', { port: 83, host: 'web.example.com', weight: 2 });
+  const named = services.offer('web', { port: 83, host: 'web.example.com', weight: 2 });
   services.offer('web', { port: 84, host: '10.0.0.4', weight: 0 });
   services.offer('web', { port: 85, host: '10.0.0.5', check: () => false });
   services.offer('web', { port: 86, host: 'empty..label' });
@@ -35,7 +35,10 @@ test('it lists the healthy instances of other members as A, AAAA and SRV records
       '83 web.example.com 32768',
     ]);
   expect(await srv('_web._tcp.service.hearsay')).toHaveLength(4);
-  expect(await resolver.resolve4(WEB, { ttl: true })).toEqual([{ address: '127.0.0.1', ttl: 0 }]);
+  named.withdraw();
+  await expect
+    .poll(async () => resolver.resolve4(WEB, { ttl: true }))
+    .toEqual([{ address: '127.0.0.1', ttl: 0 }]);
   expect(await resolver.resolve6(WEB)).toEqual(['2001:db8::1']);
   expect(await resolver.resolve6(v6)).toEqual(['2001:db8::1']);
   expect(server).toMatch(/^127\.0\.0\.1:/);
@@ -49,6 +52,9 @@ describe('with a healthy and a failing service', () => {
     agent = await startDnsAgent(shared);
     agent.services.offer('web', { port: 80 });
     agent.services.offer('sick', { port: 80, host: '10.0.0.5', check: () => false });
+    for (const name of ['user_api', 'Search', 'text.index', 'mixed'])
+      agent.services.offer(name, { port: 80 });
+    agent.services.offer('mixed', { port: 81, host: 'web.example.com' });
   });
 
   test.for([
@@ -61,6 +67,14 @@ describe('with a healthy and a failing service', () => {
     ['_web._tcp.hearsay', 'SRV', 'NOERROR', 1],
     ['_tcp.hearsay', 'A', 'NOERROR', 0],
     [WEB, 'ANY' as RecordType, 'NOERROR', 1],
+    ['user_api.service.hearsay', 'A', 'NOERROR', 1],
+    ['_user_api._tcp.service.hearsay', 'SRV', 'NOERROR', 1],
+    ['Search.service.hearsay', 'A', 'SERVFAIL', 0],
+    ['text.index.service.hearsay', 'A', 'SERVFAIL', 0],
+    ['_text.index._tcp.service.hearsay', 'SRV', 'SERVFAIL', 0],
+    ['mixed.service.hearsay', 'A', 'SERVFAIL', 0],
+    ['mixed.service.hearsay', 'AAAA', 'SERVFAIL', 0],
+    ['mixed.service.hearsay', 'SRV', 'NOERROR', 2],
     ['db.service.hearsay', 'A', 'NXDOMAIN', 0],
     ['x.web.service.hearsay', 'A', 'NXDOMAIN', 0],
     ['sick.service.hearsay', 'A', 'NXDOMAIN', 0],
@@ -74,7 +88,9 @@ describe('with a healthy and a failing service', () => {
     expect(response).toMatchObject({ id: 7, rcode, flag_ra: false, questions: [{ name, type }] });
     expect(response.answers!.map((each) => each.name)).toEqual(Array(count).fill(name));
     const soa = { name: 'hearsay', type: 'SOA', ttl: 0, data: { minimum: 0 } };
-    expect(response.authorities).toMatchObject(count === 0 && rcode !== 'REFUSED' ? [soa] : []);
+    expect(response.authorities).toMatchObject(
+      count === 0 && /NOERROR|NXDOMAIN/.test(rcode) ? [soa] : [],
+    );
   });
 });
 

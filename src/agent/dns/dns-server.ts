@@ -11,8 +11,8 @@ import { listenError } from '../options/listen-address.ts';
 import { hasServer } from '../services/view-limits.ts';
 import { isTruncated, readQuery, redirectToTcp, respond } from './dns-messages.ts';
 import { udpBytesMaxOf, type Query } from './dns-messages.ts';
-import { isLabel, type DnsSettings } from './dns-options.ts';
-import { ServiceZone, type Lookup } from './service-zone.ts';
+import type { DnsSettings } from './dns-options.ts';
+import { isServiceLabel, ServiceZone, type Lookup } from './service-zone.ts';
 import { TCP_BYTES_MAX, TcpClients } from './tcp-clients.ts';
 import { ANSWERS_PER_SECOND, CLIENT_ANSWERS_PER_SECOND } from './udp-limits.ts';
 import { udpBytesMaxTo, UdpLimits } from './udp-limits.ts';
@@ -32,6 +32,7 @@ export class DnsServer {
   readonly #limits = new UdpLimits();
   readonly #limitWarnings = new ReportLimit(WARNING_MS);
   readonly #domainWarnings = new ReportLimit();
+  readonly #problemWarnings = new ReportLimit(WARNING_MS);
   readonly #truncationWarnings = new ReportLimit(WARNING_MS);
   /** Truncated answers that each client has got since its last query over TCP. */
   readonly #truncated = new BoundedMap<string, number>(TRUNCATED_CLIENTS_MAX);
@@ -127,9 +128,12 @@ export class DnsServer {
     return respond(query, (name, type) => this.#lookUp(name, type), bytesMax);
   }
 
-  /** A proxy that asks for the wrong domain logs nothing, so this does. */
+  /** A proxy can't tell why its query has failed, so this logs the cause. */
   #lookUp(name: string, type: string): Lookup {
     const lookup = this.#zone.lookUp(name, type);
+    const { problem } = lookup;
+    if (problem !== undefined && this.#problemWarnings.add(performance.now(), problem) > 0)
+      this.#logger.warn(problem);
     const domain = lookup.rcode === 'REFUSED' && /\.service\.([\w.-]+)$/.exec(name)?.[1];
     if (domain && this.#domainWarnings.isFirst()) {
       this.#logger.warn(
@@ -142,13 +146,17 @@ export class DnsServer {
 
   #checkName(instance: ServiceInstance): void {
     const { service } = instance;
-    if (isLabel(service) || this.#misnamed.has(service) || !hasServer(this.#cluster, instance))
+    if (
+      isServiceLabel(service) ||
+      this.#misnamed.has(service) ||
+      !hasServer(this.#cluster, instance)
+    )
       return;
     if (this.#misnamed.size >= NAME_WARNINGS_MAX) return;
     this.#misnamed.add(service);
     this.#logger.warn(
       `the service ${printable(JSON.stringify(service))} is not in DNS: use a name of up to 63 ` +
-        'lower-case letters, digits and inner hyphens',
+        'lower-case letters, digits, and inner hyphens or underscores',
     );
   }
 }

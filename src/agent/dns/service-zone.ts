@@ -15,7 +15,6 @@ import { parseIp } from '../../core/bytes/address.ts';
 import { formatAddress, ipOf } from '../../core/index.ts';
 import type { ServiceInstance } from '../../features/services/instance.ts';
 import { hasServer, knownInstances, viewDoubt } from '../services/view-limits.ts';
-import { isLabel } from './dns-options.ts';
 import { srvWeights } from './srv-weights.ts';
 
 export interface Lookup {
@@ -25,6 +24,8 @@ export interface Lookup {
   readonly additionals?: readonly Answer[];
   /** The SOA record of an answer without records. */
   readonly authorities?: readonly Answer[];
+  /** Cause of a SERVFAIL that lasts until the operator acts, and what to do. */
+  readonly problem?: string;
 }
 
 /** Where an SRV record points. */
@@ -41,13 +42,15 @@ export class ServiceZone {
   readonly #targets = new WeakMap<ServiceInstance, Target | null>();
   /** Those of all services. Undefined after a change, until the next query for one. */
   #addresses: Map<string, StringAnswer> | undefined;
+  /** Names of the services that DNS can't list, in lower case. Cached like the addresses. */
+  #misnamed: Set<string> | undefined;
   /** Where lists begin, so that truncated answers are stable but differ between agents. */
   readonly #start = Math.random();
 
   constructor(cluster: Cluster, domain: string) {
     this.#cluster = cluster;
     this.#domain = domain;
-    cluster.services.onChange(() => (this.#addresses = undefined));
+    cluster.services.onChange(() => (this.#addresses = this.#misnamed = undefined));
   }
 
   /** The records repeat `name` as it was asked, because some resolvers randomize its case. */
@@ -58,23 +61,42 @@ export class ServiceZone {
   }
 
   #find(name: string, type: string): Lookup {
-    // `toLowerCase` alone would also map the Kelvin sign to k.
-    const lowerCase = name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
+    const lowerCase = lowerCaseOf(name);
     if (!`.${lowerCase}`.endsWith(`.${this.#domain}`)) return { rcode: 'REFUSED' };
     const relative = lowerCase.slice(0, -this.#domain.length);
     if (relative === '' && (type === 'SOA' || type === 'ANY'))
       return { rcode: 'NOERROR', answers: [{ ...soaOf(this.#domain), name }] };
     if (PARENT_NAME.test(relative)) return { rcode: 'NOERROR' };
     if (ADDRESS_NAME.test(relative)) return this.#lookUpAddress(name, type, lowerCase);
-    const [, plain, prefixed] = SERVICE_NAME.exec(relative) ?? [];
-    const service = plain ?? prefixed ?? '';
-    return isLabel(service) ? this.#lookUpService(name, type, service) : { rcode: 'NXDOMAIN' };
+    const [, prefixed, plain] = SERVICE_NAME.exec(relative) ?? [];
+    const service = prefixed ?? plain ?? '';
+    const lookup: Lookup = isServiceLabel(service)
+      ? this.#lookUpService(name, type, service)
+      : { rcode: 'NXDOMAIN' };
+    const exists = lookup.rcode === 'NXDOMAIN' && this.#isMisnamed(service);
+    return exists ? { rcode: 'SERVFAIL' } : lookup;
+  }
+
+  #isMisnamed(lowerCase: string): boolean {
+    this.#misnamed ??= new Set(
+      this.#cluster.services
+        .all()
+        .filter((each) => !isServiceLabel(each.service) && this.#takesTraffic(each))
+        .map(({ service }) => lowerCaseOf(service)),
+    );
+    return this.#misnamed.has(lowerCase);
   }
 
   #lookUpService(name: string, type: string, service: string): Lookup {
     const known = knownInstances(this.#cluster, this.#cluster.services.list(service));
     const listed = known.filter((each) => this.#targetOf(each));
     if (listed.length === 0) return this.#notFound();
+    if (ADDRESS_TYPES.includes(type) && listed.some((each) => !this.#targetOf(each)!.record)) {
+      const problem =
+        `DNS can't list the addresses of the service ${service}, because an instance has a ` +
+        'host name: offer its IP address, or ask for SRV records';
+      return { rcode: 'SERVFAIL', problem };
+    }
     const instances = [...listed.splice(Math.floor(this.#start * listed.length)), ...listed];
     const addresses = [...this.#addressesOf(instances).values()];
     if (type !== 'SRV') return { rcode: 'NOERROR', answers: renamed(addresses, name, type) };
@@ -113,13 +135,26 @@ export class ServiceZone {
   #targetOf(instance: ServiceInstance): Target | null {
     let target = this.#targets.get(instance);
     if (target === undefined) {
-      const { host, isHealthy, service, weight } = instance;
-      const isListed =
-        isHealthy && weight > 0 && isLabel(service) && hasServer(this.#cluster, instance);
+      const { host, service } = instance;
+      const isListed = isServiceLabel(service) && this.#takesTraffic(instance);
       this.#targets.set(instance, (target = isListed ? targetOf(host, this.#domain) : null));
     }
     return target;
   }
+
+  #takesTraffic(instance: ServiceInstance): boolean {
+    return instance.isHealthy && instance.weight > 0 && hasServer(this.#cluster, instance);
+  }
+}
+
+/** True for a service name that DNS can list. Unlike a host name, it may have underscores. */
+export function isServiceLabel(service: string): boolean {
+  return /^(?![_-])[a-z\d_-]{1,63}(?<!-)$/.test(service);
+}
+
+/** `toLowerCase` alone would also map the Kelvin sign to k. */
+function lowerCaseOf(name: string): string {
+  return name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
 }
 
 function targetOf(host: string, domain: string): Target | null {
@@ -147,6 +182,7 @@ function renamed(records: readonly StringAnswer[], name: string, type: string): 
 /** These have no records but must exist, because resolvers ask for each level (RFC 9156). */
 const PARENT_NAME = /^(?:addr\.|(?:_tcp\.)?(?:service\.)?)$/;
 const ADDRESS_NAME = /^(?:[\da-f]{8}|[\da-f]{32})\.addr\.$/;
-const SERVICE_NAME = /^(?:([^.]+)\.service|_([^.]+)\._tcp(?:\.service)?)\.$/;
+const SERVICE_NAME = /^(?:_(.+)\._tcp(?:\.service)?|(.+)\.service)\.$/;
+const ADDRESS_TYPES = ['A', 'AAAA', 'ANY'];
 /** An offer's host may have empty or long labels, which DNS can't encode. */
 const HOST_NAME = /^(?:[\w-]{1,63}(?:\.|$))+$/;
