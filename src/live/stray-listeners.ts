@@ -48,7 +48,10 @@ function callingModule(): NodeJS.CallSite | undefined {
 function callSites(): NodeJS.CallSite[] {
   const original: unknown = Reflect.get(Error, 'prepareStackTrace');
   Reflect.set(Error, 'prepareStackTrace', (_: Error, sites: unknown) => sites);
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = FRAMES_MAX;
   const sites: unknown = new Error().stack;
+  Error.stackTraceLimit = stackTraceLimit;
   Reflect.set(Error, 'prepareStackTrace', original);
   // Another runtime may lack these methods of V8.
   return Array.isArray(sites) && sites[0]?.getScriptHash ? (sites as NodeJS.CallSite[]) : [];
@@ -60,6 +63,8 @@ function fileOf(site: NodeJS.CallSite): string {
   return new URLSearchParams(query).get('id') ?? file;
 }
 
+/** This package's own frames can fill the default of 10. */
+const FRAMES_MAX = 20;
 const MODULE_NAME = /^(eval|module evaluation)?$/;
 const LOADER = /^node:internal\/(modules|process)|module-runner|(turbopack|webpack).*runtime/;
 const TEXT =

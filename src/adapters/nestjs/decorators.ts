@@ -1,6 +1,7 @@
 /** Marks methods as jobs and singletons, and finds them in an application. */
 import type { ModulesContainer } from '@nestjs/core';
 import { badArgument, checkName, checkOptionNames } from '../../core/arguments.ts';
+import { checkSurplus } from '../../membership/api/limit-arguments.ts';
 import { checkTimeout, isObject } from '../../core/arguments.ts';
 import { UsageError } from '../../core/index.ts';
 import type { Lease } from '../../features/locks/api/lock-queue.ts';
@@ -50,6 +51,7 @@ export function ClusterJob(
   cron: string,
   options: ClusterJobOptions = {},
 ): DecoratorFor<ScheduledRun> {
+  checkSurplus('ClusterJob', ['name', 'cron', 'options'], arguments);
   checkName('ClusterJob: name', name, LOCK_NAME_BYTES_MAX);
   const what = `ClusterJob ${JSON.stringify(name)}`;
   if (typeof cron !== 'string') throw badArgument(what, 'pass a name, then a cron expression');
@@ -65,6 +67,7 @@ export function ClusterJob(
  * @throws UsageError BAD_OPTION
  */
 export function ClusterSingleton(name: string): DecoratorFor<Lease> {
+  checkSurplus('ClusterSingleton', ['name'], arguments);
   checkName('ClusterSingleton: name', name, LOCK_NAME_BYTES_MAX);
   return marker({ type: 'singleton', name });
 }

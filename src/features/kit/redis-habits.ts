@@ -1,5 +1,4 @@
-/** Recognizes calls that mean more in Redis: patterns, and several keys in one delete. */
-import { badArgument, isObject } from '../../core/arguments.ts';
+/** Recognizes the key patterns that programs know from Redis. */
 import type { NodeHandle } from '../../membership/api/node-handle.ts';
 
 /** True if a `*` ends the name or starts one of its segments, unlike in `SELECT * FROM users`. */
@@ -31,15 +30,4 @@ export function literalPrefix(
   if (/(^|[./:])\*./.test(prefix))
     node.warnOfUse(`${what}: * is only a wildcard at the end of a prefix: filter the keys instead`);
   return prefix;
-}
-
-/** True for the arguments that `forEach` passes: an item, its index or key, and the collection. */
-export function isFromForEach(given: ArrayLike<unknown>): boolean {
-  return given.length === 3 && isObject(given[2]) && Symbol.iterator in given[2];
-}
-
-/** @throws UsageError BAD_OPTION if the arguments of a delete contain a second key */
-export function checkOneKey(what: string, given: ArrayLike<unknown>): void {
-  if (typeof given[1] === 'string' && !isFromForEach(given))
-    throw badArgument(what, 'too many arguments: delete each key separately');
 }

@@ -1,6 +1,7 @@
 import type { Tags } from '../members/member-info.ts';
 import type { Quality } from '../members/quality.ts';
 import { badArgument, checkOptionNames, isObject } from '../../core/arguments.ts';
+import { limitArguments } from './limit-arguments.ts';
 import { Subscriptions, type LiveMembers, type MembersChange } from './live-members.ts';
 import type { Member } from './member.ts';
 import type { SubscribeOptions } from './subscription.ts';
@@ -19,6 +20,18 @@ export class Members implements Iterable<Member> {
   readonly #get: (name: string) => Member | undefined;
   readonly #live: () => number;
   readonly #subscriptions: Subscriptions<MembersChange>;
+
+  static {
+    limitArguments(this.prototype, {
+      throws: {
+        get: ['name'],
+        where: ['tags', 'options'],
+        all: [],
+        on: ['type', 'listener', 'options'],
+        off: ['type', 'listener'],
+      },
+    });
+  }
 
   /** @internal */
   constructor(
@@ -60,8 +73,8 @@ export class Members implements Iterable<Member> {
    * `where({ role: 'db' }, { quality: 'sound' })`.
    */
   where(tags: Tags, options: { readonly quality?: Quality | undefined } = {}): Member[] {
-    if (!isObject(tags) || Object.values(tags).some(isObject)) {
-      throw badArgument('where', "expected tags such as { role: 'db' }, or {} for all");
+    if (!isObject(tags) || Object.values(tags).some((value) => typeof value !== 'string')) {
+      throw badArgument('where', "expected string tags such as { role: 'db' }, or {} for all");
     }
     checkOptionNames('where', options, ['quality']);
     const { quality } = options;

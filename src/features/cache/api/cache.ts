@@ -1,7 +1,8 @@
-import { badArgument, checkName, checkOptionNames } from '../../../core/arguments.ts';
+import { checkName, checkOptionNames } from '../../../core/arguments.ts';
+import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { notRunningError, UsageError } from '../../../core/index.ts';
 import { listedNames } from '../../../core/listed-names.ts';
-import { isFromForEach, isPattern, matchesPattern } from '../../kit/redis-habits.ts';
+import { isPattern, matchesPattern } from '../../kit/redis-habits.ts';
 import type { CallEnded, Confirmations } from '../env.ts';
 import { TAG_BYTES_MAX, VALUE_BYTES_MAX, type Target, type Value } from '../messages.ts';
 import type { LocalTarget, Replacement } from '../invalidations.ts';
@@ -66,6 +67,19 @@ export class Cache<T = unknown> {
   readonly #hot: HotValues;
   readonly #handle: CacheHandle;
   readonly #reads: Reads;
+
+  static {
+    limitArguments(this.prototype, {
+      rejects: {
+        getOrLoad: ['key', 'load', 'options'],
+        get: ['key'],
+        set: ['key', 'value', 'options'],
+        delete: ['key'],
+        deleteByTag: ['tag'],
+        clear: [],
+      },
+    });
+  }
 
   /** @internal */
   constructor(name: string, options: CacheSettings, context: CacheContext) {
@@ -139,21 +153,17 @@ export class Cache<T = unknown> {
    * Rejects with KEY_UNUSABLE, also for a pattern such as `user:*`, or with NOT_RUNNING.
    */
   delete(key: CacheKey): Promise<Confirmations> {
-    return this.#node.wrapPromise(
-      this.#delete('cache.delete', 'key', textOf(key), extraKeys(arguments)),
-    );
+    return this.#node.wrapPromise(this.#delete('cache.delete', 'key', textOf(key)));
   }
 
   /** Invalidates all entries with this tag in all processes. Resolves like {@link delete}. */
   deleteByTag(tag: CacheKey): Promise<Confirmations> {
-    return this.#node.wrapPromise(
-      this.#delete('cache.deleteByTag', 'tag', textOf(tag), extraKeys(arguments)),
-    );
+    return this.#node.wrapPromise(this.#delete('cache.deleteByTag', 'tag', textOf(tag)));
   }
 
   /** Invalidates all entries in all processes. Resolves like {@link delete}. */
   clear(): Promise<Confirmations> {
-    return this.#node.wrapPromise(this.#delete('cache.clear', 'all', '', arguments.length));
+    return this.#node.wrapPromise(this.#delete('cache.clear', 'all', ''));
   }
 
   /** @internal Like `get`, for a caller that loads a missing value and then calls `setToFill`. */
@@ -174,7 +184,7 @@ export class Cache<T = unknown> {
   /** @internal Like `delete` or `deleteByTag`, for a store that also calls `setToFill`. */
   deleteAs(store: object, scope: 'key' | 'tag', name: string): Promise<Confirmations> {
     const what = scope === 'key' ? 'cache.delete' : 'cache.deleteByTag';
-    return this.#node.wrapPromise(this.#delete(what, scope, name, 0, store));
+    return this.#node.wrapPromise(this.#delete(what, scope, name, store));
   }
 
   #hit(key: string, options?: LoadOptions): Promise<unknown> | undefined {
@@ -212,15 +222,12 @@ export class Cache<T = unknown> {
     return this.#write('cache.set', target, value ? { value, tags, ttlMs } : undefined);
   }
 
-  /** @param extra number of further arguments, which may be meant as keys or patterns */
   async #delete(
     what: string,
     scope: Target['scope'],
     name: string,
-    extra: number,
     store?: object,
   ): Promise<Confirmations> {
-    if (extra > 0) throw badArgument(what, 'too many arguments: delete each key or tag separately');
     if (scope === 'key') checkKey(what, name);
     if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
     const result = await this.#write(what, { scope, name, store });
@@ -265,10 +272,6 @@ export class Cache<T = unknown> {
     await this.#node.platform.yieldIfBusy?.();
     return { confirmed, unconfirmed, found };
   }
-}
-
-function extraKeys(given: ArrayLike<unknown>): number {
-  return isFromForEach(given) ? 0 : given.length - 1;
 }
 
 /** A loop of hits lets input through. Asking after each one would read the clock twice. */

@@ -2,6 +2,7 @@ import type { Tags } from '../../../membership/members/member-info.ts';
 import { Rendezvous } from '../../../membership/members/rendezvous.ts';
 import { checkTags } from '../../../membership/contract/config.ts';
 import { checkCount, checkName, checkOptionNames, checkText } from '../../../core/arguments.ts';
+import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { Subscriptions } from '../../../membership/api/live-members.ts';
 import type { MembersChange } from '../../../membership/api/live-members.ts';
 import type { Member } from '../../../membership/api/member.ts';
@@ -68,6 +69,19 @@ export class Ring {
   readonly #weightOf: (member: Member) => number;
   readonly #subscriptions: Subscriptions<RingMove>;
   #cache: { readonly of: readonly Member[]; readonly hashing: Rendezvous<Member> } | undefined;
+
+  static {
+    limitArguments(this.prototype, {
+      throws: {
+        ownerOf: ['key'],
+        owners: ['key', 'count'],
+        isMine: ['key'],
+        on: ['type', 'listener', 'options'],
+        off: ['type', 'listener'],
+      },
+      rejects: { send: ['key', 'name', 'payload', 'options'] },
+    });
+  }
 
   /** @internal */
   constructor(name: string, options: RingOptions, parts: RingParts) {

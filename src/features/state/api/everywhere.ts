@@ -1,6 +1,7 @@
 import { tagsBytes } from '../../../membership/wire/tags.ts';
 import { compareValues, isInline, lengthOf, type HeldValue } from '../entries/value.ts';
 import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
+import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { literalPrefix } from '../../kit/redis-habits.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
@@ -67,6 +68,23 @@ export interface EverywhereChange<T = Content> {
 export class Everywhere {
   readonly #handle: StateHandle;
   readonly #live: LiveMembers;
+
+  static {
+    limitArguments(this.prototype, {
+      throws: {
+        get: ['key'],
+        find: ['key', 'predicate'],
+        sum: ['key'],
+        min: ['key'],
+        max: ['key'],
+        mean: ['key'],
+        count: ['key'],
+        aggregate: ['key'],
+        entries: ['prefix'],
+        watch: ['prefix', 'options'],
+      },
+    });
+  }
 
   /** @internal */
   constructor(handle: StateHandle, live: LiveMembers) {

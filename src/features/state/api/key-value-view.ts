@@ -1,5 +1,6 @@
 import { lengthOf, type HeldValue } from '../entries/value.ts';
 import { badArgument, checkCount, checkOptionNames, checkText } from '../../../core/arguments.ts';
+import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
@@ -55,6 +56,19 @@ export interface KeyValueEntry {
 export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
   readonly #handle: StateHandle;
   readonly #source: KeyValueSource<C, E>;
+
+  static {
+    limitArguments(this.prototype, {
+      throws: {
+        get: ['key'],
+        has: ['key'],
+        keys: ['prefix'],
+        values: ['prefix'],
+        entries: ['prefix'],
+        watch: ['prefix', 'options'],
+      },
+    });
+  }
 
   /** @internal */
   constructor(handle: StateHandle, source: KeyValueSource<C, E>) {

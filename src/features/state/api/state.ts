@@ -1,8 +1,8 @@
 import type { StateEntry } from '../entries/entry.ts';
 import type { ReadableEntry } from '../store/entry-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
-import { checkText } from '../../../core/arguments.ts';
-import { checkOneKey } from '../../kit/redis-habits.ts';
+import { badArgument, checkText } from '../../../core/arguments.ts';
+import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { KeyValueView, type StateHandle } from './key-value-view.ts';
 import type { WriteOptions } from './write-options.ts';
 import type { Write, WriteWaits } from './write-waits.ts';
@@ -45,6 +45,12 @@ export class MemberState extends KeyValueView<StateChange, ReadableEntry<StateEn
 export class OwnState extends MemberState {
   readonly #handle: StateHandle;
   readonly #waits: WriteWaits;
+
+  static {
+    limitArguments(this.prototype, {
+      rejects: { set: ['key', 'content', 'options'], delete: ['key', 'options'] },
+    });
+  }
 
   /** @internal */
   constructor(handle: StateHandle, waits: WriteWaits) {
@@ -99,10 +105,11 @@ export class OwnState extends MemberState {
         return true;
       };
     };
-    // `keys.forEach` passes an index.
+    // An iterator's `forEach` passes a counter.
     if (typeof options === 'object')
       return this.#waits.write('state.delete', key, options, prepare, () => hasExisted);
-    checkOneKey('state.delete', arguments);
+    if (options !== undefined && typeof options !== 'number')
+      throw badArgument('state.delete', 'expected options: delete each key separately');
     this.#handle.command('state.delete', prepare());
     return hasExisted;
   }
