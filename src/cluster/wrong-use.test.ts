@@ -211,10 +211,44 @@ test('an invalidation by pattern rejects, but a key or tag may contain a star', 
     new Set(['KEY_UNUSABLE']),
   );
   await settle(cache.delete('SELECT * FROM users'), cache.get('user:*'));
-  expect(warnings).toEqual([]);
   expect(await settle(cache.delete('user:*:age'))).toMatchObject([{ found: false }]);
-  expect(warnings).toEqual([expect.stringContaining('not a wildcard')]);
+  expect(warnings).toEqual([]);
 });
+
+test('an invalidation by pattern rejects in a guest, which holds no entry', async () => {
+  const { a, settle, world } = await pair();
+  const cache = a.cache('c');
+  await settle(cache.set('user:1', 1, { tags: ['shop:1'] }), cache.set('item:1', 1));
+  await settle(cache.set('item:*', 1));
+  let guest: Cluster | undefined;
+  world.start('script', async (io) => {
+    guest = await io.joinCluster({ name: 'script', seeds: ['a'], guest: true });
+  });
+  await world.until(() => guest !== undefined);
+  const own = guest!.cache('c');
+  const calls = [own.delete('user:*'), own.deleteByTag('shop:*'), own.delete('item:*')];
+  expect(await settle(...calls, own.delete('none:*'))).toMatchObject([
+    'KEY_UNUSABLE',
+    'KEY_UNUSABLE',
+    { found: true },
+    { found: false },
+  ]);
+});
+
+test.each(['state', 'map'] as const)(
+  'a delete by pattern fails in the %s, but a key may contain a star',
+  async (name) => {
+    const { a, settle } = await pair();
+    const store = a[name] as Cluster['map'];
+    const remove = async (key: string) => store.delete(key, {}).then(() => 'done');
+    await settle(store.set('flags/x/on', 1, {}), store.set('flags/*', 1, {}));
+    expect(await settle(remove('flags/*'), remove('none/*'))).toEqual(['done', 'done']);
+    const plain = async () => store.delete('flags/*');
+    const calls = [plain(), ...['flags/*', 'flags/*/on', '*'].map(remove)];
+    expect(await settle(...calls)).toEqual(Array(4).fill('KEY_UNUSABLE'));
+    expect([...store.keys()]).toEqual(['flags/x/on']);
+  },
+);
 
 test('a promise as a value is refused with the missing word', async () => {
   const { a } = await pair();

@@ -59,6 +59,7 @@ test.each([
     { kind: 'stale', cache: 'c', key: 'k', expiredMs: 1, patienceMs: 2, backOffMs: 3 },
   ],
   ['0303', { kind: 'ack', foundSeq: 3 }],
+  ['0383808080808010', { kind: 'ack', foundSeq: 0, matchedSeq: 3 }],
   ['04090163016b05', { kind: 'ask', id: 9, cache: 'c', key: 'k', loadMs: 5 }],
   ['05090101020101740422c3a922', { kind: 'answer', id: 9, copy }],
   [

@@ -8,7 +8,7 @@
  * | sync-digest  | sync, digest 8                                                        |
  * | synced-ages  | synced, count, an age 1 each, form 1, digest 8 or a nodeId 8 each     |
  * | invalidate   | origin 6, seq, cache, scope 1, name, copy                             |
- * | ack          | foundSeq                                                              |
+ * | ack          | foundSeq, or matchedSeq + 2^46                                        |
  * | ask          | id, cache, key, loadMs                                                |
  * | answer       | id, copy                                                              |
  * | done         | id, cache, key, copy                                                  |
@@ -127,7 +127,7 @@ function writeBody(body: Body, to: Writer): void {
       to.varint(body.backOffMs);
       return writeCopy(body.copy, to);
     case 'ack':
-      return to.varint(body.foundSeq);
+      return to.varint(body.matchedSeq ? body.matchedSeq + MATCH_UNIT : body.foundSeq);
   }
 }
 
@@ -172,8 +172,12 @@ function readBody(from: Reader): Body {
     }
     case 'answer':
       return { kind, id: from.varint(), copy: readCopy(from) };
-    case 'ack':
-      return { kind, foundSeq: from.varint() };
+    case 'ack': {
+      const seq = from.varint();
+      return seq > MATCH_UNIT
+        ? { kind, foundSeq: 0, matchedSeq: seq - MATCH_UNIT }
+        : { kind, foundSeq: seq };
+    }
   }
 }
 
@@ -275,6 +279,8 @@ const HEAD_BYTES = 44;
 const ORIGIN_BYTES = 22;
 const COPY_BYTES = 12;
 const AGES_BYTES = 3;
+/** No invalidation has such a number, so a member running 0.9 ignores it. */
+const MATCH_UNIT = 2 ** 46;
 const LEASE_UNIT = 2 ** 46;
 const RELAY_UNIT = 2 ** 45;
 // Never reordered: the index is the number on the wire.

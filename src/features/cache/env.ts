@@ -41,6 +41,8 @@ export type CallEnded =
       readonly type: 'cache-written';
       readonly id: number;
       readonly silent: string[];
+      /** True if the key or tag matches an entry of some member as a pattern. */
+      readonly matched: boolean;
     } & Confirmations);
 
 /**

@@ -1,6 +1,7 @@
 /** Numbers, sends and applies invalidations, and refuses the copies that they have overtaken. */
 import { coverageMark } from '../../core/index.ts';
 import { ANSWER_MS } from '../channel/way.ts';
+import { isPattern, matchesAny } from '../kit/redis-habits.ts';
 import type { Contact } from './contacts.ts';
 import type { CacheEnv } from './env.ts';
 import type { History } from './history.ts';
@@ -71,10 +72,12 @@ export class Invalidations {
       const copy = to === owner ? entry?.copy(now) : undefined;
       return { kind: 'invalidate', origin, seq, cache: cache.name, scope, name, copy, isSet };
     };
-    const found = this.apply(env, self, bodyFor(self), now, store);
+    const own = bodyFor(self);
+    const found = this.apply(env, self, own, now, store);
+    const matched = !found && this.matches(own);
     if (entry !== undefined) cache.store.set(name, entry, now);
     for (const contact of contacts) this.#node.send(env, contact, bodyFor(contact));
-    return { id, cache: cache.name, origin, seq, contacts, missing, sentMs: now, found };
+    return { id, cache: cache.name, origin, seq, contacts, missing, sentMs: now, found, matched };
   }
 
   /** Returns true if an entry was removed. */
@@ -92,6 +95,12 @@ export class Invalidations {
     cache.store.set(name, entry, env.now);
     this.#turns.handleValue(env, cache, name, entry);
     return found;
+  }
+
+  /** True if a delete names a pattern that matches an entry on this node. */
+  matches({ cache, isSet, name, scope }: Invalidate): boolean {
+    if (isSet || scope === 'all' || !isPattern(name)) return false;
+    return matchesAny(name, this.#caches.get(cache)?.store.names(scope) ?? []);
   }
 
   #invalidate(

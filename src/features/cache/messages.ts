@@ -82,6 +82,8 @@ export interface Ack {
   readonly kind: 'ack';
   /** Number of the invalidation if it has removed an entry, and otherwise 0. */
   readonly foundSeq: number;
+  /** Number of the invalidation if it has removed nothing, but matches an entry as a pattern. */
+  readonly matchedSeq?: number | undefined;
 }
 
 export interface Ask {

@@ -7,7 +7,16 @@ import { Writes } from './writes.ts';
 test('a member that returns during an invalidation is listed as unconfirmed', () => {
   const writes = new Writes();
   const nobody = { contacts: [], missing: [] };
-  writes.add({ ...nobody, id: 1, cache: 'x', origin: 1, seq: 1, sentMs: 0, found: false });
+  writes.add({
+    ...nobody,
+    id: 1,
+    cache: 'x',
+    origin: 1,
+    seq: 1,
+    sentMs: 0,
+    found: false,
+    matched: false,
+  });
   const returned = new Contact({ name: 'b', nodeId: nodeId(1, 2), tags: {} });
   const emit = vi.fn<CacheEnv['emit']>();
   writes.check({ now: 1, emit } as unknown as CacheEnv, { ...nobody, contacts: [returned] }, false);

@@ -3,6 +3,7 @@ import { Fifo } from '../../core/limits/fifo.ts';
 import { labelOf, LASTING_MS, type MissingProcess } from '../../membership/list/missing-process.ts';
 import type { Contact } from './contacts.ts';
 import type { CacheEnv, CallEnded } from './env.ts';
+import type { Ack } from './messages.ts';
 import { LOST_REPLY_MS } from './misses.ts';
 import { lacksCache } from './opening.ts';
 
@@ -16,6 +17,8 @@ export interface Pending {
   readonly missing: readonly MissingProcess[];
   readonly sentMs: number;
   found: boolean;
+  /** True if its name matches an entry of some member as a pattern. */
+  matched: boolean;
 }
 
 /** The contacts and missing processes of this moment. */
@@ -37,9 +40,9 @@ export class Writes {
     this.#bySeq.set(pending.seq, pending);
   }
 
-  noteFound(seq: number): void {
-    const pending = this.#bySeq.get(seq);
-    if (pending !== undefined) pending.found = true;
+  handleAck({ foundSeq, matchedSeq }: Ack): void {
+    const pending = this.#bySeq.get(matchedSeq ?? foundSeq);
+    if (pending !== undefined) pending[matchedSeq === undefined ? 'found' : 'matched'] = true;
   }
 
   /**
@@ -67,7 +70,7 @@ function resultOf(
   reliesOnLists: boolean,
   now: number,
 ): CallEnded | undefined {
-  const { id, cache, origin, seq, contacts, missing, sentMs, found } = pending;
+  const { id, cache, origin, seq, contacts, missing, sentMs, found, matched } = pending;
   const confirmed: string[] = [];
   const silent: string[] = [];
   const absent = new Set(missing.map(labelOf));
@@ -87,5 +90,5 @@ function resultOf(
   const unconfirmed = [...new Set([...silent, ...absent])];
   // One that has not confirmed learns of the invalidation only from those that have applied it.
   if (reliesOnLists && unconfirmed.length > 0) return resultOf(pending, present, false, now);
-  return { type: 'cache-written', id, confirmed, unconfirmed, found, silent };
+  return { type: 'cache-written', id, confirmed, unconfirmed, found, matched, silent };
 }

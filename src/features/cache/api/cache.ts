@@ -2,7 +2,7 @@ import { checkName, checkOptionNames } from '../../../core/arguments.ts';
 import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { notRunningError, UsageError } from '../../../core/index.ts';
 import { listedNames } from '../../../core/listed-names.ts';
-import { isPattern, matchesPattern } from '../../kit/redis-habits.ts';
+import { patternError } from '../../kit/redis-habits.ts';
 import type { CallEnded, Confirmations } from '../env.ts';
 import { TAG_BYTES_MAX, VALUE_BYTES_MAX, type Target, type Value } from '../messages.ts';
 import type { LocalTarget, Replacement } from '../invalidations.ts';
@@ -150,7 +150,8 @@ export class Cache<T = unknown> {
   /**
    * Invalidates a key in all processes. Call it after updating the source data. Once it resolves,
    * no member that confirmed will return the old value, even from a load that started earlier.
-   * Rejects with KEY_UNUSABLE, also for a pattern such as `user:*`, or with NOT_RUNNING.
+   * Rejects with NOT_RUNNING or KEY_UNUSABLE, as for a pattern such as `user:*` that matches other
+   * keys in any process and isn't a key itself.
    */
   delete(key: CacheKey): Promise<Confirmations> {
     return this.#node.wrapPromise(this.#delete('cache.delete', 'key', textOf(key)));
@@ -219,7 +220,8 @@ export class Cache<T = unknown> {
       await this.#write('cache.set', target); // The caller knows that the old value is wrong.
       throw error;
     }
-    return this.#write('cache.set', target, value ? { value, tags, ttlMs } : undefined);
+    const replacement = value ? { value, tags, ttlMs } : undefined;
+    return (await this.#write('cache.set', target, replacement)).result;
   }
 
   async #delete(
@@ -230,29 +232,19 @@ export class Cache<T = unknown> {
   ): Promise<Confirmations> {
     if (scope === 'key') checkKey(what, name);
     if (scope === 'tag') checkName(`${what}: tag`, name, TAG_BYTES_MAX);
-    const result = await this.#write(what, { scope, name, store });
-    if (scope !== 'all' && !result.found && isPattern(name)) this.#refusePattern(what, scope, name);
-    return result;
-  }
-
-  /** A real key may contain a `*`, so only an entry that the pattern missed proves a mistake. */
-  #refusePattern(what: string, scope: 'key' | 'tag', pattern: string): void {
-    const advice = 'give the entries a common tag, and pass that to `deleteByTag`';
-    const text = `${what}: * is not a wildcard here: ${advice}`;
-    for (const name of this.#handle.opened?.local.store.names(scope) ?? [])
-      if (name !== pattern && matchesPattern(name, pattern))
-        throw new UsageError('KEY_UNUSABLE', text);
-    this.#node.warnOfUse(text);
+    const { result, matched } = await this.#write(what, { scope, name, store });
+    if (result.found || !matched) return result;
+    throw patternError(what, 'give the entries a common tag, and pass that to `deleteByTag`');
   }
 
   async #write(
     what: string,
     target: Omit<LocalTarget, 'cache'>,
     replacement?: Replacement,
-  ): Promise<Confirmations> {
+  ): Promise<{ readonly result: Confirmations; readonly matched: boolean }> {
     if (this.#handle.open() === undefined) throw notRunningError(what);
     this.#handle.counts.invalidations++;
-    const { confirmed, unconfirmed, found, silent } = (await this.#context.calls.start(
+    const { confirmed, unconfirmed, found, matched, silent } = (await this.#context.calls.start(
       (feature, env, id) => feature.write(env, id, { cache: this.name, ...target }, replacement),
     )) as Extract<CallEnded, { type: 'cache-written' }>;
     if (unconfirmed.length > 0) this.#handle.counts.unconfirmed++;
@@ -270,7 +262,7 @@ export class Cache<T = unknown> {
     }
     // If no other member has the cache, this call has not waited for anything.
     await this.#node.platform.yieldIfBusy?.();
-    return { confirmed, unconfirmed, found };
+    return { result: { confirmed, unconfirmed, found }, matched };
   }
 }
 

@@ -4,7 +4,7 @@ import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
-import { literalPrefix } from '../../kit/redis-habits.ts';
+import { isPattern, literalPrefix, matchesAny, patternError } from '../../kit/redis-habits.ts';
 import type { StateFeature } from '../protocol.ts';
 import { fromHeld, changeBytesOf, type MapChange, type StateChange } from './changes.ts';
 import { signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
@@ -193,5 +193,17 @@ type Extent = 'whole' | 'so-far';
 
 /** The memory of an entry beside its key and value. */
 const ENTRY_BYTES = 100;
+
+/** @throws HearsayError KEY_UNUSABLE, or MAP_UNAVAILABLE if the matches of a pattern are unknown */
+export function checkDeletedKey(
+  what: string,
+  key: string,
+  view: { has(key: string): boolean; keys(): Iterable<string> },
+): void {
+  checkText(`${what}: key`, key);
+  if (isPattern(key) && !view.has(key) && matchesAny(key, view.keys()))
+    throw patternError(what, 'iterate over `keys(prefix)`, and delete each key');
+}
+
 export const WATCH_OPTIONS = ['present', 'bufferMax', 'signal'];
 export const CHANGES_MAX = 4096;

@@ -3,7 +3,7 @@ import type { ReadableEntry } from '../store/entry-values.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { badArgument, checkText } from '../../../core/arguments.ts';
 import { limitArguments } from '../../../membership/api/limit-arguments.ts';
-import { KeyValueView, type StateHandle } from './key-value-view.ts';
+import { checkDeletedKey, KeyValueView, type StateHandle } from './key-value-view.ts';
 import type { WriteOptions } from './write-options.ts';
 import type { Write, WriteWaits } from './write-waits.ts';
 import { translateStateChange, type StateChange } from './changes.ts';
@@ -88,7 +88,8 @@ export class OwnState extends MemberState {
   /**
    * Deletes a key. Returns false if it did not exist.
    *
-   * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE
+   * @throws HearsayError NOT_RUNNING, or KEY_UNUSABLE, as for a pattern such as `online/*` that
+   * matches other keys and isn't a key itself
    */
   delete(key: string): boolean;
   /**
@@ -99,7 +100,7 @@ export class OwnState extends MemberState {
   delete(key: string, options?: WriteOptions): boolean | Promise<boolean> {
     let hasExisted = false;
     const prepare = (): Write => {
-      checkText('state.delete: key', key);
+      checkDeletedKey('state.delete', key, this);
       return (state, env) => {
         hasExisted = state.delete(env, key);
         return true;
