@@ -81,6 +81,13 @@ describePage('docs/guide/queries.md', {
     const web = sample.start({ before, args: ['b', 'web'], after: WAIT + EVALUATOR });
     expect(await evaluate(web, `findUpload('a')`)).toBe(await nameOf(worker));
     expect(await evaluate(web, `findUpload('b')`)).toBeUndefined();
+    const hang = `cluster.setTags({ role: 'worker' });
+      cluster.answer('has-upload', () => new Promise(() => {}));`;
+    const hung = await nameOf(sample.start({ code: hang, after: EVALUATOR }));
+    const workers = `cluster.members.where({ role: 'worker' }).length`;
+    await expect.poll(async () => evaluate(web, workers), { timeout: 20_000 }).toBe(2);
+    const message = await evaluate(web, `findUpload('b').catch((error) => error.message)`);
+    expect(message).toBe(`no answer from ${hung}`);
   },
 
   'answers.result': async (sample) => {

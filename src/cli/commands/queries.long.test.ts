@@ -42,6 +42,16 @@ test('query prints answers and a summary, and sets the exit code', async () => {
   expect(query('info', '--limit', '0')).toMatchObject({ code: 2 });
 });
 
+test('query names a member that does not reply, and exits with 12', async () => {
+  const a = await program.agent('asker');
+  const paused = await program.agent('paused', ['--join', a.address]);
+  paused.child.kill('SIGSTOP');
+  const { code, out } = program.run(['query', 'info', '--name', 'asker', '--timeout', '1']);
+  paused.child.kill('SIGCONT');
+  expect(out).toMatch(/^paused +\(no answer: it /m);
+  expect(code).toBe(12);
+});
+
 test('query fails if the agent is killed before the answer', async () => {
   const hang = 'hang=touch "$XDG_RUNTIME_DIR/hangs"; sleep 5';
   const a = await program.agent('killed', ['--on', hang]);

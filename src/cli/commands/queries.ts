@@ -90,8 +90,8 @@ function nameAmongFlags(flags: QueryFlags): { readonly name: string; readonly fl
   throw new UsageError('BAD_OPTION', `query: put its name before the options, ${example}`);
 }
 
-function queryExitCode({ acknowledged, answered, refused, why }: SummaryNotice): number {
+function queryExitCode({ asked, answered, refused, why }: SummaryNotice): number {
   if (answered === 0) return ExitCode.NoAnswer;
-  const isComplete = why === 'enough' || acknowledged === answered + refused['no-handler'];
+  const isComplete = why === 'enough' || asked === answered + refused['no-handler'];
   return isComplete ? ExitCode.Ok : ExitCode.AnswersMissing;
 }

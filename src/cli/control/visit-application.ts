@@ -70,8 +70,8 @@ async function hasApplication(
   { type }: Discovery,
   onlyLooks: boolean,
 ): Promise<boolean> {
-  const { done } = await cluster.query(DISCOVERY_QUERY, undefined, { limit: 1 }).next();
-  if (done !== true) return true;
+  const { answered } = await cluster.query(DISCOVERY_QUERY, undefined, { limit: 1 }).result;
+  if (answered > 0) return true;
   // `hearsay lock --app` may run alone. As a guest it gets no query, but it leads.
   return onlyLooks && type === 'one-machine' && cluster.locks().then(Array.isArray, () => false);
 }

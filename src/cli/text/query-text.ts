@@ -18,7 +18,7 @@ export function answerLines(answer: AnswerNotice, width: number): string[] {
 function contentText({ value, base64, error }: AnswerNotice): string {
   if (error !== undefined) {
     const { why, text } = error;
-    return `(no answer: ${ERROR_TEXTS[why]}${text === '' ? '' : `: ${text}`})`;
+    return `(no answer: ${[ERROR_TEXTS[why], text].filter(Boolean).join(': ')})`;
   }
   if (base64 !== undefined) return Buffer.from(base64, 'base64').toString();
   return typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
@@ -28,6 +28,7 @@ const ERROR_TEXTS = {
   failed: 'its handler failed',
   busy: 'it has too many open queries',
   'too-large': 'the answer is too large',
+  'no-answer': '',
 };
 
 /** `3 of 4 answered in 52 ms, 1 without a handler`. Counts of 0 are left out. */

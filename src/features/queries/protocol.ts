@@ -8,7 +8,7 @@
  * a relay around a broken link. Large ones take only the channel.
  */
 import { isLive, UsageError, type Peer, type ResourceUsage } from '../../core/index.ts';
-import { type QueryEnv, type QueryCounts, Timer } from './env.ts';
+import { type QueryEnv, Timer } from './env.ts';
 import type { Member } from '../../membership/contract/events.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
 import type { Channels } from '../channel/protocol.ts';
@@ -25,6 +25,7 @@ import type {
 } from './messages.ts';
 import type { Feature } from '../kit/feature.ts';
 import { QueryForwarder, QUERY_COPIES_MAX } from './query-forwarder.ts';
+import type { QueryStatus } from './query-progress.ts';
 import { ReceivedQueries, OPEN_QUERIES_MAX, REMEMBERED_QUERIES_MAX } from './received-queries.ts';
 import { SENT_QUERIES_MAX, SentQueries, type QuerySpec } from './sent-queries.ts';
 
@@ -79,9 +80,9 @@ export class QueryFeature implements Feature {
     return this.#sentQueries.startQuery(env, spec);
   }
 
-  /** Returns a getter for an open query's counts. It keeps working after the query ends. */
-  countsOf(id: QueryId): () => QueryCounts {
-    return this.#sentQueries.countsOf(id);
+  /** Returns a live view of an open query. It keeps working after the query ends. */
+  statusOf(id: QueryId): QueryStatus {
+    return this.#sentQueries.statusOf(id);
   }
 
   /** Returns false if the query has already ended. */

@@ -1,6 +1,8 @@
 import type { QueryCounts, QueryEnd } from './env.ts';
 import type { Refusal, QueryOutcome } from './messages.ts';
 
+export type QueryStatus = Pick<QueryProgress, 'counts' | 'unanswered'>;
+
 /** Replies to one query of this node. */
 export class QueryProgress {
   readonly #members: Map<string, 'silent' | 'acknowledged' | 'settled'>;
@@ -53,6 +55,13 @@ export class QueryProgress {
   /** Members that are not known to have received the query. */
   get silentMembers(): string[] {
     return [...this.#members].flatMap(([name, state]) => (state === 'silent' ? [name] : []));
+  }
+
+  /** Members whose answer or refusal is missing. */
+  get unanswered(): { readonly name: string; readonly isLost: boolean }[] {
+    return [...this.#members].flatMap(([name, state]) =>
+      state === 'settled' ? [] : [{ name, isLost: this.#lost.has(name) }],
+    );
   }
 
   get counts(): QueryCounts {

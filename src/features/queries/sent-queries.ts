@@ -10,7 +10,7 @@ import { hasTags, TAGS_BYTES_MAX } from '../../membership/members/member-info.ts
 import type { MemberInfo, Tags } from '../../membership/members/member-info.ts';
 import { coverageMark, UsageError, nodeId, textBytes } from '../../core/index.ts';
 import { checkTags } from '../../membership/contract/config.ts';
-import { type QueryEnv, type QueryCounts, type QueryEnd, Timer } from './env.ts';
+import { type QueryEnv, type QueryEnd, Timer } from './env.ts';
 import type { FeatureView } from '../../membership/list/feature-view.ts';
 import { NO_RANGE } from '../kit/fan-out-tree.ts';
 import { NO_VALUE } from '../kit/payload.ts';
@@ -18,7 +18,7 @@ import { isLarge } from './large.ts';
 import { LARGE_BYTES_MAX, QUERY_MS_MAX, QUERY_NAME_BYTES_MAX } from './messages.ts';
 import type { Query, QueryAnswer, QueryId } from './messages.ts';
 import { FANOUT, type QueryForwarder } from './query-forwarder.ts';
-import { QueryProgress } from './query-progress.ts';
+import { QueryProgress, type QueryStatus } from './query-progress.ts';
 import { queryStatement } from './signed-queries.ts';
 
 export interface QuerySpec {
@@ -109,9 +109,8 @@ export class SentQueries {
     return id;
   }
 
-  countsOf(id: QueryId): () => QueryCounts {
-    const progress = this.#queries.get(id)?.progress ?? new QueryProgress([], 1);
-    return () => progress.counts;
+  statusOf(id: QueryId): QueryStatus {
+    return this.#queries.get(id)?.progress ?? new QueryProgress([], 1);
   }
 
   cancel(env: QueryEnv, id: QueryId): boolean {

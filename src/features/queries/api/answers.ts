@@ -10,10 +10,10 @@ import type { WrapPromise } from '../../../membership/api/node-handle.ts';
 export type Answer<T = Content> =
   /** `value` is undefined if the handler returned nothing. */
   | { readonly from: string; readonly value: T | undefined }
-  /** The member couldn't answer. */
+  /** The member couldn't answer, or didn't before the query ended. */
   | { readonly from: string; readonly value?: undefined; readonly error: AnswerError };
 
-/** Why a member could not answer a query. */
+/** Why a member's answer has no value. */
 export interface AnswerError {
   /**
    * Kind of failure:
@@ -22,9 +22,11 @@ export interface AnswerError {
    * - `busy`: the member has too many open queries.
    * - `too-large`: the answer exceeds 64 kB. Without TCP, payloads and answers are limited
    *   to 1,023 bytes.
+   * - `no-answer`: the timeout expired, the member left or failed, or this node stopped. The
+   *   handler may have run.
    */
-  readonly why: Exclude<Refusal, 'no-handler'>;
-  /** The handler's error message; empty if `busy`. */
+  readonly why: Exclude<Refusal, 'no-handler'> | 'no-answer';
+  /** The handler's error message, or the cause; empty if `busy`. */
   readonly text: string;
   /** The `code` of that error, if it has one. */
   readonly code?: string | number;
@@ -35,7 +37,7 @@ export interface QuerySummary extends QueryCounts {
   /**
    * Why the query ended:
    *
-   * - `complete`: all members replied.
+   * - `complete`: every member replied, left or failed.
    * - `enough`: `limit` answers arrived.
    * - `deadline`: the timeout expired.
    * - `cancelled`: the caller exited the loop or aborted the signal.
@@ -109,6 +111,11 @@ export class Answers<T = Content> implements AsyncIterableIterator<Answer<T>> {
   push(answer: Answer<T>): void {
     this.#acks.add(answer.from);
     this.#stream.push(answer);
+  }
+
+  /** @internal */
+  pushSilence(from: string, text: string): void {
+    this.#stream.push({ from, error: { why: 'no-answer', text } });
   }
 
   /** @internal */

@@ -1,8 +1,15 @@
 /** Queries of programs in a simulated world. */
 import { expect, test } from 'vitest';
+import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import type { Answer } from './answers.ts';
 import { World } from '../../../sim/testing/world.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+
+async function collect(answers: AsyncIterable<Answer>): Promise<Answer[]> {
+  const all: Answer[] = [];
+  for await (const answer of answers) all.push(answer);
+  return all;
+}
 
 async function asked(seed: number) {
   const world = new World({ seed });
@@ -33,9 +40,10 @@ async function asked(seed: number) {
   return { answers, why, tookMs: world.elapsedMs - begunMs };
 }
 
-test('handlers take their time to answer, and crashed nodes do not answer', async () => {
+test('handlers take their time to answer, and a crashed node yields an error', async () => {
   const { answers, why, tookMs } = await asked(1);
-  expect(answers.map(({ from }) => from)).toEqual(['a', 'b', 'c']);
+  expect(answers.map(({ value }) => value)).toEqual(['a', 'b', 'c', undefined]);
+  expect(answers.at(-1)).toMatchObject({ from: 'd', error: { why: 'no-answer' } });
   // The query ends when the other node is known to be dead.
   expect(why).toMatch(/complete|deadline/);
   expect(tookMs).toBeGreaterThan(800);
@@ -44,4 +52,26 @@ test('handlers take their time to answer, and crashed nodes do not answer', asyn
 
 test('equal seeds give equal answers at equal times', async () => {
   expect(await asked(2)).toEqual(await asked(2));
+});
+
+test('a paused member yields an error, unlike one without a handler', async () => {
+  const { nodes, world } = await worldCluster(['a', 'b', 'c']);
+  for (const name of ['a', 'c'] as const) nodes[name].answer('has', () => name === 'c');
+  world.pause('c');
+  const answers = nodes.a.query('has', 1, { timeoutMs: 500 });
+  expect(await world.until(collect(answers))).toMatchObject([
+    { from: 'a', value: false },
+    { from: 'c', error: { why: 'no-answer' } },
+  ]);
+  expect([...answers.acks].sort()).toEqual(['a', 'b']);
+});
+
+test('a member that leaves without an answer yields an error before the timeout', async () => {
+  const { nodes, world } = await worldCluster(['a', 'b']);
+  nodes.b.answer('has', () => new Promise(() => void nodes.b.leave()));
+  const answers = nodes.a.query('has', 1, { timeoutMs: 60_000 });
+  expect(await world.until(collect(answers))).toMatchObject([
+    { from: 'b', error: { why: 'no-answer' } },
+  ]);
+  expect(await world.until(answers.result)).toMatchObject({ why: 'complete' });
 });

@@ -97,7 +97,7 @@ test('a limit, a timeout, an abort and leaving the loop each end the query', asy
   expect(await all(world, few)).toHaveLength(1);
   await expect(few.result).resolves.toMatchObject({ answered: 1, why: 'enough' });
   const late = a.query('x', undefined, { timeoutMs: 500 });
-  expect(await all(world, late)).toHaveLength(2);
+  expect(await all(world, late)).toMatchObject([{}, {}, { error: { why: 'no-answer' } }]);
   await expect(late.result).resolves.toMatchObject({ acknowledged: 3, why: 'deadline' });
   const abort = new AbortController();
   const aborted = a.query('x', undefined, { signal: abort.signal });
@@ -121,7 +121,7 @@ test('a query ends when its node leaves', async () => {
   await world.run(100);
   const reading = all(world, answers);
   await world.until(a.leave());
-  expect(await reading).toEqual([]);
+  expect(await reading).toMatchObject([{ from: 'b', error: { why: 'no-answer' } }]);
   await expect(answers.result).resolves.toMatchObject({ asked: 1, acknowledged: 1, why: 'closed' });
   expect(() => a.query('x')).toThrow(withCode('NOT_RUNNING'));
 });

@@ -2,7 +2,7 @@
 import { checkOptionNames, isObject } from '../../../core/arguments.ts';
 import { HearsayError, UsageError } from '../../../core/index.ts';
 import { checkQueryName } from '../sent-queries.ts';
-import type { QueryCounts, QueryEvent } from '../env.ts';
+import type { QueryEvent } from '../env.ts';
 import { PAYLOAD_BYTES_MAX, type QueryId, type Refusal } from '../messages.ts';
 import type { Tags } from '../../../membership/members/member-info.ts';
 import { Answers, type QuerySummary } from './answers.ts';
@@ -12,6 +12,7 @@ import type { AbortSignalLike } from '../../../membership/api/node-handle.ts';
 import type { FeatureHandle } from '../../kit/feature-handle.ts';
 import { decodeError, encodeError, Handlers } from '../../kit/handlers.ts';
 import { decodePayload, encodePayload, OWN_PREFIX } from '../../kit/payload.ts';
+import type { QueryStatus } from '../query-progress.ts';
 import type { QueryFeature } from '../protocol.ts';
 import { onAbort, signalOf, type SubscribeOptions } from '../../../membership/api/subscription.ts';
 
@@ -24,7 +25,10 @@ export interface QueryOptions {
   readonly where?: Tags | { readonly tags: Tags } | undefined;
   /** Queries only the live members with these names. Default: all members. */
   readonly names?: readonly string[] | undefined;
-  /** How long to wait for answers: 1 to 600,000 ms. Later answers are ignored. Default: 5,000. */
+  /**
+   * How long to wait for answers: 1 to 600,000 ms. A member that hasn't answered by then yields a
+   * `no-answer` error. Default: 5,000.
+   */
   readonly timeoutMs?: number | undefined;
   /** Ends the query after this many answers. Default: no limit. */
   readonly limit?: number | undefined;
@@ -96,16 +100,17 @@ export class QueriesApi {
       ...(names !== undefined && { names }),
       ...(limit !== undefined && { answersMax: limit }),
     };
-    const { id, counts } = this.#handle.command('query', (queries, env) => {
+    const { id, status } = this.#handle.command('query', (queries, env) => {
       const queryId = queries.ask(env, spec);
-      return { id: queryId, counts: queries.countsOf(queryId) };
+      return { id: queryId, status: queries.statusOf(queryId) };
     });
     const complete = this.#handle.later();
     const cancel = (): void => {
+      open.isCancelled = true;
       if (this.#openQueries.has(id)) complete((queries, env) => queries.cancel(env, id));
     };
     const answers = new Answers(cancel, node.wrapPromise);
-    const open: OpenQuery = { answers, counts };
+    const open: OpenQuery = { answers, status, isCancelled: false };
     this.#openQueries.set(id, open);
     open.release = onAbort(signal, cancel);
     return answers;
@@ -123,9 +128,13 @@ export class QueriesApi {
 
   #endQuery(id: QueryId, why: QuerySummary['why']): void {
     const open = this.#openQueries.get(id);
+    if (open === undefined) return;
+    const { answers, isCancelled, status } = open;
     this.#openQueries.delete(id);
-    open?.release?.();
-    open?.answers.end({ ...open.counts(), why });
+    open.release?.();
+    const silent = isCancelled || why === 'enough' ? [] : status.unanswered;
+    for (const { name, isLost } of silent) answers.pushSilence(name, silenceText(why, isLost));
+    answers.end({ ...status.counts, why });
   }
 
   async #answerQuery({ id, name, from, leftMs, payload }: ReceivedEvent): Promise<void> {
@@ -152,13 +161,20 @@ export class QueriesApi {
 
 interface OpenQuery {
   readonly answers: Answers;
-  readonly counts: () => QueryCounts;
+  readonly status: QueryStatus;
+  /** True once the caller wants no more answers. */
+  isCancelled: boolean;
   /** Leaves the signal, which may outlast many queries whose answers nobody reads. */
   release?: () => void;
 }
 
 const TIMEOUT_MS = 5000;
 const LIMIT = { bytesMax: PAYLOAD_BYTES_MAX, code: 'QUERY_TOO_LARGE', of: 'query' } as const;
+
+function silenceText(why: QuerySummary['why'], isLost: boolean): string {
+  if (isLost) return 'it left or failed before it answered';
+  return why === 'deadline' ? 'it did not answer in time' : 'this node stopped before it answered';
+}
 
 /** A tag's value is a string, so the two forms can't be confused. */
 function tagsOf(where: Tags | { readonly tags: Tags }): Tags {
