@@ -226,9 +226,14 @@ test('dates and bytes arrive whole, and a caller cannot change the stored value'
   }
 });
 
-test('an object with toJSON is plain already for its first caller', async () => {
+test('an entity with toJSON is plain already for its first caller', async () => {
   const { a, settle, warnings } = await caches();
-  const load = () => ({ home: new URL('https://example.com/') });
+  class User {
+    toJSON() {
+      return { home: new URL('https://example.com/') };
+    }
+  }
+  const load = () => new User();
   expect(await settle(a.getOrLoad('k', load))).toEqual([{ home: 'https://example.com/' }]);
   expect(warnings).toEqual([]);
 });

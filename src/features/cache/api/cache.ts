@@ -48,8 +48,9 @@ export interface CacheStats {
  * processes trigger a single load, which prevents stampedes. Invalidations reach all processes.
  *
  * Values are JSON, and may also contain Date, bigint, Map, Set, Uint8Array and Buffer values. Each
- * caller gets its own copy. An object with `toJSON` is replaced by its result. Instances of other
- * classes are rejected with VALUE_UNUSABLE unless you set a `serializer`.
+ * caller gets its own copy. An entity whose `toJSON` returns an object is replaced by that object.
+ * Other class instances, such as a `URL` or a `Temporal.Instant`, are rejected with VALUE_UNUSABLE
+ * unless you set a `serializer`.
  *
  * @example
  * const users = cluster.cache('users', { ttlMs: 60_000 });

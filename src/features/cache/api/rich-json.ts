@@ -9,7 +9,8 @@ import { unusableObject } from '../../kit/json-loss.ts';
 /** @throws Error that names the first part that has no such form */
 export function toRichJson(given: unknown): unknown {
   const parents = new Set<object>();
-  const convert = (value: unknown, path: string): unknown => {
+  /** @param isReplaced true inside the result of a `toJSON` */
+  const convert = (value: unknown, path: string, isReplaced: boolean): unknown => {
     if (typeof value === 'bigint') return ['I', String(value)];
     if (typeof value === 'number' && !Number.isFinite(value)) return ['N', String(value)];
     if (value === undefined) return ['U'];
@@ -18,11 +19,11 @@ export function toRichJson(given: unknown): unknown {
     if (!isObject(value)) return value;
     if (parents.has(value)) throw new Error(`${path} contains itself`);
     if (parents.add(value).size > DEPTH_MAX) throw new RangeError('too deep');
-    const result = convertObject(value, path);
+    const result = convertObject(value, path, isReplaced);
     parents.delete(value);
     return result;
   };
-  const convertObject = (value: object, path: string): unknown => {
+  const convertObject = (value: object, path: string, isReplaced: boolean): unknown => {
     const name = Array.isArray(value) ? 'Array' : classOf(value);
     if (name === 'Date') return ['D', String(Number(value))];
     if (name === 'Uint8Array') return ['B', (value as Uint8Array).toBase64()];
@@ -30,19 +31,25 @@ export function toRichJson(given: unknown): unknown {
     if (['Array', 'Map', 'Set'].includes(name) && Symbol.iterator in value)
       return [
         name[0],
-        ...Array.from(value as Iterable<unknown>, (item, i) => convert(item, `${path}[${i}]`)),
+        ...Array.from(value as Iterable<unknown>, (item, i) =>
+          convert(item, `${path}[${i}]`, isReplaced),
+        ),
       ];
     const { toJSON } = value as { readonly toJSON?: unknown };
     const isBinary = name === 'ArrayBuffer' || ArrayBuffer.isView(value);
-    if (typeof toJSON === 'function' && !isBinary) return convert(toJSON.call(value), path);
     const why = isBinary ? `is an instance of ${name}` : unusableObject(value);
+    if (typeof toJSON === 'function' && !isBinary) {
+      const json: unknown = toJSON.call(value);
+      // A URL would come back as a string, which only an entity's own `toJSON` may ask for.
+      if (isObject(json) || isReplaced || why === undefined) return convert(json, path, true);
+    }
     if (why !== undefined) throw new Error(`${path} ${why}`);
     const fields = Object.entries(value).filter(([, field]) => field !== undefined);
     return Object.fromEntries(
-      fields.map(([key, field]) => [key, convert(field, `${path}.${key}`)]),
+      fields.map(([key, field]) => [key, convert(field, `${path}.${key}`, isReplaced)]),
     );
   };
-  return convert(given, 'value');
+  return convert(given, 'value', false);
 }
 
 /** Changes its argument. Throws if another program has made it, and it is malformed. */

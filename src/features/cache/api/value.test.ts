@@ -1,7 +1,9 @@
+/// <reference lib="esnext.temporal" />
 import * as v8 from 'node:v8';
 import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { caches } from '../../../../test/support/world-caches.ts';
+import { withCode } from '../../../../test/support/with-code.ts';
 import { Entry } from '../store.ts';
 import { decode, encode, HotValues } from './value.ts';
 
@@ -65,6 +67,17 @@ test('a refusal names the part', () => {
   expect(() => encoded({ v: new Float32Array(1) })).toThrow(
     'value.v is an instance of Float32Array',
   );
+});
+
+test.for<[string, object]>([
+  ['Instant', Temporal.Instant.fromEpochMilliseconds(0)],
+  ['PlainDate', Temporal.PlainDate.from('2026-03-01')],
+  ['Duration', Temporal.Duration.from({ hours: 1 })],
+  ['URL', new URL('https://example.com/')],
+])('%s is refused, because it would come back as a string', ([name, at]) => {
+  const refusal = withCode('VALUE_UNUSABLE', `is an instance of ${name}`);
+  for (const value of [at, { at }, [new Date(0), at], { id: 1n, at }, new Map([[1, at]])])
+    expect(() => encoded(value)).toThrow(refusal);
 });
 
 test.for(['R', 'R["I","x"]', 'R["M",1]', 'R["B","*"]'])('the malformed %s stays text', (text) => {

@@ -32,8 +32,8 @@ export function encode(what: string, content: unknown, limitBytes: number): Valu
     if (content instanceof Uint8Array && classOf(content) === 'Uint8Array') return content.slice();
     const plain = plainCopy(content);
     if (plain !== undefined) return JSON.stringify(plain);
-    if (findJsonLoss(content) === undefined) return encodeWithDates(content);
-    return RICH_MARK + JSON.stringify(toRichJson(content));
+    const json = findJsonLoss(content) === undefined ? encodeWithDates(content) : undefined;
+    return json ?? RICH_MARK + JSON.stringify(toRichJson(content));
   } catch (error) {
     // V8 reports a full stack as a RangeError.
     const message = error instanceof Error ? error.message : 'toJSON threw';
@@ -45,17 +45,22 @@ export function encode(what: string, content: unknown, limitBytes: number): Valu
   }
 }
 
-function encodeWithDates(content: unknown): string {
+/** Returns undefined if `toJSON` has turned anything but a Date into a primitive. */
+function encodeWithDates(content: unknown): string | undefined {
   const indexes: number[] = [];
   let strings = 0;
+  let isFlattened = false;
   function inspect(this: Record<string, unknown>, key: string, item: unknown): unknown {
-    if (typeof item !== 'string') return item;
+    if (isObject(item)) return item;
     const given = this[key];
-    if (isObject(given) && classOf(given) === 'Date') indexes.push(strings);
-    strings++;
+    if (typeof item === 'string' && isObject(given) && classOf(given) === 'Date')
+      indexes.push(strings);
+    else isFlattened ||= given !== item;
+    if (typeof item === 'string') strings++;
     return item;
   }
   const json = JSON.stringify(content, inspect);
+  if (isFlattened) return undefined;
   return indexes.length === 0 ? json : `D[${json},[${indexes.join()}]]`;
 }
 
