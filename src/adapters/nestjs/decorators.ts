@@ -33,6 +33,8 @@ type Mark = JobMark | { type: 'singleton'; name: string };
 /** A marked method of one instance. */
 export type Work<M = Mark> = M & { readonly run: (argument: ScheduledRun | Lease) => unknown };
 
+export type NestModule = NonNullable<ReturnType<ModulesContainer['get']>>;
+
 type DecoratorFor<Argument> = <Method extends (argument: Argument) => unknown>(
   target: object,
   key: string | symbol,
@@ -77,9 +79,9 @@ export function ClusterSingleton(name: string): DecoratorFor<Lease> {
  *
  * @throws UsageError BAD_OPTION or HANDLER_TAKEN
  */
-export function findWork(modules: ModulesContainer): Work[] {
+export function findWork(modules: Iterable<NestModule>): Work[] {
   const found = new Map<string, Work & { instance: object; key: PropertyKey }>();
-  const wrappers = [...modules.values()].flatMap(({ providers, controllers }) => [
+  const wrappers = [...modules].flatMap(({ providers, controllers }) => [
     ...providers.values(),
     ...controllers.values(),
   ]);
@@ -95,7 +97,9 @@ export function findWork(modules: ModulesContainer): Work[] {
         const places = `${other.instance.constructor.name} and in ${instance.constructor.name}`;
         throw new UsageError('HANDLER_TAKEN', `${label} is defined in ${places}: ${TWICE}`);
       }
-      found.set(label, { ...mark, instance, key, run: (argument) => instance[key]!(argument) });
+      // A module that is still loading has only a placeholder for the instance.
+      const run: Work['run'] = (argument) => (wrapper.instance as typeof instance)[key]!(argument);
+      found.set(label, { ...mark, instance, key, run });
     }
   }
   return [...found.values()];

@@ -1,7 +1,7 @@
 /** Starts and ends jobs, singletons and the node with the application. */
 import type { OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
-import type { ModulesContainer } from '@nestjs/core';
+import type { LazyModuleLoader, ModulesContainer } from '@nestjs/core';
 import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { departureOf } from '../../cluster/departure.ts';
@@ -9,7 +9,8 @@ import { describeError, type TextLogger } from '../../core/logger.ts';
 import { LEAVE_TIMEOUT_MS } from '../../membership/contract/config.ts';
 import { isGuest } from '../../membership/members/guest.ts';
 import { prepareJobs } from '../prepare-jobs.ts';
-import { findWork, labelOf, type JobMark, type Work } from './decorators.ts';
+import { findWork, labelOf, type JobMark, type NestModule, type Work } from './decorators.ts';
+import { followLazyLoads } from './lazy-modules.ts';
 
 export interface LifecycleOptions {
   readonly logger: TextLogger;
@@ -23,22 +24,31 @@ export class Lifecycle implements OnApplicationBootstrap, OnModuleDestroy, OnApp
   readonly #shutdown = new AbortController();
   /** What the shutdown waits for, each with its label. */
   readonly #unfinished = new Map<Promise<void>, string>();
+  /** Labels of the jobs and singletons that have started. */
+  readonly #started = new Set<string>();
+  /** The modules that they come from. Undefined until the application starts. */
+  #scanned: ReadonlySet<NestModule> | undefined;
   #endStay = (): void => {};
   #left: Promise<unknown> | undefined;
 
-  constructor(cluster: Cluster, modules: ModulesContainer, options: LifecycleOptions) {
+  constructor(
+    cluster: Cluster,
+    modules: ModulesContainer,
+    loader: LazyModuleLoader,
+    options: LifecycleOptions,
+  ) {
     this.#cluster = cluster;
     this.#modules = modules;
     this.#options = options;
     setMaxListeners(0, this.#shutdown.signal);
+    followLazyLoads(loader, modules, (loaded) => {
+      if (this.#scanned !== undefined) this.#startWorkOf([...this.#scanned, ...loaded]);
+    });
   }
 
   async onApplicationBootstrap(): Promise<void> {
     try {
-      for (const work of findWork(this.#modules)) {
-        if (isGuest(this.#cluster.self)) return;
-        this.#shutdown.signal.addEventListener('abort', this.#start(work));
-      }
+      this.#startWorkOf(this.#modules.values());
     } catch (error) {
       // NestJS 11 calls no further hook after a failed start, also not in `close()`.
       await this.onModuleDestroy();
@@ -81,6 +91,19 @@ export class Lifecycle implements OnApplicationBootstrap, OnModuleDestroy, OnApp
     this.#endStay();
     await (this.#left ?? this.#cluster.leave());
     this.#left = undefined;
+  }
+
+  /** Skips the work that has started already. */
+  #startWorkOf(modules: Iterable<NestModule>): void {
+    const { signal } = this.#shutdown;
+    const scanned = new Set(modules);
+    for (const work of findWork(scanned)) {
+      if (signal.aborted || isGuest(this.#cluster.self)) break;
+      if (this.#started.has(labelOf(work))) continue;
+      signal.addEventListener('abort', this.#start(work));
+      this.#started.add(labelOf(work));
+    }
+    this.#scanned = scanned;
   }
 
   /** Returns the function that stops the work. */

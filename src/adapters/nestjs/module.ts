@@ -1,7 +1,7 @@
 /** The module that gives an application of NestJS its node. */
 import { Logger } from '@nestjs/common';
 import type { DynamicModule, FactoryProvider, ModuleMetadata } from '@nestjs/common';
-import { ModulesContainer } from '@nestjs/core';
+import { LazyModuleLoader, ModulesContainer } from '@nestjs/core';
 import { Cluster } from '../../cluster/cluster.ts';
 import type { DiscoveryOptions } from '../../cluster/options/join-cluster-options.ts';
 import { badArgument, checkFunction, checkOptionNames, isObject } from '../../core/arguments.ts';
@@ -51,7 +51,7 @@ export class HearsayModule {
       { provide: Cluster, inject: [OPTIONS], useFactory: joinCluster },
       {
         provide: Lifecycle,
-        inject: [Cluster, ModulesContainer, OPTIONS],
+        inject: [Cluster, ModulesContainer, LazyModuleLoader, OPTIONS],
         useFactory: (...parts: ConstructorParameters<typeof Lifecycle>) => new Lifecycle(...parts),
       },
       {
