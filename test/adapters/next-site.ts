@@ -145,7 +145,7 @@ export function pathsOf(tag: string): string[] {
 
 async function install(): Promise<void> {
   await promisify(execFile)(process.execPath, ['scripts/build.mjs']);
-  for (const path of ['app', 'other', '.next'])
+  for (const path of ['app', 'pages', 'other', '.next'])
     rmSync(join(FOLDER, path), { recursive: true, force: true });
   await installProject('test/adapters/next-app', FOLDER);
   addHearsay(FOLDER);

@@ -85,6 +85,14 @@ test('revalidatePath reaches all servers', async () => {
   expect(await versions('path')).toEqual([1]);
 });
 
+test('res.revalidate reaches all servers', async () => {
+  const read = async () => Promise.all([a, b, c].map(async (one) => one.version('/post/post')));
+  site.versions.set('post', 1);
+  expect(await read()).toEqual([0, 0, 0]);
+  await c.text('/api/revalidate?path=/post/post');
+  await expect.poll(read, PATIENT).toEqual([1, 1, 1]);
+});
+
 test('updateTag in a server action reaches all servers', async () => {
   await cacheAndChange('action');
   const body = new FormData();

@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../../test/support/temporary-folder.ts';
 import { withCode } from '../../../test/support/with-code.ts';
 import { UsageError } from '../../core/index.ts';
@@ -81,6 +81,32 @@ test('an update expires a page that is being rendered, but not the next renderin
   expect(await pages.get('key', PAGE)).toBeNull();
   await pages.set('key', page('new'), {});
   expect((await pages.get('key', PAGE))?.value).toEqual(page('new'));
+});
+
+test.each([
+  ['expires its page', { 'x-prerender-revalidate': 'secret' }, 'new', true],
+  ['keeps a page whose rendering fails', { 'x-prerender-revalidate': 'secret' }, 'kept', false],
+  [
+    'expires a page that it skips',
+    { 'x-prerender-revalidate': 'secret', 'x-prerender-revalidate-if-generated': '1' },
+    'skipped',
+    true,
+  ],
+  ['needs the secret of Next.js', { 'x-prerender-revalidate': 'wrong' }, 'new', false],
+])('res.revalidate %s', async (_, _requestHeaders, outcome, isExpired) => {
+  vi.stubGlobal('__incrementalCache', { previewProps: { previewModeId: 'secret' } });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const kind = { kind: 'PAGES' };
+  const tags = new SharedTags(console);
+  // Each handler class has its own entries, like a process.
+  const [here, there] = [{ _requestHeaders }, {}].map((server) => {
+    const read = async () => ({ value: { ...kind }, lastModified: nowMs() });
+    return new (createIncrementalHandler(tags, Promise.resolve(), 10_000, read))(server);
+  });
+  const old = await here!.get('/post', kind);
+  if (outcome !== 'skipped') await here!.set('/post', outcome === 'new' ? kind : old!.value, {});
+  expect((await there!.get('/post', kind)) === null).toBe(isExpired);
+  expect(await there!.get('/other', kind)).not.toBeNull();
 });
 
 test('a page stays stale after a failed regeneration', async () => {

@@ -1,5 +1,6 @@
 /** Handler for `cacheHandler`: pages, route handlers, `fetch` and `unstable_cache`. */
 import { isBuild } from '../../live/discovery/build.ts';
+import { onDemandOf } from './on-demand.ts';
 import { ReplacedPages } from './replaced-pages.ts';
 import { sizedCache } from './sized-cache.ts';
 import type { Durations, SharedTags } from './shared-tags.ts';
@@ -76,10 +77,12 @@ export function createIncrementalHandler(
     async get(key: string, context: EntryContext): Promise<IncrementalEntry | null> {
       await ready;
       if (this.#readMs.get(key) === undefined) this.#readMs.set(key, nowMs());
+      // Next.js skips a page that it lacks here, so `set` wouldn't tell the other processes.
+      if (onDemandOf(this.#server) === 'if-generated') await expire(tags, key);
       const entry = entries.get(key) ?? (await this.#load(key, context));
       if (entry === undefined) return null;
       const all = [...entry.tags, ...(context.tags ?? []), ...(context.softTags ?? [])];
-      const freshness = tags.freshness(all, entry.startedMs);
+      const freshness = tags.freshness([...all, tagOf(key)], entry.startedMs);
       if (freshness === 'expired') return null;
       const result = freshness === 'stale' ? markStale(entry) : entry;
       if (result.value !== null) served.set(result.value, entry);
@@ -93,6 +96,7 @@ export function createIncrementalHandler(
       const entry = (value && served.get(value)) ?? computed;
       entries.set(key, { ...entry, lastModified: nowMs(), cacheControl: context.cacheControl });
       if (prerendered.has(key)) replaced.add(key);
+      if (entry === computed && onDemandOf(this.#server) === 'always') await expire(tags, key);
     }
 
     async revalidateTag(updated: string | readonly string[], durations?: Durations): Promise<void> {
@@ -109,11 +113,21 @@ export function createIncrementalHandler(
       // The page counts as older than every update, because file times come from another clock.
       const entry = { ...page, tags: tagsOf(page.value), startedMs: 0 };
       prerendered.add(key);
-      if (entry.tags.length > 0 && !tags.knowsUpdatesSince(page.lastModified)) return undefined;
+      if (!tags.knowsUpdatesSince(page.lastModified)) return undefined;
       entries.set(key, entry);
       return entry;
     }
   };
+}
+
+/** Expires one entry in all processes, for `res.revalidate()`. */
+async function expire(tags: SharedTags, key: string): Promise<void> {
+  return tags.update([tagOf(key)]);
+}
+
+/** Pages Router pages have no other tag. */
+function tagOf(key: string): string {
+  return `hearsay/next/key/${key}`;
 }
 
 function tagsOf(value: CachedValue | null): string[] {
