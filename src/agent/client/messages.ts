@@ -113,9 +113,11 @@ export interface PublishRequest<V = Json> extends JsonContent<V> {
   readonly trace?: boolean | undefined;
 }
 
-/** Selects a traced event. If no field is set, selects the newest. */
+/** Selects the newest traced event that matches all the fields that are set. */
 export interface TraceRequest {
   readonly origin?: string | undefined;
+  /** ID of the publisher. Unlike `origin`, it changes with a restart, which also resets `seq`. */
+  readonly nodeId?: string | undefined;
   readonly seq?: number | undefined;
 }
 

@@ -48,11 +48,16 @@ export const topicRoutes = [
   route('POST', '/v1/traces', {
     role: 'read',
     summary: 'Ask all members how a traced event reached them (by default, the newest)',
-    body: fields({ origin: z.string().optional(), seq: z.int().optional() }),
+    body: fields({
+      origin: z.string().optional(),
+      nodeId: z.string().optional(),
+      seq: z.int().optional(),
+    }),
     answer: answers.trace,
-    handle: async ({ agent: { cluster }, body: { origin, seq } }) => {
+    handle: async ({ agent: { cluster }, body }) => {
       const traced = cluster.traced().find((event) => {
-        return (origin ?? event.origin) === event.origin && (seq ?? event.seq) === event.seq;
+        const keys = ['origin', 'nodeId', 'seq'] as const;
+        return keys.every((key) => (body[key] ?? event[key]) === event[key]);
       });
       if (traced !== undefined) return cluster.trace(traced);
       throw new HearsayError(
