@@ -54,14 +54,16 @@ export function buildTrace(
   nameOf: (nodeId: NodeId) => string | undefined,
   members: readonly string[] = [],
 ): Trace {
-  const origin = reports.get(traced.origin);
+  // After a restart, the member named `origin` is just another receiver.
+  const publisher = nameOf(traced.nodeId);
+  const origin = publisher === undefined ? undefined : reports.get(publisher);
   const times = [...reports.values()].map(({ wallMs }) => wallMs);
   const publishedMs = origin?.wallMs ?? Math.min(...times);
   const byParent = new Map<string, string[]>();
   const roots: string[] = [];
   for (const [member, { parent }] of reports) {
     const from = nameOf(parent);
-    const isRoot = member === traced.origin || from === undefined || !reports.has(from);
+    const isRoot = member === publisher || from === undefined || !reports.has(from);
     if (isRoot || from === member) roots.push(member);
     else byParent.set(from, [...(byParent.get(from) ?? []), member]);
   }
@@ -70,7 +72,7 @@ export function buildTrace(
     seen.add(member); // False reports could form a cycle.
     const { heldMs, path, wallMs } = reports.get(member)!;
     const children = (byParent.get(member) ?? []).filter((child) => !seen.has(child));
-    const isOrigin = member === traced.origin;
+    const isOrigin = member === publisher;
     return {
       member,
       path: isOrigin ? undefined : path,
