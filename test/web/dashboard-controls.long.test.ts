@@ -147,3 +147,20 @@ test('the demo goes on after a double click, and after all nodes are killed', as
   await page.getByText('All processes are stopped').waitFor();
   await page.close();
 });
+
+test('a trace keeps its link after its publisher restarts', async (context) => {
+  const { address, agent, client } = await agents.start({ name: 'a', http: '0' });
+  for (const [i, topic] of ['first', 'second'].entries()) {
+    const b = await agents.start({ name: 'b', seeds: [address] });
+    await b.client.publish(topic, { value: 1, trace: true });
+    await expect.poll(async () => client.traced(), PATIENT).toHaveLength(i + 1);
+    if (topic === 'first') await Promise.all([b.agent.cluster.leave(), b.agent.ended()]);
+  }
+  const page = await browser.open(context, `${agent.url}/#/traces`);
+  await page.getByRole('heading', { name: 'second' }).waitFor();
+  const first = page.getByRole('listitem').filter({ hasText: 'from b, before it restarted' });
+  await first.getByRole('link').click();
+  await page.getByRole('heading', { name: 'first' }).waitFor();
+  await page.getByText("The publisher didn't report").waitFor();
+  expect(await page.locator('li [aria-current]').allTextContents()).toEqual(['first']);
+});

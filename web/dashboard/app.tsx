@@ -176,7 +176,7 @@ function Page({ route }: { route: Route }): JSX.Element {
     case 'events':
       return <EventsPage />;
     case 'traces':
-      return <TracesPage {...route} />;
+      return <TracesPage linked={route.event} />;
     case 'map':
       return <MapPage />;
     case 'services':

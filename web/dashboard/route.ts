@@ -1,11 +1,14 @@
 /** Pages and their addresses, so that each page can be linked. */
 import { signal } from '@preact/signals';
+import type { Traced } from '../../src/features/topics/trace/traced-events.ts';
 
 export type Route =
   | { readonly page: 'overview' | 'events' | 'map' | 'services' | 'locks' | 'traffic' | 'settings' }
-  /** The event is missed if no one is chosen. */
-  | { readonly page: 'traces'; readonly origin?: string; readonly seq?: number }
+  | { readonly page: 'traces'; readonly event?: EventId }
   | { readonly page: 'member'; readonly name: string };
+
+/** Uses the publisher's ID instead of its name, because a restart resets `seq`. */
+export type EventId = Pick<Traced, 'nodeId' | 'seq'>;
 
 export const route = signal(routeOf(location.hash));
 addEventListener('hashchange', () => (route.value = routeOf(location.hash)));
@@ -14,8 +17,8 @@ export function memberHref(name: string): string {
   return `#/members/${encodeURIComponent(name)}`;
 }
 
-export function traceHref(origin: string, seq: number): string {
-  return `#/traces/${encodeURIComponent(origin)}/${seq}`;
+export function traceHref({ nodeId, seq }: EventId): string {
+  return `#/traces/${encodeURIComponent(nodeId)}/${seq}`;
 }
 
 export function routeOf(hash: string): Route {
@@ -24,7 +27,7 @@ export function routeOf(hash: string): Route {
     case 'members':
       return rest[0] ? { page: 'member', name: rest[0] } : { page: 'overview' };
     case 'traces':
-      return rest[0] ? { page, origin: rest[0], seq: Number(rest[1]) } : { page };
+      return rest[0] ? { page, event: { nodeId: rest[0], seq: Number(rest[1]) } } : { page };
     case 'events':
     case 'map':
     case 'services':

@@ -9,6 +9,9 @@ import { flattenTrace, reachOf, type TraceRow } from './flatten-trace.ts';
 const TEXTS = {
   en: {
     reached: (members: string, time: string) => `Reached ${members} other members within ${time}.`,
+    unrooted: (members: string, time: string) =>
+      `Reached ${members} members within ${time} of the first delivery. The publisher didn't ` +
+      'report when it sent the event.',
     late: (members: string) => `Joined later: ${members}.`,
     silent: (names: string) => `No report from: ${names}`,
     published: 'published it',
@@ -19,6 +22,8 @@ const TEXTS = {
   },
   zh: {
     reached: (members: string, time: string) => `在 ${time}内到达其他 ${members} 个成员。`,
+    unrooted: (members: string, time: string) =>
+      `在首次送达后的 ${time}内到达 ${members} 个成员。发布者没有报告发送时间。`,
     late: (members: string) => `之后加入：${members}。`,
     silent: (names: string) => `没有报告：${names}`,
     published: '发布者',
@@ -34,6 +39,8 @@ export function TraceTree({ trace }: { trace: Trace }): JSX.Element {
   const texts = textsOf(TEXTS);
   const rows = flattenTrace(trace);
   const { members, late, lastMs } = reachOf(rows);
+  const hasPublisher = trace.roots.some(({ path }) => path === undefined);
+  const reached = hasPublisher ? texts.reached : texts.unrooted;
   const [shown, moreRows] = useBounded(rows);
   const [silent, moreSilent] = useBounded(trace.silent, NAMES_SHOWN);
   return (
@@ -42,7 +49,7 @@ export function TraceTree({ trace }: { trace: Trace }): JSX.Element {
         <bdi>{trace.topic}</bdi>
       </h2>
       <p>
-        {texts.reached(numberText(members), durationText(lastMs))}{' '}
+        {reached(numberText(members), durationText(lastMs))}{' '}
         {late > 0 && texts.late(numberText(late))}
       </p>
       {trace.silent.length > 0 && (

@@ -2,11 +2,12 @@ import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { HearsayError, type ErrorCode } from '../../../src/core/index.ts';
 import type { Json } from '../../../src/features/kit/content.ts';
+import type { Traced } from '../../../src/features/topics/trace/traced-events.ts';
 import { textsOf } from '../../shared/language.ts';
-import { access, client, info } from '../agent/live-cluster.ts';
+import { access, client, info, members } from '../agent/live-cluster.ts';
 import { useAnswer } from '../agent/use-answer.ts';
 import { Problem } from '../problem.tsx';
-import { traceHref } from '../route.ts';
+import { traceHref, type EventId } from '../route.ts';
 import { ValueForm } from '../value-form.tsx';
 import { TraceTree } from './trace-tree.tsx';
 
@@ -20,6 +21,7 @@ const TEXTS = {
     topic: 'Topic',
     real: "An event that you publish here reaches the topic's real subscribers and hooks.",
     by: (origin: string, seq: number) => `event ${seq} from ${origin}`,
+    restarted: ', before it restarted',
   },
   zh: {
     title: '被追踪的事件',
@@ -30,23 +32,19 @@ const TEXTS = {
     topic: '主题',
     real: '在这里发布的事件会送达该主题真实的订阅者和钩子。',
     by: (origin: string, seq: number) => `${origin} 的第 ${seq} 个事件`,
+    restarted: '（重启之前）',
   },
 };
 
-export interface TracesPageProps {
-  /** The chosen event. Default: the newest. */
-  readonly origin?: string;
-  readonly seq?: number;
-}
-
-export function TracesPage({ origin, seq }: TracesPageProps): JSX.Element {
+/** Shows the tree of the linked event or, by default, of the newest. */
+export function TracesPage({ linked }: { linked: EventId | undefined }): JSX.Element {
   const texts = textsOf(TEXTS);
   const published = useSignal(0);
   const { value: traced = [], problem } = useAnswer(
     async () => client.traced(),
     [info.value, published.value],
   );
-  const chosen = origin === undefined ? traced[0] : { origin, seq };
+  const chosen = linked ?? traced[0];
   const publish = async (topic: string, value: Json): Promise<void> => {
     await client.publish(topic, { value, trace: true });
     location.hash = '#/traces';
@@ -65,37 +63,39 @@ export function TracesPage({ origin, seq }: TracesPageProps): JSX.Element {
         )}
         <ul class="plain">
           {traced.map((event) => (
-            <li key={`${event.nodeId} ${event.seq}`}>
-              <a
-                href={traceHref(event.origin, event.seq)}
-                aria-current={
-                  event.origin === chosen?.origin && event.seq === chosen.seq ? 'true' : undefined
-                }
-              >
-                <bdi>{event.topic}</bdi>
-              </a>{' '}
-              <span class="quiet">{texts.by(event.origin, event.seq)}</span>
-            </li>
+            <EventLink key={traceHref(event)} event={event} chosen={chosen} />
           ))}
         </ul>
       </section>
       <div>
         <Problem error={problem} />
-        {chosen && (
-          <ChosenTrace
-            key={`${chosen.seq} ${chosen.origin}`}
-            origin={chosen.origin}
-            seq={chosen.seq}
-          />
-        )}
+        {chosen && <ChosenTrace key={traceHref(chosen)} {...chosen} />}
       </div>
     </main>
   );
 }
 
+function EventLink({ chosen, event }: { event: Traced; chosen: EventId | undefined }): JSX.Element {
+  const texts = textsOf(TEXTS);
+  const { nodeId, origin, seq, topic } = event;
+  const href = traceHref(event);
+  const hasRestarted = (members.value.get(origin)?.nodeId ?? nodeId) !== nodeId;
+  return (
+    <li>
+      <a href={href} aria-current={chosen && traceHref(chosen) === href ? 'true' : undefined}>
+        <bdi>{topic}</bdi>
+      </a>{' '}
+      <span class="quiet">
+        {texts.by(origin, seq)}
+        {hasRestarted && texts.restarted}
+      </span>
+    </li>
+  );
+}
+
 /** Needs a `key`, so that it never shows the previous event's tree or error. */
-function ChosenTrace({ origin, seq }: { origin: string; seq: number | undefined }): JSX.Element {
-  const { problem, value } = useAnswer(async () => client.trace({ origin, seq }), []);
+function ChosenTrace({ nodeId, seq }: EventId): JSX.Element {
+  const { problem, value } = useAnswer(async () => client.trace({ nodeId, seq }), []);
   if (problem instanceof HearsayError && MISSING.has(problem.code))
     return <div class="panel">{textsOf(TEXTS).missing}</div>;
   return value === undefined ? <Problem error={problem} /> : <TraceTree trace={value} />;
