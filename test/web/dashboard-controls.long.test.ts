@@ -164,3 +164,22 @@ test('a trace keeps its link after its publisher restarts', async (context) => {
   await page.getByText("The publisher didn't report").waitFor();
   expect(await page.locator('li [aria-current]').allTextContents()).toEqual(['first']);
 });
+
+test('saving the settings keeps what another client has changed', async (context) => {
+  const tags = { edited: '1', removed: '1', theirs: '1', gone: '1' };
+  const options = { name: 'a', http: '0', tags, allowImpairments: true };
+  const { agent, client } = await agents.start(options);
+  const page = await browser.open(context, `${agent.url}/#/settings`);
+  const confirm = async (name: string) => {
+    await page.getByRole('button', { name }).click();
+    await page.getByRole('dialog').getByRole('button', { name }).click();
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+  };
+  await page.getByLabel('One per line').fill('edited=2\ntheirs=1\ngone=1\nmine=1');
+  await client.changeTags({ theirs: '2', added: '1' }, ['gone']);
+  await client.impair({ jitterMs: 1 });
+  await confirm('Apply');
+  expect(await client.impairments()).toEqual({ jitterMs: 1, loss: 0.1 });
+  await confirm('Save tags');
+  expect(await client.tags()).toEqual({ edited: '2', theirs: '2', added: '1', mine: '1' });
+});

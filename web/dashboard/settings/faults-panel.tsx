@@ -20,6 +20,13 @@ export function FaultsPanel(): JSX.Element {
     await client.impair(settings);
     changes.value++;
   };
+  // The route replaces all faults, including those that this form has no field for.
+  const apply = async (): Promise<void> =>
+    impair({
+      ...(await client.impairments()),
+      loss: loss.value / 100 || undefined,
+      delayMs: delay.value || undefined,
+    });
   return (
     <section class="panel">
       <h2>{texts.faults}</h2>
@@ -39,9 +46,7 @@ export function FaultsPanel(): JSX.Element {
         isDangerous
         label={texts.apply}
         consequence={texts.applyAsk(loss.value, delay.value)}
-        send={async () =>
-          impair({ loss: loss.value / 100 || undefined, delayMs: delay.value || undefined })
-        }
+        send={apply}
       >
         <span>
           {texts.loss}{' '}

@@ -3,8 +3,7 @@ const en = {
   tagsHint: 'One per line, such as zone=eu',
   wrongTag: (line: string) => `Enter tags as key=value, not ${line}`,
   save: 'Save tags',
-  saveAsk: (name: string) =>
-    `This replaces the tags on ${name}. All members will see the new ones.`,
+  saveAsk: (name: string) => `All members will see your changes to the tags on ${name}.`,
   cluster: 'Cluster',
   seeds: 'Member address',
   join: 'Join',
@@ -65,7 +64,7 @@ const zh: typeof en = {
   tagsHint: '每行一个，例如 zone=eu',
   wrongTag: (line: string) => `标签的格式应为 键=值，而不是 ${line}`,
   save: '保存标签',
-  saveAsk: (name) => `所有成员都会看到 ${name} 的这些标签。旧标签会被移除。`,
+  saveAsk: (name) => `所有成员都会看到你对 ${name} 的标签所做的更改。`,
   cluster: '集群',
   seeds: '某个成员的地址',
   join: '加入',

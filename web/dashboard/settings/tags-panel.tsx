@@ -3,19 +3,20 @@ import type { JSX } from 'preact';
 import { textsOf } from '../../shared/language.ts';
 import { client, info, members } from '../agent/live-cluster.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
-import { parseTagLines, tagLine, wrongTagLine } from './parse-tags.ts';
+import { tagChanges, tagLine, wrongTagLine, type Tag } from './parse-tags.ts';
 import { SETTINGS_TEXTS } from './settings-texts.ts';
 
 export function TagsPanel(): JSX.Element {
   const texts = textsOf(SETTINGS_TEXTS);
   const name = info.value?.name ?? '';
-  const current = Object.entries(members.value.get(name)?.tags ?? {});
-  /** Undefined until a person changes it. */
-  const edited = useSignal<string | undefined>(undefined);
-  const text = edited.value ?? current.map(tagLine).join('\n');
+  /** The text, and the tags that it started from. Undefined until a person changes it. */
+  const edited = useSignal<{ text: string; shown: readonly Tag[] } | undefined>(undefined);
+  const shown = edited.value?.shown ?? Object.entries(members.value.get(name)?.tags ?? {});
+  const text = edited.value?.text ?? shown.map(tagLine).join('\n');
   const wrong = wrongTagLine(text);
   const save = async (): Promise<void> => {
-    await client.setTags(parseTagLines(text, current));
+    const { remove, set } = tagChanges(text, shown);
+    await client.changeTags(set, remove);
     edited.value = undefined;
   };
   return (
@@ -30,7 +31,7 @@ export function TagsPanel(): JSX.Element {
             }
             rows={Math.min(12, Math.max(3, text.split('\n').length))}
             value={text}
-            onInput={(event) => (edited.value = event.currentTarget.value)}
+            onInput={(event) => (edited.value = { text: event.currentTarget.value, shown })}
           />
         </label>
       </ConfirmedAction>
