@@ -183,3 +183,16 @@ test('saving the settings keeps what another client has changed', async (context
   await confirm('Save tags');
   expect(await client.tags()).toEqual({ edited: '2', theirs: '2', added: '1', mine: '1' });
 });
+
+test('keys are sorted, including those that arrive later', async (context) => {
+  const { agent, client } = await agents.start({ name: 'a', http: '0' });
+  for (const key of ['k10', 'z', 'k2'])
+    for (const scope of ['map', 'state'] as const) await client.set(scope, key, 1);
+  const page = await browser.open(context, `${agent.url}/#/members/a`);
+  const keys = async () => page.locator('.entries td:first-child bdi').allTextContents();
+  await expect.poll(keys, PATIENT).toEqual(['k2', 'k10', 'z']);
+  await page.getByRole('link', { name: 'Map' }).click();
+  await page.locator('.map .entries').waitFor();
+  await client.set('map', 'b', 1);
+  await expect.poll(keys, PATIENT).toEqual(['b', 'k2', 'k10', 'z']);
+});

@@ -1,5 +1,6 @@
 import type { AgentEvent, ListedMember } from '../../../src/agent/client/messages.ts';
 import { timesAfter } from '../../../src/agent/client/shown-status.ts';
+import { compare } from '../natural-order.ts';
 
 /** Members in the order of their names. */
 export type MembersByName = ReadonlyMap<string, ListedMember>;
@@ -16,9 +17,6 @@ export function membersByName(listed: Iterable<ListedMember>): MembersByName {
   const sorted = [...listed].sort((a, b) => compare(a.name, b.name));
   return new Map(sorted.map((member) => [member.name, member]));
 }
-
-/** `n2` comes before `n10`. */
-const { compare } = new Intl.Collator('en', { numeric: true });
 
 /** Returns the members after these events. */
 export function applyEvents(

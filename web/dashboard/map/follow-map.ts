@@ -1,19 +1,23 @@
 import type { ListedEntry } from '../../../src/agent/client/messages.ts';
 import { client } from '../agent/live-cluster.ts';
+import { compare } from '../natural-order.ts';
 
-export type Entries = ReadonlyMap<string, ListedEntry>;
+/** Sorted by key. */
+export type Entries = readonly ListedEntry[];
 
 /** Shows the shared map now and after each change, until `signal` is aborted. */
 export async function followMap(
   show: (entries: Entries) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const entries = new Map<string, ListedEntry>();
+  let entries = new Map<string, ListedEntry>();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const showSoon = (): void => {
     timer ??= setTimeout(() => {
       timer = undefined;
-      if (!signal.aborted) show(new Map(entries));
+      // Keeping the order makes the next sort fast.
+      entries = new Map([...entries].sort(([a], [b]) => compare(a, b)));
+      if (!signal.aborted) show([...entries.values()]);
     }, DRAW_MS);
   };
   showSoon(); // Also if the map is empty.

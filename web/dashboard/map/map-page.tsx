@@ -51,7 +51,7 @@ export function MapPage(): JSX.Element {
     if (isLive) void heartbeat.repeat(follow, stop.signal);
     return () => stop.abort();
   }, [isLive]);
-  const all = [...(entries.value?.values() ?? [])];
+  const all = entries.value ?? [];
   const found = all.filter(({ key }) => matchesSearch(search.value, key));
   const mayWrite = access.value.role !== 'read';
   return (

@@ -15,6 +15,7 @@ import { access, client, info, members, ownName, shownNow } from '../agent/live-
 import { useAnswer, usePolledAnswer } from '../agent/use-answer.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { historyText } from '../events/event-texts.ts';
+import { compare } from '../natural-order.ts';
 import { Problem } from '../problem.tsx';
 import { MemberInstances } from '../services/member-instances.tsx';
 import { StatusLabel } from '../status-mark.tsx';
@@ -87,7 +88,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
 
 function StatePanel({ entries }: { entries: readonly ListedEntry[] }): JSX.Element {
   const texts = textsOf(MEMBER_TEXTS);
-  const [shown, more] = useBounded(entries);
+  const [shown, more] = useBounded(entries.toSorted((a, b) => compare(a.key, b.key)));
   return (
     <Panel title={texts.state}>
       {shown.length === 0 ? <p class="quiet">{texts.noState}</p> : <EntryTable entries={shown} />}

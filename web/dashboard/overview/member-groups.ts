@@ -3,6 +3,7 @@ import type { ListedMember } from '../../../src/agent/client/messages.ts';
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import type { ClusterStatus } from '../../../src/agent/client/status/cluster-status.ts';
 import { stillFlapping } from '../status.ts';
+import { compare } from '../natural-order.ts';
 
 /** Kinds of tile, in drawing order. */
 export const LOOKS = ['dead', 'suspect', 'unsound', 'flapping', 'alive', 'long-dead'] as const;
@@ -88,7 +89,6 @@ export function compareValues(a: string | undefined, b: string | undefined): num
   return Number(a === undefined) - Number(b === undefined);
 }
 
-const { compare } = new Intl.Collator('en', { numeric: true });
 const CALM: ReadonlySet<Look> = new Set(['alive', 'long-dead']);
 /** Two or three rows on a laptop. */
 const GROUPS_MAX = 12;

@@ -6,6 +6,7 @@ import { matchesSearch } from '../search.ts';
 import type { Status } from '../status.ts';
 import { hasTags, type Tags } from '../../../src/membership/members/member-info.ts';
 import { tagValue, type GroupFilter } from './member-groups.ts';
+import { compare } from '../natural-order.ts';
 
 export const COLUMNS = ['name', 'status', 'rtt', 'since', 'address', 'tags'] as const;
 export type Column = (typeof COLUMNS)[number];
@@ -63,4 +64,3 @@ const ORDERS: Readonly<
   address: (a, b) => compare(a.address, b.address),
   tags: (a, b) => compare(tagsText(a.tags), tagsText(b.tags)),
 };
-const { compare } = new Intl.Collator('en', { numeric: true });
