@@ -69,7 +69,7 @@ function KnownMember({ name }: { name: string }): JSX.Element {
       </Panel>
       {instances.length > 0 && (
         <Panel title={texts.services}>
-          <MemberInstances instances={instances} />
+          <MemberInstances member={member} instances={instances} />
         </Panel>
       )}
       <Panel title={texts.details}>
