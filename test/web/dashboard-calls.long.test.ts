@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { expect, test, vi } from 'vitest';
 import { SILENT } from '../../src/core/logger.ts';
 import { Agents } from '../agent/agents.ts';
-import { accessibilityProblems, TestBrowser } from './browser.ts';
+import { accessibilityProblems, PATIENT, TestBrowser } from './browser.ts';
 
 const agents = new Agents();
 const browser = new TestBrowser();
@@ -60,4 +60,16 @@ test("an instance that doesn't answer doesn't look healthy", async (context) => 
   await page.getByRole('heading', { name: /^think .* calls are unknown for 1/ }).waitFor();
   await page.getByRole('row', { name: /^b .*unknown/ }).waitFor();
   await page.getByText("1 member that didn't answer: b.").waitFor();
+});
+
+test("waits are lower bounds while a caller doesn't answer", async (context) => {
+  const { address, send, services, url } = await start();
+  const { agent } = await agents.start({ name: 'b', seeds: [address], logger: SILENT });
+  services.serve('think', ({ signal }) => once(signal, 'abort'), { concurrency: 1 });
+  for (let i = 0; i < 3; i++) void send('think');
+  vi.spyOn(agent.cluster.services, 'report').mockReturnValue(new Promise(() => {}) as never);
+  const page = await browser.open(context, `${url}/#/services`);
+  const figures = async () => page.locator('.call-figures dd').allTextContents();
+  const bounds = ['1 / 1', '≥ 2', expect.stringMatching(/^≥ /), 'unknown', '–'];
+  await expect.poll(figures, PATIENT).toEqual(bounds);
 });

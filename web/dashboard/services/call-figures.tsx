@@ -14,6 +14,7 @@ const TEXTS = {
     oldest: 'Oldest wait',
     gaveUp: 'Gave up (30 s)',
     failed: 'Failed / recent',
+    unknown: 'unknown',
     slots: (some: string, all: string) => `${some} of ${all} running`,
     recent: (some: string, all: string) => `${some} of the last ${all} failed`,
     median: (time: string) => `median ${time}`,
@@ -28,6 +29,7 @@ const TEXTS = {
     oldest: '最久等待',
     gaveUp: '放弃等待（30 秒内）',
     failed: '失败 / 最近调用',
+    unknown: '未知',
     slots: (some: string, all: string) => `运行中 ${some} / ${all}`,
     recent: (some: string, all: string) => `最近 ${all} 次中失败 ${some} 次`,
     median: (time: string) => `中位耗时 ${time}`,
@@ -38,18 +40,24 @@ const TEXTS = {
   },
 };
 
-export function SkillFigures({ skill }: { skill: SkillCalls }): JSX.Element {
+/** Calls wait in their callers, so the waits are incomplete unless every member has answered. */
+export function SkillFigures(props: { skill: SkillCalls; haveAllAnswered: boolean }): JSX.Element {
   const texts = textsOf(TEXTS);
-  const { gaveUp, instances, oldestWaitMs, waiting } = skill;
-  const share = (some: 'running' | 'failed', all: 'slots' | 'recent'): string =>
-    totalOf(instances, all) === 0
-      ? '–'
-      : `${numberText(totalOf(instances, some))} / ${numberText(totalOf(instances, all))}`;
+  const { gaveUp, instances, oldestWaitMs, unreported, waiting } = props.skill;
+  const atLeast = (count: number, text: string): string =>
+    count > 0 ? `≥ ${text}` : texts.unknown;
+  const wait = (count: number, text = numberText(count)): string =>
+    props.haveAllAnswered ? text : atLeast(count, text);
+  const share = (some: 'running' | 'failed', all: 'slots' | 'recent'): string => {
+    const [count, total] = [totalOf(instances, some), totalOf(instances, all)];
+    const text = total === 0 ? '–' : `${numberText(count)} / ${numberText(total)}`;
+    return unreported.length === 0 ? text : atLeast(count, text);
+  };
   const figures = [
     [texts.running, share('running', 'slots')],
-    [texts.waiting, numberText(waiting)],
-    [texts.oldest, waiting > 0 ? durationText(oldestWaitMs) : '–'],
-    [texts.gaveUp, numberText(gaveUp)],
+    [texts.waiting, wait(waiting)],
+    [texts.oldest, wait(waiting, waiting > 0 ? durationText(oldestWaitMs) : '–')],
+    [texts.gaveUp, wait(gaveUp)],
     [texts.failed, share('failed', 'recent')],
   ];
   return (

@@ -112,6 +112,7 @@ export function ServicesPage(): JSX.Element {
           key={service.name}
           service={service}
           skill={skills.get(service.name)}
+          haveAllAnswered={report?.unanswered.length === 0}
           instances={byName.get(service.name) ?? []}
           isStale={isStale}
         />
@@ -126,10 +127,11 @@ export function ServicesPage(): JSX.Element {
 function ServicePanel(props: {
   service: ServiceCounts;
   skill: SkillCalls | undefined;
+  haveAllAnswered: boolean;
   instances: readonly InstanceWithCalls[];
   isStale: boolean;
 }): JSX.Element {
-  const { instances, isStale, service, skill } = props;
+  const { haveAllAnswered, instances, isStale, service, skill } = props;
   const { name, recentlyLost, troubles = [] } = service;
   return (
     <section class="panel">
@@ -140,7 +142,7 @@ function ServicePanel(props: {
           <li key={trouble.type}>{troubleText(name, trouble, language.value)}</li>
         ))}
       </ul>
-      {skill && <SkillFigures skill={skill} />}
+      {skill && <SkillFigures skill={skill} haveAllAnswered={haveAllAnswered} />}
       <InstanceTable instances={instances} by="member" />
     </section>
   );
