@@ -73,3 +73,17 @@ test("waits are lower bounds while a caller doesn't answer", async (context) => 
   const bounds = ['1 / 1', '≥ 2', expect.stringMatching(/^≥ /), 'unknown', '–'];
   await expect.poll(figures, PATIENT).toEqual(bounds);
 });
+
+test('advice shows code as code, and names keep their backticks', async (context) => {
+  const { services, url } = await start();
+  const skill = 'a `b` `c';
+  services.serve(skill, () => {});
+  await services.send(skill, 1, { where: { zone: 'none' }, timeoutMs: 100 }).catch(() => {});
+  const page = await browser.open(context, url);
+  for (const place of ['.headline', '.troubles']) {
+    const advice = page.locator(place, { hasText: 'No instance has the tags in where.' });
+    expect(await advice.innerText()).toContain(skill);
+    expect(await advice.locator('code').allTextContents()).toEqual(['where']);
+    await page.getByRole('link', { name: 'Services', exact: true }).click();
+  }
+});

@@ -17,6 +17,7 @@ import { ConfirmedAction } from '../confirmed-action.tsx';
 import { historyText } from '../events/event-texts.ts';
 import { compare } from '../natural-order.ts';
 import { Problem } from '../problem.tsx';
+import { Prose } from '../prose.tsx';
 import { MemberInstances } from '../services/member-instances.tsx';
 import { StatusLabel } from '../status-mark.tsx';
 import { hasDeparted } from '../status.ts';
@@ -63,7 +64,9 @@ function KnownMember({ name }: { name: string }): JSX.Element {
         <StatusTimeline self={ownName()} recordedBy={recordedBy} history={history} views={views} />
         <ul class="why">
           {why.map((sentence) => (
-            <li key={sentence}>{sentence}</li>
+            <li key={sentence}>
+              <Prose text={sentence} quoted={[member, history, recordedBy, views]} />
+            </li>
           ))}
         </ul>
       </Panel>

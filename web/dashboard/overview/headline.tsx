@@ -6,6 +6,7 @@ import { language, textsOf } from '../../shared/language.ts';
 import type { PolledAnswer } from '../agent/use-answer.ts';
 import { LevelMark } from '../level-mark.tsx';
 import { Problem } from '../problem.tsx';
+import { Prose } from '../prose.tsx';
 import { memberHref } from '../route.ts';
 import { useBounded } from '../use-bounded.tsx';
 
@@ -41,14 +42,18 @@ export function Headline({
     <section class={`panel headline ${level}`}>
       <h2>
         <LevelMark level={level} />
-        {first ? <Sentence finding={first} /> : textsOf(TEXTS)[isStale ? 'stale' : 'loading']}
+        {first ? (
+          <Sentence finding={first} status={value} />
+        ) : (
+          textsOf(TEXTS)[isStale ? 'stale' : 'loading']
+        )}
       </h2>
       <Problem error={problem} />
       <ul class="plain">
         {shown.map((finding, i) => (
           <li key={i}>
             <LevelMark level={finding.level} />
-            <Sentence finding={finding} />
+            <Sentence finding={finding} status={value} />
           </li>
         ))}
       </ul>
@@ -57,7 +62,10 @@ export function Headline({
   );
 }
 
-function Sentence({ finding: { member, service, text } }: { finding: Finding }): JSX.Element {
+function Sentence(props: { finding: Finding; status: ClusterStatus | undefined }): JSX.Element {
+  const { member, service } = props.finding;
+  // The reason for blocked locks is hearsay's own text.
+  const text = <Prose text={props.finding.text} quoted={{ ...props.status, locksBlocked: null }} />;
   if (member !== undefined) return <a href={memberHref(member)}>{text}</a>;
   return service === undefined ? <span>{text}</span> : <a href="#/services">{text}</a>;
 }

@@ -13,6 +13,7 @@ import { usePolledAnswer } from '../agent/use-answer.ts';
 import { useSummary } from '../agent/use-summary.ts';
 import { LevelMark } from '../level-mark.tsx';
 import { Problem } from '../problem.tsx';
+import { Prose } from '../prose.tsx';
 import { hasTags, type Tags } from '../../../src/membership/members/member-info.ts';
 import { matchesSearch } from '../search.ts';
 import { SearchField } from '../search-field.tsx';
@@ -26,8 +27,8 @@ const TEXTS = {
   en: {
     title: 'Services',
     none:
-      'No services yet. Register one with cluster.services.offer or serve, or under services ' +
-      'in a config file.',
+      'No services yet. Register one with `cluster.services.offer` or `serve`, or under ' +
+      '`services` in a config file.',
     lost: (count: string) => `${count} on dead members, not listed`,
     age: (time: string) => `The calls were counted ${time} ago.`,
     search: 'Search services',
@@ -37,7 +38,7 @@ const TEXTS = {
   },
   zh: {
     title: '服务',
-    none: '没有成员提供服务。请使用 cluster.services.offer 或 serve，或配置文件中的 services。',
+    none: '没有成员提供服务。请使用 `cluster.services.offer` 或 `serve`，或配置文件中的 `services`。',
     lost: (count: string) => `${count} 个实例因成员故障而丢失`,
     age: (time: string) => `调用数据统计于 ${time}前。`,
     search: '搜索服务',
@@ -90,7 +91,7 @@ export function ServicesPage(): JSX.Element {
           isStale={isStale}
         />
         {status !== undefined && all.length === 0 ? (
-          <p class="quiet">{texts.none}</p>
+          <NoServices />
         ) : (
           <div class="row">
             <SearchField
@@ -124,6 +125,14 @@ export function ServicesPage(): JSX.Element {
   );
 }
 
+function NoServices(): JSX.Element {
+  return (
+    <p class="quiet">
+      <Prose text={textsOf(TEXTS).none} />
+    </p>
+  );
+}
+
 function ServicePanel(props: {
   service: ServiceCounts;
   skill: SkillCalls | undefined;
@@ -139,7 +148,9 @@ function ServicePanel(props: {
       {recentlyLost > 0 && <p class="lost">✕ {textsOf(TEXTS).lost(numberText(recentlyLost))}</p>}
       <ul class="plain troubles">
         {troubles.map((trouble) => (
-          <li key={trouble.type}>{troubleText(name, trouble, language.value)}</li>
+          <li key={trouble.type}>
+            <Prose text={troubleText(name, trouble, language.value)} quoted={service} />
+          </li>
         ))}
       </ul>
       {skill && <SkillFigures skill={skill} haveAllAnswered={haveAllAnswered} />}
