@@ -66,3 +66,17 @@ test('the settings follow the role of a token, until it is revoked', async (cont
   reload(`read:${TOKEN}-2`);
   await page.getByRole('heading', { name: 'Sign in' }).waitFor();
 });
+
+test('a whole line of the token file signs in', async (context) => {
+  const lines = [`read:${TOKEN}`, ` write  ${TOKEN}-2 # 值班`];
+  const file = join(program.folder, 'lines');
+  writeFileSync(file, lines.join('\n'), { mode: 0o600 });
+  const { http } = await program.agent('a', ['--http', '0', '--http-token-file', file]);
+  const page = await browser.open(context, `${http}/#/settings`);
+  for (const [i, role] of ['read', 'write'].entries()) {
+    await page.getByLabel('Token').fill(lines[i]!);
+    await page.keyboard.press('Enter');
+    await page.getByText(`Your token has the ${role} role.`).waitFor();
+    await page.getByRole('button', { name: 'Sign out' }).click();
+  }
+});

@@ -32,7 +32,7 @@ export function SignIn({ problem }: { problem: Error | undefined }): JSX.Element
         class="panel"
         onSubmit={(event) => {
           event.preventDefault();
-          signIn(token.value.trim());
+          signIn(token.value);
         }}
       >
         <h2>{texts.title}</h2>
