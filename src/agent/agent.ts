@@ -195,6 +195,7 @@ export class Agent {
       load: self === undefined ? null : cluster.load,
       checksum: self === undefined ? 0 : cluster.checksum,
       dataDir: this.#liveCluster.dataDir?.info ?? null,
+      now: Date.now(),
       uptimeMs: Math.round(performance.now() - this.#startedMs),
       rssBytes: process.memoryUsage.rss(),
       pid: process.pid,

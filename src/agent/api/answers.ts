@@ -135,6 +135,7 @@ export const agentInfo = z
     locks: lockStatus,
     checksum: z.number(),
     load: counters.nullable(),
+    now: milliseconds,
     uptimeMs: z.number(),
     rssBytes: count,
     pid: count,

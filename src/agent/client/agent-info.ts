@@ -44,6 +44,8 @@ export interface AgentInfo {
   readonly checksum: number;
   /** Counts of the items held in memory, and of those rejected because a limit was reached. */
   readonly load: ResourceCounts | null;
+  /** Time on the daemon's clock, in ms since 1970. Use it to turn its other times into ages. */
+  readonly now: number;
   readonly uptimeMs: number;
   readonly rssBytes: number;
   readonly pid: number;
