@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { DETECTION_MS } from '../../src/agent/client/status/shortfall.ts';
+import { Agents } from '../agent/agents.ts';
 import { TestBrowser } from './browser.ts';
 import { AppProcess } from '../support/app-process.ts';
 import { OPEN_HTTP } from '../support/open-http.ts';
@@ -9,6 +10,7 @@ import { firstLine, Program } from '../support/program.ts';
 import { agentStarter, member } from './dashboard-page.ts';
 
 const program = new Program();
+const agents = new Agents();
 const browser = new TestBrowser();
 const start = agentStarter(program);
 
@@ -95,4 +97,17 @@ test("a member that refuses connections isn't said to have exited", async (conte
   await page.locator('.why', { hasText: /declared it dead/ }).waitFor();
   expect(await page.locator('.why').innerText()).not.toMatch(/exited|Nothing is listening/);
   await page.close();
+});
+
+test("ages and times follow the agent's clock, not the browser's", async (context) => {
+  const { address, agent } = await agents.start({ name: 'a', http: '0' });
+  const page = await browser.open(context, 'about:blank');
+  await page.clock.setFixedTime('2001-01-01');
+  await page.goto(agent.url!);
+  await member(page, /^a alive.* \d+(\.\d+)? (s|min) /).waitFor();
+  await agents.start({ name: 'b', seeds: [address] });
+  await page.getByText(/^b joined at/).waitFor();
+  const times = await page.locator('.events time').allTextContents();
+  const year = String(new Date().getFullYear() % 100);
+  expect(times.filter((time) => !time.includes(`/${year}, `))).toEqual([]);
 });

@@ -1,3 +1,5 @@
+import { agentNow } from './agent-clock.ts';
+
 /**
  * Detects that the agent has stopped or frozen. A frozen process keeps its connections open, so the
  * page checks on it every second, with requests that it can answer without asking other members.
@@ -7,7 +9,7 @@
  */
 export class Heartbeat {
   /** When the agent last answered, in ms since 1970. */
-  #heardAt = Date.now();
+  #heardAt = agentNow();
   #silentBeats = 0;
   #isChecking = false;
   #timer: ReturnType<typeof setInterval> | undefined;
@@ -31,7 +33,7 @@ export class Heartbeat {
 
   /** Any answer counts, because a browser can queue the check behind slow requests. */
   handleAnswer(): void {
-    this.#heardAt = Date.now();
+    this.#heardAt = agentNow();
     this.#silentBeats = 0;
   }
 

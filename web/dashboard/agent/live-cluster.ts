@@ -9,6 +9,7 @@ import type { NamedHistoryEntry } from '../../../src/cluster/events/history-entr
 import { isLive } from '../../../src/membership/api/member.ts';
 import { textsOf } from '../../shared/language.ts';
 import { token } from '../../shared/token.ts';
+import { agentNow, setAgentClock } from './agent-clock.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';
@@ -79,7 +80,7 @@ export function ownName(): string {
 
 /** The time that ages count up to. It stands still while the page is stale. */
 export function shownNow(): number {
-  return staleSince.value ?? Date.now();
+  return staleSince.value ?? agentNow();
 }
 
 /** Connects again, with or without changes of the state and the map. */
@@ -109,8 +110,9 @@ async function followEvents(): Promise<void> {
 async function checkAgent(): Promise<void> {
   await readAccess();
   const report = await impatientClient.info();
+  setAgentClock(report.now);
   const { state } = connection.value;
-  const isDue = !hasChart() || Math.abs(Date.now() - infoReadAt) > REFRESH_MS;
+  const isDue = !hasChart() || performance.now() - infoReadAt > REFRESH_MS;
   if (isDue || state !== 'live') setInfo(report);
   if (report.phase !== 'running') {
     // An agent that leaves ends its stream with the reason.
@@ -120,7 +122,7 @@ async function checkAgent(): Promise<void> {
   } else if (state === 'live') {
     // A hidden tab only collects samples for the charts.
     if (!isDue || document.hidden) return;
-    if (Date.now() - membersReadAt > members.value.size * MS_PER_MEMBER)
+    if (performance.now() - membersReadAt > members.value.size * MS_PER_MEMBER)
       readMembers(client).catch(() => {}); // The next refresh tries again.
   } else if (state !== 'connecting') {
     // A stream that resumes has no snapshot, and a calm cluster has no events.
@@ -154,7 +156,7 @@ function setCurrent(state: 'live' | 'joining'): void {
 }
 
 async function readMembers(from: HearsayClient): Promise<void> {
-  membersReadAt = Date.now();
+  membersReadAt = performance.now();
   const first = eventCount;
   const listed = await from.members(true);
   flush();
@@ -171,9 +173,10 @@ let eventCount = 0;
 function receive(event: AgentEvent | Disconnected): void {
   // The stream reconnects by itself, and the heartbeat tells whether the agent is gone.
   if (event.type === 'disconnected') return;
-  if (event.type === 'closed') connection.value = { state: 'ended', at: Date.now(), event };
+  if (event.type === 'closed') connection.value = { state: 'ended', at: agentNow(), event };
   if (event.type === 'snapshot') {
-    membersReadAt = Date.now();
+    membersReadAt = performance.now();
+    setAgentClock(event.info.now);
     flush();
     batch(() => {
       setInfo(event.info);
@@ -185,7 +188,7 @@ function receive(event: AgentEvent | Disconnected): void {
     return;
   }
   if (waiting.length === 0) setTimeout(flush, DRAW_MS + members.value.size * DRAW_MS_PER_MEMBER);
-  waiting.push({ id: ++eventCount, at: Date.now(), event: withoutValue(event) });
+  waiting.push({ id: ++eventCount, at: agentNow(), event: withoutValue(event) });
 }
 
 /** Values can be large, and the page shows only the key. */
@@ -204,7 +207,7 @@ async function readHistory(): Promise<void> {
 }
 
 function setInfo(report: AgentInfo): void {
-  infoReadAt = Date.now();
+  infoReadAt = performance.now();
   info.value = report;
   addSample(report, (hasChart() ? REFRESH_MS : FIRST_MS) / 2);
 }

@@ -1,6 +1,7 @@
 /** The counters of the agent over time. The browser tab keeps them across a reload. */
 import { signal } from '@preact/signals';
 import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
+import { agentNow } from './agent-clock.ts';
 import { sampleOf, type Sample } from './rates.ts';
 
 /** Oldest first. */
@@ -13,7 +14,7 @@ export function hasChart(): boolean {
 
 /** Ignores a report within `gapMsMin` of the last, because rates over a short time would jump. */
 export function addSample(info: AgentInfo, gapMsMin: number): void {
-  const at = Date.now();
+  const at = agentNow();
   if (samples.value.length === 0) samples.value = storedSamples(info);
   if (Math.abs(at - (samples.value.at(-1)?.at ?? 0)) < gapMsMin) return;
   samples.value = [...samples.value, sampleOf(info, at)].slice(-SAMPLES_MAX);
@@ -27,7 +28,7 @@ export function addSample(info: AgentInfo, gapMsMin: number): void {
 function storedSamples(info: AgentInfo): Sample[] {
   try {
     const stored = JSON.parse(sessionStorage.getItem(keyOf(info)) ?? '[]') as Sample[];
-    return stored.filter(({ at }) => Date.now() - at < AGE_MS_MAX);
+    return stored.filter(({ at }) => agentNow() - at < AGE_MS_MAX);
   } catch {
     return [];
   }

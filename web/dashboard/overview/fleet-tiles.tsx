@@ -7,6 +7,7 @@ import type { ClusterStatus } from '../../../src/agent/client/status/cluster-sta
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
 import { useSize } from '../../shared/use-size.ts';
+import { shownNow } from '../agent/live-cluster.ts';
 import { statusText } from '../status-mark.tsx';
 import { groupMembers, looksIn } from './member-groups.ts';
 import type { GroupFilter, Look, TileGroup } from './member-groups.ts';
@@ -53,7 +54,7 @@ export function FleetTiles(props: {
   const automatic = status.tags[0]?.key;
   const key = chosenKey.value ?? automatic;
   const keys = useMemo(() => tagKeys(members), [members]);
-  const groups = groupMembers(members, key, looksIn(members, status, Date.now()));
+  const groups = groupMembers(members, key, looksIn(members, status, shownNow()));
   const place = useRef<HTMLDivElement>(null);
   const fitting = Math.round(Math.sqrt((useSize(place).width * HEIGHT) / members.length));
   const pitch = Math.max(PITCH_MIN, Math.min(fitting, PITCH_MAX));
