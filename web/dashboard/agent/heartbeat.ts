@@ -1,5 +1,14 @@
 import { agentNow } from './agent-clock.ts';
 
+interface Watch {
+  /** Rejects if the agent doesn't answer. Only one check runs at a time. */
+  check(): Promise<void>;
+  /** Called at every beat for as long as the agent's answer is overdue. */
+  onDelay(): void;
+  /** Called at every beat for as long as the agent is unresponsive. */
+  onSilence(heardAt: number): void;
+}
+
 /**
  * Detects that the agent has stopped or frozen. A frozen process keeps its connections open, so the
  * page checks on it every second, with requests that it can answer without asking other members.
@@ -12,23 +21,23 @@ export class Heartbeat {
   #heardAt = agentNow();
   #silentBeats = 0;
   #isChecking = false;
+  #watch: Watch | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
   #next = Promise.withResolvers<void>();
 
-  /**
-   * @param check rejects if the agent doesn't answer. Only one runs at a time.
-   * @param onSilence called at every beat for as long as the agent is unresponsive
-   */
-  start(check: () => Promise<void>, onSilence: (heardAt: number) => void): void {
+  start(watch: Watch): void {
+    this.#watch = watch;
     this.#timer = setInterval(() => {
-      if (++this.#silentBeats > SILENT_BEATS_MAX) onSilence(this.#heardAt);
-      void this.#beat(check);
+      if (++this.#silentBeats > SLOW_BEATS_MAX) watch.onDelay();
+      if (this.#silentBeats > SILENT_BEATS_MAX) watch.onSilence(this.#heardAt);
+      void this.beat();
     }, BEAT_MS);
-    void this.#beat(check);
+    void this.beat();
   }
 
   stop(): void {
     clearInterval(this.#timer);
+    this.#watch = undefined;
   }
 
   /** Any answer counts, because a browser can queue the check behind slow requests. */
@@ -42,20 +51,12 @@ export class Heartbeat {
     return this.#next.promise;
   }
 
-  /** Runs `follow` again whenever it ends or fails, once the agent answers. */
-  async repeat(follow: () => Promise<void>, signal?: AbortSignal): Promise<void> {
-    const isStopped = (): boolean => signal?.aborted === true;
-    while (!isStopped()) {
-      await follow().catch(() => {});
-      await this.next();
-    }
-  }
-
-  async #beat(check: () => Promise<void>): Promise<void> {
-    if (this.#isChecking) return;
+  /** Checks now, unless a check is already running. */
+  async beat(): Promise<void> {
+    if (this.#isChecking || this.#watch === undefined) return;
     this.#isChecking = true;
     try {
-      await check();
+      await this.#watch.check();
       this.handleAnswer();
       this.#next.resolve();
       this.#next = Promise.withResolvers();
@@ -68,5 +69,7 @@ export class Heartbeat {
 }
 
 const BEAT_MS = 1000;
+/** Leaves two beats to act on a delay before it counts as silence. */
+const SLOW_BEATS_MAX = 2;
 /** Twice as long as the slowest request takes, which is one that asks every member. */
 const SILENT_BEATS_MAX = 4;

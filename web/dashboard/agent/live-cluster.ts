@@ -14,6 +14,7 @@ import { Heartbeat } from './heartbeat.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';
 import { addSample, hasChart } from './samples.ts';
+import { Streams } from './streams.ts';
 
 export type Connection =
   | { readonly state: 'connecting' | 'live' }
@@ -30,6 +31,7 @@ type ClosedEvent = Extract<AgentEvent, { readonly type: 'closed' }>;
 
 export const hasToken = token !== undefined;
 export const heartbeat = new Heartbeat();
+export const streams = new Streams(heartbeat);
 export const client = new HearsayClient({
   token,
   async fetch(url, options) {
@@ -70,7 +72,6 @@ export const events = signal<readonly ArrivedEvent[]>([]);
 
 /** True if `events` has changes of the state and the map. They can be many. */
 export const showsData = signal(false);
-let stream = new AbortController();
 
 /** Name of the agent for people. That of a guest is random, and no list of members shows it. */
 export function ownName(): string {
@@ -86,24 +87,28 @@ export function shownNow(): number {
 /** Connects again, with or without changes of the state and the map. */
 export function showData(isShown: boolean): void {
   showsData.value = isShown;
-  stream.abort();
+  streams.restart();
 }
 
 /** Follows the agent until the page is closed, and connects again after each interruption. */
 export async function followAgent(): Promise<void> {
-  heartbeat.start(checkAgent, (at) => {
-    if (staleSince.value === undefined) connection.value = { state: 'lost', at };
+  heartbeat.start({
+    check: checkAgent,
+    onDelay() {
+      // The check may be waiting for a connection, because of other windows' streams.
+      if (connection.value.state === 'live') streams.pause();
+    },
+    onSilence(at) {
+      if (staleSince.value === undefined) connection.value = { state: 'lost', at };
+    },
   });
   await heartbeat.next();
-  await heartbeat.repeat(followEvents);
+  await streams.keep(followEvents);
 }
 
-async function followEvents(): Promise<void> {
-  while (info.value?.phase === 'running') {
-    stream = new AbortController();
-    const options = { data: showsData.value, signal: stream.signal };
-    for await (const event of client.liveEvents(options)) receive(event);
-  }
+async function followEvents(signal: AbortSignal): Promise<void> {
+  if (info.value?.phase !== 'running') return;
+  for await (const event of client.liveEvents({ data: showsData.value, signal })) receive(event);
 }
 
 /** Reads what events don't report: the token's role, the counters and the round trips. */
@@ -118,16 +123,13 @@ async function checkAgent(): Promise<void> {
     // An agent that leaves ends its stream with the reason.
     if (report.phase !== 'joining' && (state === 'live' || state === 'ended')) return;
     if (state !== 'joining') members.value = new Map();
+    streams.close();
     setCurrent('joining');
   } else if (state === 'live') {
     // A hidden tab only collects samples for the charts.
     if (!isDue || document.hidden) return;
     if (performance.now() - membersReadAt > members.value.size * MS_PER_MEMBER)
-      readMembers(client).catch(() => {}); // The next refresh tries again.
-  } else if (state !== 'connecting') {
-    // A stream that resumes has no snapshot, and a calm cluster has no events.
-    await readMembers(impatientClient);
-    setCurrent('live');
+      readMembers().catch(() => {}); // The next refresh tries again.
   }
 }
 
@@ -155,10 +157,10 @@ function setCurrent(state: 'live' | 'joining'): void {
   });
 }
 
-async function readMembers(from: HearsayClient): Promise<void> {
+async function readMembers(): Promise<void> {
   membersReadAt = performance.now();
   const first = eventCount;
-  const listed = await from.members(true);
+  const listed = await client.members(true);
   flush();
   // These events can be newer than the answer.
   const newer = events.value.filter(({ id }) => id > first);
@@ -222,7 +224,7 @@ function flush(): void {
   });
 }
 
-/** Enough to download the members of a large cluster. */
+/** Enough for a slow network. */
 const CHECK_MS_MAX = 10_000;
 /** Every fifth beat. Pages repeat their requests whenever `info` changes. */
 const REFRESH_MS = 4500;

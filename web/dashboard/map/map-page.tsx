@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
-import { access, client, connection, heartbeat } from '../agent/live-cluster.ts';
+import { access, client, connection, streams } from '../agent/live-cluster.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { EntryTable } from '../member/entry-table.tsx';
 import { matchesSearch } from '../search.ts';
@@ -47,8 +47,9 @@ export function MapPage(): JSX.Element {
   const isLive = connection.value.state === 'live';
   useEffect(() => {
     const stop = new AbortController();
-    const follow = async () => followMap((found) => (entries.value = found), stop.signal);
-    if (isLive) void heartbeat.repeat(follow, stop.signal);
+    const follow = async (signal: AbortSignal): Promise<void> =>
+      followMap((found) => (entries.value = found), signal);
+    if (isLive) void streams.keep(follow, stop.signal);
     return () => stop.abort();
   }, [isLive]);
   const all = entries.value ?? [];
