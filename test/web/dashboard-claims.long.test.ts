@@ -1,5 +1,6 @@
 /** The dashboard claims only what its agent knows. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Route } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { DETECTION_MS } from '../../src/agent/client/status/shortfall.ts';
 import { Agents } from '../agent/agents.ts';
@@ -71,8 +72,14 @@ test.for([0, 2000])(
     const page = await browser.open(context, first!.http);
     page.removeAllListeners('console'); // Chromium reports each lost connection.
     await member(page, /^old alive/).waitFor();
+    await page.evaluate(`{
+      window.wrongLines = 0;
+      const check = () => (wrongLines += /old joined/.test(document.body.innerText));
+      window.observer = new MutationObserver(check);
+    }`);
     first!.kill();
     await page.getByText('The agent is not responding.').waitFor();
+    await page.evaluate(`observer.observe(document.body, { childList: true, subtree: true })`);
     const flags = [...OPEN_HTTP.with(1, new URL(first!.http).port), '--join', old!.address];
     // During a slow join, the page reconnects before the agent knows any member.
     old!.kill('SIGSTOP');
@@ -82,7 +89,8 @@ test.for([0, 2000])(
     await page.getByRole('link', { name: 'Events', exact: true }).click();
     await page.getByText(/^new joined at/).waitFor();
     await page.getByText(/^old first seen at \S+, running since/).waitFor();
-    expect(await page.getByText(/^old joined/).count()).toBe(0);
+    expect(await page.getByText(/^old first seen/).count()).toBe(1);
+    expect(await page.evaluate('wrongLines')).toBe(0);
     const details = JSON.parse(program.run(['members', 'old', '--name', 'a', '--json']).out);
     expect(details.member.since).toBe(details.member.start);
   },
@@ -110,4 +118,25 @@ test("ages and times follow the agent's clock, not the browser's", async (contex
   const times = await page.locator('.events time').allTextContents();
   const year = String(new Date().getFullYear() % 100);
   expect(times.filter((time) => !time.includes(`/${year}, `))).toEqual([]);
+});
+
+test('each event is listed once, however slowly the history arrives', async (context) => {
+  const { address, agent, client } = await agents.start({ name: 'a', http: '0' });
+  const page = await browser.open(context, `${agent.url}/#/events`);
+  const data = page.getByLabel('State and map changes');
+  await Promise.all([page.waitForResponse(/events\?data/), data.check()]);
+  await client.set('map', 'x', 1);
+  await page.getByText('a changed map key x').waitFor();
+  const request = Promise.withResolvers<Route>();
+  await page.route(/\/v1\/history/, request.resolve, { times: 1 });
+  await data.uncheck(); // Takes a new snapshot.
+  const history = await request.promise;
+  await agents.start({ name: 'b', seeds: [address] });
+  await Promise.all([page.waitForResponse(/history/), history.continue()]);
+  await agents.start({ name: 'c', seeds: [address] });
+  await page.getByText(/^c joined/).waitFor();
+  const lines = await page.locator('.events li > span').allInnerTexts();
+  expect(
+    lines.filter((line) => /joined|map key/.test(line)).map((line) => line.slice(0, 9)),
+  ).toEqual(['c joined ', 'b joined ', 'a changed', 'a joined ']);
 });

@@ -3,9 +3,7 @@ import { batch, computed, signal } from '@preact/signals';
 import { HearsayClient } from '../../../src/agent/client/hearsay-client.ts';
 import type { AgentEvent, Access } from '../../../src/agent/client/messages.ts';
 import type { AgentInfo } from '../../../src/agent/client/agent-info.ts';
-import type { Disconnected } from '../../../src/agent/client/agent-connection.ts';
 import type { HearsayError } from '../../../src/core/index.ts';
-import type { NamedHistoryEntry } from '../../../src/cluster/events/history-entry.ts';
 import { isLive } from '../../../src/membership/api/member.ts';
 import { textsOf } from '../../shared/language.ts';
 import { token } from '../../shared/token.ts';
@@ -13,6 +11,7 @@ import { agentNow, setAgentClock } from './agent-clock.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { applyEvents, membersByName } from './member-changes.ts';
 import type { ArrivedEvent, MembersByName } from './member-changes.ts';
+import { pastEvents, type PastEvent } from './past-events.ts';
 import { addSample, hasChart } from './samples.ts';
 import { Streams } from './streams.ts';
 
@@ -28,6 +27,7 @@ export type Connection =
   | { readonly state: 'refused'; readonly problem?: Error };
 
 type ClosedEvent = Extract<AgentEvent, { readonly type: 'closed' }>;
+type Snapshot = Extract<AgentEvent, { readonly type: 'snapshot' }>;
 
 export const hasToken = token !== undefined;
 export const heartbeat = new Heartbeat();
@@ -65,8 +65,8 @@ export const members = signal<MembersByName>(new Map());
 export const seesNobody = computed(
   () => info.value?.isGuest === true && !members.value.values().some(isLive),
 );
-/** Recorded events of members from before this page was connected, oldest first. */
-export const history = signal<readonly NamedHistoryEntry[]>([]);
+/** Events before the latest snapshot, oldest first. Undefined before the first answer. */
+export const history = signal<readonly PastEvent[] | undefined>(undefined);
 /** Events since then, oldest first. */
 export const events = signal<readonly ArrivedEvent[]>([]);
 
@@ -108,7 +108,14 @@ export async function followAgent(): Promise<void> {
 
 async function followEvents(signal: AbortSignal): Promise<void> {
   if (info.value?.phase !== 'running') return;
-  for await (const event of client.liveEvents({ data: showsData.value, signal })) receive(event);
+  for await (const event of client.liveEvents({ data: showsData.value, signal })) {
+    // The stream reconnects by itself, and the heartbeat tells whether the agent is gone.
+    if (event.type === 'disconnected') continue;
+    if (event.type !== 'snapshot') receive(event);
+    // To an agent that is still joining, every member would seem to be new.
+    else if (event.info.phase !== 'running') return;
+    else await applySnapshot(event);
+  }
 }
 
 /** Reads what events don't report: the token's role, the counters and the round trips. */
@@ -171,24 +178,30 @@ let infoReadAt = 0;
 let membersReadAt = 0;
 const waiting: ArrivedEvent[] = [];
 let eventCount = 0;
+/** The instance of the agent whose events are listed. */
+let eventsFrom: AgentInfo['nodeId'] = null;
 
-function receive(event: AgentEvent | Disconnected): void {
-  // The stream reconnects by itself, and the heartbeat tells whether the agent is gone.
-  if (event.type === 'disconnected') return;
+async function applySnapshot(snapshot: Snapshot): Promise<void> {
+  membersReadAt = performance.now();
+  setAgentClock(snapshot.info.now);
+  flush();
+  batch(() => {
+    setInfo(snapshot.info);
+    members.value = membersByName(snapshot.members);
+    setCurrent('live');
+  });
+  const recorded = await impatientClient.history();
+  const isSame = snapshot.info.nodeId === eventsFrom;
+  const shown = isSame ? [...(history.value ?? []), ...events.value] : [];
+  eventsFrom = snapshot.info.nodeId;
+  batch(() => {
+    history.value = pastEvents(snapshot.info.now, recorded, shown).slice(-EVENTS_MAX);
+    events.value = [];
+  });
+}
+
+function receive(event: ArrivedEvent['event']): void {
   if (event.type === 'closed') connection.value = { state: 'ended', at: agentNow(), event };
-  if (event.type === 'snapshot') {
-    membersReadAt = performance.now();
-    setAgentClock(event.info.now);
-    flush();
-    batch(() => {
-      setInfo(event.info);
-      members.value = membersByName(event.members);
-      events.value = []; // They are in the history now.
-      setCurrent('live');
-    });
-    void readHistory();
-    return;
-  }
   if (waiting.length === 0) setTimeout(flush, DRAW_MS + members.value.size * DRAW_MS_PER_MEMBER);
   waiting.push({ id: ++eventCount, at: agentNow(), event: withoutValue(event) });
 }
@@ -198,14 +211,6 @@ function withoutValue(event: ArrivedEvent['event']): ArrivedEvent['event'] {
   if (event.type !== 'state-changed' && event.type !== 'map-changed') return event;
   const { value: _value, base64: _base64, ...rest } = event;
   return rest;
-}
-
-async function readHistory(): Promise<void> {
-  try {
-    history.value = await client.history();
-  } catch {
-    // The heartbeat reports a lost connection.
-  }
 }
 
 function setInfo(report: AgentInfo): void {

@@ -3,6 +3,7 @@ import { type NamedHistoryEntry, STATUS_AFTER } from '../../../src/cluster/event
 import { shownStatus } from '../../../src/agent/client/shown-status.ts';
 import { events, history, info, members } from '../agent/live-cluster.ts';
 import type { ArrivedEvent } from '../agent/member-changes.ts';
+import type { PastEvent } from '../agent/past-events.ts';
 import type { Status } from '../status.ts';
 import { eventText, historyText } from './event-texts.ts';
 
@@ -18,16 +19,17 @@ export interface EventLine {
 }
 
 /** All known events, oldest first. */
-export const lines = computed(() => [
-  ...history.value.map(lineOfEntry),
-  ...events.value.map(lineOfEvent),
-]);
+export const lines = computed(() => known.value.map(lineOf));
 
 /** The newest first. Fast, because it leaves out all others before it makes texts. */
 export function latestLines(count: number): EventLine[] {
-  const earlier = history.value.slice(-count).map(lineOfEntry);
-  const recent = events.value.slice(-count).map(lineOfEvent);
-  return [...earlier, ...recent].slice(-count).toReversed();
+  return known.value.slice(-count).map(lineOf).toReversed();
+}
+
+const known = computed(() => [...(history.value ?? []), ...events.value]);
+
+function lineOf(past: PastEvent, index: number): EventLine {
+  return 'event' in past ? lineOfEvent(past) : lineOfEntry(past, index);
 }
 
 function lineOfEntry(entry: NamedHistoryEntry, index: number): EventLine {
@@ -53,7 +55,6 @@ function subjectOf(event: ArrivedEvent['event']): string | undefined {
   return 'member' in event ? event.member.name : undefined;
 }
 
-/** Unknown while the agent is joining, which is when it first sees the older members. */
 const ownStart = computed(() => info.value?.start ?? 0);
 
 /** Names of the members by their `nodeId`. */

@@ -2,7 +2,7 @@ import { useComputed, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { numberText } from '../../shared/format.ts';
 import { textsOf } from '../../shared/language.ts';
-import { members, showData, showsData } from '../agent/live-cluster.ts';
+import { history, members, showData, showsData } from '../agent/live-cluster.ts';
 import { matchesSearch } from '../search.ts';
 import { SearchField } from '../search-field.tsx';
 import { lines, type EventLine } from './event-line.ts';
@@ -77,7 +77,7 @@ export function EventsPage(): JSX.Element {
             <span class="quiet">{texts.waiting(numberText(waiting))}</span>
           )}
         </div>
-        {found.value.length === 0 && (
+        {history.value !== undefined && found.value.length === 0 && (
           <p class="quiet">{lines.value.length === 0 ? texts.none : texts.noMatch}</p>
         )}
         <EventList lines={found.value.slice(0, SHOWN_MAX)} />
