@@ -24,14 +24,16 @@ const APPLICATION = `
   setInterval(() => {}, 1000);
   console.log('ready');`;
 
+const environmentOf = (cluster: string) => ({
+  HEARSAY_ONE_MACHINE: '1',
+  HEARSAY_CLUSTER: cluster,
+  HEARSAY_HOME: `${program.folder}/home`,
+  XDG_RUNTIME_DIR: program.folder,
+  TMPDIR: program.folder,
+});
+
 test('an application that crashes, scales down and stops', async (context) => {
-  const env = {
-    HEARSAY_ONE_MACHINE: '1',
-    HEARSAY_CLUSTER: 'claims',
-    HEARSAY_HOME: `${program.folder}/home`,
-    XDG_RUNTIME_DIR: program.folder,
-    TMPDIR: program.folder,
-  };
+  const env = environmentOf('claims');
   const launch = async () => {
     const app = new AppProcess(['--input-type=module', '-e', APPLICATION], { env });
     onTestFinished(async () => app.kill());
@@ -139,4 +141,23 @@ test('each event is listed once, however slowly the history arrives', async (con
   expect(
     lines.filter((line) => /joined|map key/.test(line)).map((line) => line.slice(0, 9)),
   ).toEqual(['c joined ', 'b joined ', 'a changed', 'a joined ']);
+});
+
+test('a dead worker is accused by "this dashboard", and keeps its skill', async (context) => {
+  const env = environmentOf('accuser');
+  const code = `${APPLICATION}; cluster.services.serve('think', () => {});`;
+  const app = new AppProcess(['--input-type=module', '-e', code], { env });
+  onTestFinished(async () => app.kill());
+  await app.line(/^ready$/);
+  const [url] = /http:\S+/.exec(await firstLine(program.spawn(['dashboard'], { env })))!;
+  const page = await browser.open(context, url);
+  await page.getByText(/^2 of 2 healthy$/).waitFor();
+  await app.kill();
+  await page.locator('.events').getByText('suspected by this dashboard').waitFor();
+  await member(page, / dead/).getByRole('link').click();
+  await page.locator('.why').getByText('was suspected by this dashboard').waitFor();
+  const tables = page.locator('.instances');
+  await tables.filter({ hasText: /^Skill.*think/ }).waitFor();
+  expect(await tables.filter({ hasText: 'Load' }).locator('tbody tr').count()).toBe(1);
+  await page.close();
 });

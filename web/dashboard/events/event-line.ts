@@ -6,6 +6,7 @@ import type { ArrivedEvent } from '../agent/member-changes.ts';
 import type { PastEvent } from '../agent/past-events.ts';
 import type { Status } from '../status.ts';
 import { eventText, historyText } from './event-texts.ts';
+import { withOwnName } from './with-own-name.ts';
 
 /** Event as the list shows it. */
 export interface EventLine {
@@ -35,7 +36,7 @@ function lineOf(past: PastEvent, index: number): EventLine {
 function lineOfEntry(entry: NamedHistoryEntry, index: number): EventLine {
   const { at, name, type } = entry;
   const key = `before ${index}`;
-  return { key, at, name, status: STATUS_AFTER[type], text: historyText(entry) };
+  return { key, at, name, status: STATUS_AFTER[type], text: historyText(withOwnName(entry)) };
 }
 
 function lineOfEvent({ id, at, event }: ArrivedEvent): EventLine {
@@ -45,7 +46,7 @@ function lineOfEvent({ id, at, event }: ArrivedEvent): EventLine {
     at,
     name: subjectOf(event),
     status: member && shownStatus(member),
-    text: eventText(event, ownStart.value),
+    text: eventText(withOwnName(event), ownStart.value),
   };
 }
 

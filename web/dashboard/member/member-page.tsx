@@ -15,6 +15,7 @@ import { access, client, info, members, ownName, shownNow } from '../agent/live-
 import { useAnswer, usePolledAnswer } from '../agent/use-answer.ts';
 import { ConfirmedAction } from '../confirmed-action.tsx';
 import { historyText } from '../events/event-texts.ts';
+import { withOwnName } from '../events/with-own-name.ts';
 import { compare } from '../natural-order.ts';
 import { Problem } from '../problem.tsx';
 import { Prose } from '../prose.tsx';
@@ -54,9 +55,10 @@ function KnownMember({ name }: { name: string }): JSX.Element {
         <Problem error={problem} />
       </main>
     );
-  const { member, history, recordedBy, entries, instances } = value;
+  const { member, recordedBy, entries, instances } = value;
+  const history = value.history.map(withOwnName);
   const explanation = { ...textsOf(EXPLANATIONS), time: timeText };
-  const why = explainSuspicion({ ...value, views }, shownNow(), explanation);
+  const why = explainSuspicion({ ...value, history, views }, shownNow(), explanation);
   return (
     <main tabIndex={-1} class="member">
       <Title member={member} />
