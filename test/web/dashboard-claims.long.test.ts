@@ -161,3 +161,19 @@ test('a dead worker is accused by "this dashboard", and keeps its skill', async 
   expect(await tables.filter({ hasText: 'Load' }).locator('tbody tr').count()).toBe(1);
   await page.close();
 });
+
+test('no page says that there is nothing before the agent has answered', async (context) => {
+  const { agent } = await agents.start({ name: 'a', http: '0', allowImpairments: true });
+  const page = await browser.open(context, 'about:blank');
+  const held: Route[] = [];
+  await page.route(/\/v1\/(traces|impairments|map|history)/, (route) => void held.push(route));
+  await page.goto(agent.url!);
+  for (const name of ['Events', 'Traces', 'Settings', 'Map']) {
+    await page.getByRole('link', { name, exact: true }).click();
+    await page.locator('[aria-current=page]', { hasText: name }).waitFor();
+    if (name === 'Map') await sleep(300); // It collects changes before it draws.
+    expect(await page.locator('main').innerText()).not.toMatch(/None|No events|is empty/);
+  }
+  await held.at(-1)!.continue();
+  await page.getByText('The map is empty.').waitFor();
+});

@@ -32,14 +32,7 @@ type Snapshot = Extract<AgentEvent, { readonly type: 'snapshot' }>;
 export const hasToken = token !== undefined;
 export const heartbeat = new Heartbeat();
 export const streams = new Streams(heartbeat);
-export const client = new HearsayClient({
-  token,
-  async fetch(url, options) {
-    const response = await fetch(url, options);
-    if (response.ok) heartbeat.handleAnswer();
-    return response;
-  },
-});
+export const client = clientWith(() => {});
 /** For the heartbeat, which must not wait forever on a connection that the network has dropped. */
 const impatientClient = new HearsayClient({
   token,
@@ -72,6 +65,20 @@ export const events = signal<readonly ArrivedEvent[]>([]);
 
 /** True if `events` has changes of the state and the map. They can be many. */
 export const showsData = signal(false);
+
+/** Returns a client that reports each successful response, before its body has arrived. */
+export function clientWith(onAnswer: () => void): HearsayClient {
+  return new HearsayClient({
+    token,
+    async fetch(url, options) {
+      const response = await fetch(url, options);
+      if (!response.ok) return response;
+      heartbeat.handleAnswer();
+      onAnswer();
+      return response;
+    },
+  });
+}
 
 /** Name of the agent for people. That of a guest is random, and no list of members shows it. */
 export function ownName(): string {

@@ -1,5 +1,5 @@
 import type { ListedEntry } from '../../../src/agent/client/messages.ts';
-import { client } from '../agent/live-cluster.ts';
+import { clientWith } from '../agent/live-cluster.ts';
 import { compare } from '../natural-order.ts';
 
 /** Sorted by key. */
@@ -20,7 +20,7 @@ export async function followMap(
       if (!signal.aborted) show([...entries.values()]);
     }, DRAW_MS);
   };
-  showSoon(); // Also if the map is empty.
+  const client = clientWith(showSoon); // An empty map has no changes.
   for await (const change of client.watch('map', '', signal)) {
     if (change.type === 'overflow') return followMap(show, signal);
     const { key, value, base64 } = change;

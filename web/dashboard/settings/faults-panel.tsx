@@ -12,8 +12,8 @@ export function FaultsPanel(): JSX.Element {
   const texts = textsOf(SETTINGS_TEXTS);
   const [loss, delay] = [useSignal(10), useSignal(0)];
   const changes = useSignal(0);
-  const { value = {} } = useAnswer(async () => client.impairments(), [changes.value, info.value]);
-  const active = Object.entries(value).map(
+  const { value } = useAnswer(async () => client.impairments(), [changes.value, info.value]);
+  const active = Object.entries(value ?? {}).map(
     ([name, setting]) => `${texts.faultWord(name)}: ${texts.faultWord(String(setting))}`,
   );
   const impair = async (settings: Parameters<typeof client.impair>[0]): Promise<void> => {
@@ -31,7 +31,7 @@ export function FaultsPanel(): JSX.Element {
     <section class="panel">
       <h2>{texts.faults}</h2>
       {active.length === 0 ? (
-        <p class="quiet">{texts.noFaults}</p>
+        <p class="quiet">{value ? texts.noFaults : '…'}</p>
       ) : (
         <div class="row active-faults">
           {texts.activeFaults(active.join(', '))}

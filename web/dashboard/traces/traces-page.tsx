@@ -7,6 +7,7 @@ import { textsOf } from '../../shared/language.ts';
 import { access, client, info, members } from '../agent/live-cluster.ts';
 import { useAnswer } from '../agent/use-answer.ts';
 import { Problem } from '../problem.tsx';
+import { Prose } from '../prose.tsx';
 import { traceHref, type EventId } from '../route.ts';
 import { ValueForm } from '../value-form.tsx';
 import { TraceTree } from './trace-tree.tsx';
@@ -15,7 +16,7 @@ const TEXTS = {
   en: {
     title: 'Traced events',
     about: 'A trace shows the path an event took to each member.',
-    none: 'None yet. To publish one: hearsay event TOPIC VALUE --trace',
+    none: 'None yet. To publish one: `hearsay event TOPIC VALUE --trace`',
     missing: 'This agent has no trace of that event. It keeps only recent ones.',
     publish: 'Publish',
     topic: 'Topic',
@@ -26,7 +27,7 @@ const TEXTS = {
   zh: {
     title: '被追踪的事件',
     about: '被追踪的事件会显示它经由哪条路径到达每个成员。',
-    none: '还没有。发布一个：hearsay event 主题 值 --trace',
+    none: '还没有。发布一个：`hearsay event TOPIC VALUE --trace`',
     missing: '本代理没有这个事件的追踪记录。它只保留最近的记录。',
     publish: '发布',
     topic: '主题',
@@ -40,11 +41,11 @@ const TEXTS = {
 export function TracesPage({ linked }: { linked: EventId | undefined }): JSX.Element {
   const texts = textsOf(TEXTS);
   const published = useSignal(0);
-  const { value: traced = [], problem } = useAnswer(
+  const { value: traced, problem } = useAnswer(
     async () => client.traced(),
     [info.value, published.value],
   );
-  const chosen = linked ?? traced[0];
+  const chosen = linked ?? traced?.[0];
   const publish = async (topic: string, value: Json): Promise<void> => {
     await client.publish(topic, { value, trace: true });
     location.hash = '#/traces';
@@ -54,7 +55,9 @@ export function TracesPage({ linked }: { linked: EventId | undefined }): JSX.Ele
     <main tabIndex={-1} class="traces">
       <section class="panel">
         <h2>{texts.title}</h2>
-        <p class="quiet">{traced.length === 0 ? texts.none : texts.about}</p>
+        <p class="quiet">
+          <Prose text={traced?.length === 0 ? texts.none : texts.about} />
+        </p>
         {access.value.role !== 'read' && (
           <>
             <p class="quiet">{texts.real}</p>
@@ -62,7 +65,7 @@ export function TracesPage({ linked }: { linked: EventId | undefined }): JSX.Ele
           </>
         )}
         <ul class="plain">
-          {traced.map((event) => (
+          {traced?.map((event) => (
             <EventLink key={traceHref(event)} event={event} chosen={chosen} />
           ))}
         </ul>
