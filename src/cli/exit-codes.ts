@@ -117,6 +117,7 @@ const EXIT_CODE_BY_ERROR: Readonly<Record<ErrorCode, number>> = {
   SEND_TIMEOUT: ExitCode.Failed,
   LOAD_TIMEOUT: ExitCode.Failed,
   MESSAGES_MISSED: ExitCode.Failed,
+  VIEW_INCOMPLETE: ExitCode.Failed,
   MAP_UNAVAILABLE: ExitCode.Failed,
   WRITE_TIMEOUT: ExitCode.Failed,
   WRITE_UNCONFIRMED: ExitCode.Failed,

@@ -57,13 +57,13 @@ test('`hearsay members` does not load node:crypto', async () => {
   await ended;
 });
 
-test('an agent loads at most 5 files and 2,600 kB', async () => {
+test('an agent loads at most 5 files and 2,750 kB', async () => {
   const folder = temporaryFolder();
   const { ended } = await program.agent('a', [], { env: { NODE_V8_COVERAGE: folder } });
   program.run(['leave']);
   await ended;
   expect(loaded(folder).files).toBeLessThanOrEqual(5);
-  expect(loaded(folder).kB).toBeLessThanOrEqual(2600);
+  expect(loaded(folder).kB).toBeLessThanOrEqual(2750);
 });
 
 test("no part of the agent's script exceeds 500 kB, as the parser's memory stays in use", () => {

@@ -46,6 +46,7 @@ const CHINESE: Readonly<Partial<Record<ErrorCode, string>>> = {
   DATA_FULL: '状态、共享映射或写入队列已满。',
   QUERY_TOO_LARGE: '查询或其回答超出大小限制。',
   TOO_MANY_QUERIES: '未完成的查询过多。请稍后重试。',
+  VIEW_INCOMPLETE: '守护进程刚刚启动，或可能与集群失联，因此还不知道有哪些实例。',
   NO_SUCH_TRACE: '本节点最近没有收到这个被追踪的事件。',
   BAD_TOPIC: '主题必须是 1 到 128 字节的文本。',
   EVENT_TOO_LARGE: '事件超出大小限制。',

@@ -175,7 +175,7 @@ export const queryNotice = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('answer'),
     from: z.string(),
-    error: z.string().optional(),
+    error: z.looseObject({ why: z.string(), text: z.string() }).optional(),
     ...encodedContent,
   }),
   z.looseObject({ type: z.literal('summary') }),

@@ -1,5 +1,5 @@
 import { formatAddress, ipOf, UsageError } from '../../core/index.ts';
-import { isWildcard, reachableIp } from '../../live/net/interface-address.ts';
+import { externalIps, isWildcard, reachableIp } from '../../live/net/interface-address.ts';
 import { parseListenAddress, type ListenAddress } from '../options/listen-address.ts';
 
 /** Options of an agent for its DNS server. */
@@ -40,7 +40,7 @@ export function dnsSettings({ serveDns, serveDnsDomain }: DnsOptions): DnsSettin
   const { host, port } = parseListenAddress('serveDns', serveDns, 8600);
   const ip = ipOf(formatAddress(host, 1) ?? host);
   // Node.js can't tell which address a datagram was sent to, or choose the source of a reply.
-  if (isWildcard(ip)) {
+  if (isWildcard(ip) && externalIps(ip).length > 1) {
     throw new UsageError(
       'BAD_OPTION',
       `serveDns: on ${ip}, replies can come from another address than the one asked, and ` +

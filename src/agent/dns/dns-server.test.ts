@@ -114,9 +114,6 @@ test('Prometheus gets no target for an instance without a server', async () => {
 
 test.for([
   [{ serveDns: 'example.com:53' }, /^serveDns: expected a port such as 8600/],
-  [{ serveDns: '0.0.0.0:0' }, /^serveDns: on 0\.0\.0\.0, replies can come from another/],
-  [{ serveDns: '[::]:0' }, /^serveDns: on ::, replies/],
-  [{ serveDns: '[0:0::0]:0' }, /^serveDns: on ::, replies/],
   [{ serveDnsDomain: 'a..b' }, /^serveDnsDomain: expected a domain/],
   [{ serveDns: undefined, serveDnsDomain: 'consul' }, /^serveDnsDomain: has no effect/],
 ] as const)('it refuses %j', async ([options, message]) => {

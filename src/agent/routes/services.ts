@@ -7,7 +7,6 @@ import type { ServiceInstance } from '../../features/services/instance.ts';
 import * as answers from '../api/answers.ts';
 import { flag } from '../api/fields.ts';
 import { route } from '../api/route.ts';
-import { errorResponse } from '../api/send-error.ts';
 import { sendEvents } from '../api/send-events.ts';
 import { answerOf, hasServer, viewDoubt } from '../services/view-limits.ts';
 
@@ -16,7 +15,7 @@ export const serviceRoutes = [
     role: 'read',
     summary: 'List the instances of all services, including unhealthy ones',
     answer: answers.serviceInstances,
-    handle: ({ agent: { cluster } }) => orError(answerOf(cluster, cluster.services.all())),
+    handle: ({ agent: { cluster } }) => orThrow(answerOf(cluster, cluster.services.all())),
   }),
   route('GET', '/v1/services/{name}', {
     role: 'read',
@@ -27,7 +26,7 @@ export const serviceRoutes = [
     handle: ({ agent: { cluster }, context, path, query }) => {
       const filter = { where: parseTags([query.tag]) };
       const answer = (): Answer => answerOf(cluster, cluster.services.list(path.name, filter));
-      if (!query.watch) return orError(answer());
+      if (!query.watch) return orThrow(answer());
       const changes = cluster.services.watch(path.name, filter);
       const lists = notices(cluster, changes, answer);
       return sendEvents(context, { return: async () => changes.return!() }, lists);
@@ -46,17 +45,17 @@ export const serviceRoutes = [
         .filter(({ service }) => query.service === '' || service === query.service);
       const isTarget = (one: ServiceInstance): boolean =>
         (one.isHealthy || query.all) && hasServer(cluster, one);
-      const answer = answerOf(cluster, listed, isTarget);
-      if (answer instanceof HearsayError) return orError(answer);
-      return answer.map((one) => ({ targets: [one.address], labels: labelsOf(one) }));
+      const targets = orThrow(answerOf(cluster, listed, isTarget));
+      return targets.map((one) => ({ targets: [one.address], labels: labelsOf(one) }));
     },
   }),
 ];
 
 type Answer = ReturnType<typeof answerOf>;
 
-function orError(answer: Answer): object {
-  return answer instanceof HearsayError ? errorResponse(answer, 503) : answer;
+function orThrow(answer: Answer): ServiceInstance[] {
+  if (answer instanceof HearsayError) throw answer;
+  return answer;
 }
 
 /** Each notice repeats the whole list, so a pause after it merges the changes of a burst. */

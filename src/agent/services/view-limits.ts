@@ -50,7 +50,7 @@ export function answerOf(
   const doubt = known.length === 0 ? viewDoubt(cluster) : undefined;
   if (doubt === undefined) return known;
   const text = `the instances are unknown, because this daemon ${doubt}: try again`;
-  return new HearsayError('NO_SUCH_MEMBER', text);
+  return new HearsayError('VIEW_INCOMPLETE', text);
 }
 
 /** False for a served skill or an offer with port 0, which is listed with its member's address. */

@@ -184,7 +184,8 @@ export interface DiscoveryOptions extends Omit<JoinClusterOptions, 'name' | 'see
   /**
    * Declares that all processes run on one machine or in one container. Without it, a node in a
    * container or on a hosting platform may ask you to set up discovery, because it could have
-   * replicas elsewhere. Default: HEARSAY_ONE_MACHINE.
+   * replicas elsewhere. Outside development, a hosting platform needs HEARSAY_ONE_MACHINE=1 too.
+   * Default: HEARSAY_ONE_MACHINE.
    */
   readonly oneMachine?: boolean | undefined;
   /**
