@@ -13,6 +13,16 @@ describePage('docs/guide/leader-election.md', {
     await second.line(/^polling$/);
   },
 
+  "'importer'": async (sample) => {
+    const first = sample.start({ after: EVALUATOR });
+    await becomes(first, "cluster.map.get('position') >= 1", true);
+    const second = sample.start({ after: EVALUATOR });
+    await becomes(second, "cluster.map.has('position')", true);
+    await first.kill();
+    const last = await evaluate(second, "cluster.map.get('position')");
+    await becomes(second, `cluster.map.get('position') > ${String(last)}`, true);
+  },
+
   "'feed'": async (sample) => {
     const before = `let calls = 0;
       function importNewItems() {

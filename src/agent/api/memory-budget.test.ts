@@ -52,6 +52,19 @@ test('a request waits for room, and gives up after 10 s', async () => {
   expect([budget.freeBytes, vi.getTimerCount()]).toEqual([48 * MIB, 0]);
 });
 
+test('only so many bodies wait', async () => {
+  const budget = new MemoryBudget(MIB);
+  budget.take(exchange(0), MIB);
+  let refused = 0;
+  for (let i = 0; i < 100; i++) {
+    const upload = exchange(0);
+    upload.req.complete = false;
+    budget.reserve(upload, MIB).catch(() => refused++);
+  }
+  await vi.advanceTimersByTimeAsync(0);
+  expect(refused).toBe(36);
+});
+
 test('a stalled client is cut off once another needs its room, and a slow one is not', async () => {
   const budget = new MemoryBudget(48 * MIB);
   const [slow, stalled] = [exchange(), exchange()];

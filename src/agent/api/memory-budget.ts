@@ -47,10 +47,13 @@ export class MemoryBudget {
    * Waits for room for data that doesn't exist yet. Each method replaces the share of `response`,
    * which ends when that closes.
    *
-   * Rejects with TOO_MANY_REQUESTS after 10 s, unless the response has begun.
+   * Rejects with TOO_MANY_REQUESTS after 10 s, unless the response has begun, and at once if many
+   * bodies are waiting.
    */
   async reserve(response: ServerResponse, bytes: number): Promise<void> {
     if (this.#tryToTake(response, bytes)) return;
+    if (!response.req.complete && this.#waitingBodies >= WAITING_BODIES_MAX)
+      throw this.#fullError();
     const waiter = { ...Promise.withResolvers<void>(), bytes, ticks: 0 };
     this.#waiters.set(response, waiter);
     await waiter.promise;
@@ -74,6 +77,10 @@ export class MemoryBudget {
     if (!this.#shares.has(response)) return;
     this.#set(response, 0);
     this.#serveWaiters();
+  }
+
+  get #waitingBodies(): number {
+    return this.#waiters.keys().reduce((sum, { req }) => sum + Number(!req.complete), 0);
   }
 
   #tryToTake(response: ServerResponse, wanted: number): boolean {
@@ -154,6 +161,8 @@ export const SMALL_BYTES = 16 * 1024;
 /** Two thirds of it hold the largest body. */
 const BYTES_MAX = 48 * 2 ** 20;
 const SHARE_MAX = 2 / 3;
+/** Node.js has already read up to 128 KiB of each. */
+const WAITING_BODIES_MAX = 64;
 const TICK_MS = 500;
 const WAIT_TICKS = 20;
 /** A client has stalled if it has moved less than this in 2 s. */

@@ -5,7 +5,9 @@ import { BYTES_TYPE, mediaTypeOf } from '../client/media-types.ts';
 import { UsageError, type ErrorCode } from '../../core/index.ts';
 import { adviceFor } from '../../cluster/options/setting-schema.ts';
 import { PAYLOAD_LIMIT } from '../../features/send/messages.ts';
+import { collectIfShort } from './collect-garbage.ts';
 import { content, fields, payload, takesBytes } from './fields.ts';
+import { SMALL_BYTES } from './memory-budget.ts';
 import type { ApiContext, Route } from './route.ts';
 import { errorResponse } from './send-error.ts';
 
@@ -24,8 +26,10 @@ export async function receiveBody(
     errorResponse(new UsageError(code, `the body exceeds the limit of ${bytesMax} bytes`), 413);
   const stated = Number(outgoing.req.headers['content-length'] ?? 0);
   if (stated > bytesMax) return tooLarge();
-  // A body is copied as it's parsed.
-  await budget.reserve(outgoing, stated > OWN_BUFFER_BYTES ? 2 * stated : stated);
+  const reserve = async (bytes: number): Promise<void> =>
+    budget.reserve(outgoing, bytes > SMALL_BYTES ? COPIES * bytes : 0);
+  collectIfShort(); // A refused body is garbage too.
+  await reserve(stated);
   let [body, length] = [Buffer.allocUnsafe(stated), 0];
   // The server drains a refused body, so that the connection's next request works.
   const chunks = outgoing.req.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
@@ -34,7 +38,7 @@ export async function receiveBody(
     if (end > bytesMax) return tooLarge();
     if (end > body.length) {
       const size = Math.min(2 * end, bytesMax);
-      await budget.reserve(outgoing, size);
+      await reserve(size);
       body = Buffer.concat([body], size);
     }
     length += chunk.copy(body, length);
@@ -60,8 +64,8 @@ export function parseBody(
   if (!isUtf8(bytes))
     throw new UsageError(code, `the body is not UTF-8: send UTF-8 JSON, or bytes as ${BYTES_TYPE}`);
   const text = decoder.decode(bytes);
-  // Frees it at once, because the value makes several more copies.
-  if (bytes.length > OWN_BUFFER_BYTES) bytes.buffer.transfer(0);
+  // Frees it at once, because the value makes more copies. Small buffers share a pool.
+  if (bytes.length > Buffer.poolSize) bytes.buffer.transfer(0);
   try {
     const value: unknown = text === '' && !isContent ? {} : JSON.parse(text);
     const changed = changedNumberText(text);
@@ -91,8 +95,8 @@ export function checked(schema: z.ZodType, given: unknown, what: string): unknow
 }
 
 const NONE = fields({});
-/** Far above the size up to which buffers share a pool. */
-const OWN_BUFFER_BYTES = 2 ** 20;
+/** A body becomes a value and then a message, and a call adds its result. */
+const COPIES = 3;
 const decoder = new TextDecoder();
 /** The largest body has 1 MiB of tags with JSON escapes. */
 const BODY_LIMIT = { bytesMax: 2 * 2 ** 20, code: 'BAD_OPTION' } as const;

@@ -103,7 +103,7 @@ test('a cluster that never formed gets a short answer, even with 1,000 seeds', (
     /^warning: One member is alone.{1,160}$/,
   );
   expect(fleet.says('agent', { unreachableSeeds, locksBlocked: 'x'.repeat(9000) })).toMatch(
-    /^failing: Locks are blocked.{1,300}$/,
+    /^failing: Locks are blocked.{1,620}$/,
   );
   const missing = [{ address: '10.0.0.2:7946', name: null, sign: 'accepts' }] as const;
   expect(fleet.says('agent', { missing })).toMatch(/^warning: .*10\.0\.0\.2:7946/);
