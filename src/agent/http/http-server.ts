@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
 import type { Server as TlsServer } from 'node:https';
 import { isIPv6, type AddressInfo } from 'node:net';
-import { UsageError } from '../../core/index.ts';
+import { RateLimit, UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import { loadHttp, requestListener, type FetchCallback } from '../api/load-http.ts';
@@ -27,9 +27,10 @@ export class HttpServer {
     const { host, port } = settings;
     const server = createServer(settings, fetch);
     server.on('connection', (socket) => connections.add(socket));
+    limitDraining(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(listenError('http', error, settings)));
-      server.listen({ host, port, exclusive: true }, resolve);
+      server.listen({ host, port, exclusive: true, backlog: BACKLOG }, resolve);
     });
     // Concerns single connections, for example without a free file descriptor.
     server.on('error', () => {});
@@ -67,6 +68,21 @@ export async function closeServer(server: Server): Promise<void> {
   });
 }
 
+/**
+ * The server reads the rest of a refused body, because many clients would otherwise miss the
+ * refusal. A flood of those would take all its time, so then it closes their connections.
+ */
+function limitDraining(server: Server): void {
+  const budget = new RateLimit(DRAINED_BYTES_MAX);
+  server.on('request', (request, response) => {
+    if (request.method === 'GET') return;
+    response.once('finish', () => {
+      const bytes = Number(request.headers['content-length'] ?? DRAINED_BYTES_MAX / 8);
+      if (!request.complete && !budget.allow(performance.now(), bytes)) request.destroy();
+    });
+  });
+}
+
 /** @throws UsageError BAD_OPTION */
 function createServer(settings: ServerSettings, fetch: FetchCallback): Server {
   const { tls } = settings;
@@ -94,5 +110,9 @@ const LIMITS = {
   requestTimeout: 60_000,
   connectionsCheckingInterval: 5000,
 };
+/** A connection beyond it would have to wait a second or more for its next attempt. */
+const BACKLOG = 4096;
+/** In a second. */
+const DRAINED_BYTES_MAX = 64 * 2 ** 20;
 /** Time for responses to finish. */
 const GRACE_MS = 500;
