@@ -31,7 +31,7 @@ test('any number of large requests leaves room for smaller ones', () => {
     }).toThrow(/48 MiB/);
     return count;
   };
-  expect([100, 8, 1, 0.1].map(admitted)).toEqual([1, 1, 7, 9]);
+  expect([100, 8, 1, 0.1].map(admitted)).toEqual([1, 2, 7, 9]);
   expect(() => budget.take(exchange(), 16_000)).not.toThrow();
 });
 
@@ -50,6 +50,12 @@ test('a request waits for room, and gives up after 10 s', async () => {
   second.destroy();
   await vi.advanceTimersByTimeAsync(500);
   expect([budget.freeBytes, vi.getTimerCount()]).toEqual([48 * MIB, 0]);
+});
+
+test('the largest request fits beside a few open calls', () => {
+  const budget = new MemoryBudget(48 * MIB);
+  for (let i = 0; i < 5; i++) budget.take(exchange(0), 2 * MIB);
+  expect(() => budget.take(exchange(), 64 * MIB)).not.toThrow();
 });
 
 test('only so many bodies wait', async () => {

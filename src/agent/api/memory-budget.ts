@@ -54,6 +54,8 @@ export class MemoryBudget {
     if (this.#tryToTake(response, bytes)) return;
     if (!response.req.complete && this.#waitingBodies >= WAITING_BODIES_MAX)
       throw this.#fullError();
+    // Two bodies that grow would otherwise wait for each other.
+    this.release(response);
     const waiter = { ...Promise.withResolvers<void>(), bytes, ticks: 0 };
     this.#waiters.set(response, waiter);
     await waiter.promise;
@@ -84,12 +86,14 @@ export class MemoryBudget {
   }
 
   #tryToTake(response: ServerResponse, wanted: number): boolean {
-    const bytes = Math.min(wanted, this.#bytesMax * SHARE_MAX);
+    // The largest request must not need all the others to end.
+    const bytes = Math.min(wanted, this.#bytesMax / 2);
     const fits = (): boolean =>
       bytes <= (this.freeBytes + (this.#shares.get(response)?.bytes ?? 0)) * SHARE_MAX;
     if (bytes > SMALL_BYTES) {
       for (const [other, { stalledTicks }] of this.#shares)
-        if (stalledTicks >= STALLED_TICKS && !fits()) this.#cut(other);
+        if (stalledTicks >= (other.req.complete ? READER_TICKS : SENDER_TICKS) && !fits())
+          this.#cut(other);
       if (!fits()) return false;
     }
     this.#set(response, bytes);
@@ -158,13 +162,14 @@ function awaitsClient(response: ServerResponse): boolean {
 
 /** Smaller bodies and responses aren't counted, because the number of connections bounds them. */
 export const SMALL_BYTES = 16 * 1024;
-/** Two thirds of it hold the largest body. */
 const BYTES_MAX = 48 * 2 ** 20;
 const SHARE_MAX = 2 / 3;
 /** Node.js has already read up to 128 KiB of each. */
 const WAITING_BODIES_MAX = 64;
 const TICK_MS = 500;
 const WAIT_TICKS = 20;
-/** A client has stalled if it has moved less than this in 2 s. */
+/** A client has stalled if it has sent less than this in 2 s, or read less in 8 s. */
 const PROGRESS_BYTES = 64 * 1024;
-const STALLED_TICKS = 4;
+const SENDER_TICKS = 4;
+/** Longer, because the kernel takes a response in steps of over a megabyte. */
+const READER_TICKS = 16;

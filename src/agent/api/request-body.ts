@@ -37,9 +37,10 @@ export async function receiveBody(
     const end = length + chunk.length;
     if (end > bytesMax) return tooLarge();
     if (end > body.length) {
-      const size = Math.min(2 * end, bytesMax);
-      await reserve(size);
-      body = Buffer.concat([body], size);
+      // Without a length, a body is taken for the largest of its class.
+      const most = [SMALL_BYTES, MEDIUM_BYTES].find((one) => end <= one) ?? bytesMax;
+      await reserve(most);
+      body = Buffer.concat([body], Math.min(2 * end, most));
     }
     length += chunk.copy(body, length);
   }
@@ -61,8 +62,9 @@ export function parseBody(
   if (isContent && mediaTypeOf(req.header('content-type')) === BYTES_TYPE) return bytes;
   if (schema === payload && bytes.length === 0) return undefined;
   // A decoder would replace the other characters.
+  const orBytes = isContent ? `, or bytes as ${BYTES_TYPE}` : '';
   if (!isUtf8(bytes))
-    throw new UsageError(code, `the body is not UTF-8: send UTF-8 JSON, or bytes as ${BYTES_TYPE}`);
+    throw new UsageError(code, `the body is not UTF-8: send UTF-8 JSON${orBytes}`);
   const text = decoder.decode(bytes);
   // Frees it at once, because the value makes more copies. Small buffers share a pool.
   if (bytes.length > Buffer.poolSize) bytes.buffer.transfer(0);
@@ -76,7 +78,7 @@ export function parseBody(
     if (!(error instanceof SyntaxError)) throw error;
     if (!isContent) throw new UsageError(code, 'the body is not valid JSON');
     const problem = text === '' ? 'the body is missing' : 'the body is not valid JSON';
-    const advice = `send JSON (strings need double quotes), or bytes as ${BYTES_TYPE}`;
+    const advice = `send JSON (strings need double quotes, and there is no NaN)${orBytes}`;
     throw new UsageError(code, `${problem}: ${advice}`);
   }
 }
@@ -95,8 +97,9 @@ export function checked(schema: z.ZodType, given: unknown, what: string): unknow
 }
 
 const NONE = fields({});
-/** A body becomes a value and then a message, and a call adds its result. */
-const COPIES = 3;
+/** A call keeps its body as a value and as a message. */
+const COPIES = 2;
+const MEDIUM_BYTES = 256 * 1024;
 const decoder = new TextDecoder();
 /** The largest body has 1 MiB of tags with JSON escapes. */
 const BODY_LIMIT = { bytesMax: 2 * 2 ** 20, code: 'BAD_OPTION' } as const;

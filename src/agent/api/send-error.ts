@@ -15,7 +15,7 @@ export function errorResponse(error: Error, status = httpStatus(error)): Respons
   const headers = {
     'content-type': 'application/problem+json',
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
-    ...(status === 429 && { 'retry-after': '1' }),
+    ...((status === 429 || fields.code === 'VIEW_INCOMPLETE') && { 'retry-after': '1' }),
   };
   return Response.json({ ...problem, error: fields }, { status, headers });
 }

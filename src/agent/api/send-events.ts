@@ -18,7 +18,9 @@ export async function sendLog(
   source: EventSource,
 ): Promise<Response> {
   const lastId = context.req.header('last-event-id') || undefined;
-  const reader = events.open(source, lastId, context.env.outgoing);
+  // Some libraries ignore an id without an event. Other clients may expect no further type.
+  const wantsReady = context.req.header('accept')?.includes(EVENTS_TYPE) === true;
+  const reader = events.open(source, { lastId, wantsReady, response: context.env.outgoing });
   if (!admitStream(context, () => reader.close()))
     return sendPieces(context, () => undefined, HEADERS);
   // After an error, a browser wouldn't return again, so a returning client waits in its stream.
@@ -93,5 +95,5 @@ const HEADERS = {
   'cache-control': 'no-cache, no-transform',
   'x-accel-buffering': 'no',
 };
-/** Proxies close connections without traffic, most after a minute. */
-const HEARTBEAT_MS = 15_000;
+/** Python's httpx gives up after 5 s of silence, and most proxies after a minute. */
+const HEARTBEAT_MS = 4000;

@@ -2,24 +2,26 @@
 
 /** Says which number of a valid JSON text `JSON.parse` changes. Undefined if there is none. */
 export function changedNumberText(json: string): string | undefined {
-  // A reviver is slow, but only it can tell numbers from the digits in a string.
-  if (!json.matchAll(LONG_NUMBER).some(([token]) => isChanged(token))) return undefined;
-  let text: string | undefined;
-  JSON.parse(json, (_, value: unknown, context?: { readonly source?: string }) => {
-    const token = typeof value === 'number' ? context?.source : undefined;
-    if (token !== undefined && isChanged(token))
-      text ??= `JSON would change ${token.slice(0, TOKEN_LENGTH_MAX)} to ${Number(token)}`;
-  });
-  return text;
+  if (!LONG_NUMBER.test(json)) return undefined;
+  let isInString = false;
+  // A pattern for a whole string would overflow the stack on a large one.
+  for (const [token] of json.matchAll(TOKENS)) {
+    if (token === '"') isInString = !isInString;
+    else if (!isInString && isChanged(token))
+      return `JSON would change ${token.slice(0, TOKEN_LENGTH_MAX)} to ${Number(token)}`;
+  }
+  return undefined;
 }
 
 function isChanged(token: string): boolean {
   const number = Number(token);
   if (String(number) === token) return false;
   if (token.length > TOKEN_LENGTH_MAX) return true;
-  // C and PHP write a float with 17 digits.
-  const forms = Number.isInteger(number) ? [] : [number.toPrecision(17)];
-  return ![String(number), ...forms].map(plainNumber).includes(plainNumber(token));
+  const plain = plainNumber(token);
+  // Languages differ in the last digits with which they write the same float.
+  const isFloat = /[.e]/i.test(token) && /^-?\d{1,17}e/.test(plain);
+  if (isFloat && Number.isFinite(number) && number !== 0) return false;
+  return plain !== plainNumber(String(number));
 }
 
 /** Returns equal texts for equal numbers: `12e2` for 1200, 1200.0 and 1.2e3. */
@@ -33,6 +35,7 @@ function plainNumber(text: string): string {
 }
 
 /** A float holds any 15 digits without an exponent. */
-const LONG_NUMBER = /\d[\d.]{15,}(?:e[+-]?\d+)?|\d[\d.]{0,14}e[+-]?\d+/gi;
+const LONG_NUMBER = /-?\d[\d.]{15,}(?:e[+-]?\d+)?|-?\d[\d.]{0,14}e[+-]?\d+/i;
+const TOKENS = new RegExp(`\\\\.|"|${LONG_NUMBER.source}`, 'gi');
 /** Enough for the largest float without an exponent. */
 const TOKEN_LENGTH_MAX = 400;

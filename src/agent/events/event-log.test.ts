@@ -28,7 +28,11 @@ function newLogs(): EventLogs {
 
 /** Reads as a client does: a number for an event, and the missed ones for any other notice. */
 async function readLog(logs: EventLogs, source: EventSource, lastId?: string) {
-  const reader = logs.open(source, lastId, new EventEmitter() as ServerResponse);
+  const reader = logs.open(source, {
+    lastId,
+    wantsReady: false,
+    response: new EventEmitter() as ServerResponse,
+  });
   if (lastId === undefined) await reader.start();
   const client = { close: () => reader.close(), lastId: '', next };
   let unread = '';
@@ -109,6 +113,16 @@ test('a client that is cut off in a snapshot gets another one', async () => {
   const first = await read();
   await first.next();
   expect(await (await read(first.lastId)).next()).toBe('missed null');
+});
+
+test('logs of the same events share their memory', async () => {
+  const logs = newLogs();
+  const all = range(20).map(() => startSource({}, logs));
+  const readers = await Promise.all(all.map(async ({ read }) => read()));
+  const event = { type: 'event', n: 1, text: 'x'.repeat(2 ** 20) };
+  for (const { stream } of all) stream.push(event);
+  await turn();
+  for (const { next } of readers) expect([await next(), await next()]).toEqual(['only an id', 1]);
 });
 
 test('large events are dropped earlier, and the end of the node ends the streams', async () => {

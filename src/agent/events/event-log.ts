@@ -5,7 +5,11 @@ import { SMALL_BYTES } from '../api/memory-budget.ts';
 import { chunksOf, type Chunks } from '../api/send-body.ts';
 import { eventFrame, type EventSource, type Notice, type Notices } from './event-source.ts';
 
-type Frame = string | Chunks;
+/** Several logs can have the same event. */
+interface Frame {
+  readonly text: string | Chunks;
+  logs: number;
+}
 
 export interface Reader {
   /** Number of the next event that it needs. Undefined while it waits for a snapshot. */
@@ -46,8 +50,13 @@ export class EventLog {
     return this.next - this.#frames.length;
   }
 
-  frameAt(position: number): Frame | undefined {
-    return this.#frames.at(position - this.first);
+  /** True if no reader still needs the oldest event. */
+  get hasSpare(): boolean {
+    return this.readers.values().every(({ position = Infinity }) => position > this.first);
+  }
+
+  frameAt(position: number): Frame['text'] | undefined {
+    return this.#frames.at(position - this.first)?.text;
   }
 
   /** Undefined if the id is not from this log. */
@@ -59,8 +68,9 @@ export class EventLog {
 
   dropOldest(): void {
     const frame = this.#frames.shift()!;
-    this.#count(-bytesOf(frame));
-    if (typeof frame !== 'string') for (const reader of this.readers) reader.handleDrop(frame);
+    const { text } = frame;
+    this.#count(frame, -1);
+    if (typeof text !== 'string') for (const reader of this.readers) reader.handleDrop(text);
   }
 
   /** Stops recording, and frees the memory. */
@@ -81,10 +91,10 @@ export class EventLog {
       this.#dropAll();
       this.next += result.value.dropped;
     } else if (this.source.includes?.(result.value) !== false) {
-      const frame = frameOf(result.value);
+      const frame = frames.getOrInsertComputed(result.value, frameOf);
       this.#frames.push(frame);
       this.next++;
-      this.#count(bytesOf(frame));
+      this.#count(frame, 1);
     } else return;
     this.#wakeSoon();
   };
@@ -93,9 +103,11 @@ export class EventLog {
     while (this.#frames.length > 0) this.dropOldest();
   }
 
-  #count(addedBytes: number): void {
+  #count(frame: Frame, by: 1 | -1): void {
+    const addedBytes = by * (frame.text.length + FRAME_BYTES);
     this.bytes += addedBytes;
-    this.#onChange(addedBytes);
+    frame.logs += by;
+    if (frame.logs === (by > 0 ? 1 : 0)) this.#onChange(addedBytes);
   }
 
   /** Many streams are woken less often: each write to each of them costs more than an event. */
@@ -122,18 +134,16 @@ export class EventLog {
 }
 
 function frameOf(notice: Notice): Frame {
-  const frame = eventFrame(notice);
-  return typeof frame === 'string' && frame.length > SMALL_BYTES ? chunksOf(frame) : frame;
-}
-
-function bytesOf(frame: Frame): number {
-  return frame.length + FRAME_BYTES;
+  const text = eventFrame(notice);
+  const isLarge = typeof text === 'string' && text.length > SMALL_BYTES;
+  return { text: isLarge ? chunksOf(text) : text, logs: 0 };
 }
 
 function isOverflow(notice: Notice): notice is Overflow {
   return notice.type === 'overflow';
 }
 
+const frames = new WeakMap<Notice, Frame>();
 /** The memory of a frame beside its text. */
 const FRAME_BYTES = 100;
 /** The events that all streams have read. In a calm cluster, they cover a few minutes. */

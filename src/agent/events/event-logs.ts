@@ -1,8 +1,7 @@
-import type { ServerResponse } from 'node:http';
 import type { MemoryBudget } from '../api/memory-budget.ts';
 import { EventLog } from './event-log.ts';
 import type { EventSource } from './event-source.ts';
-import { LogReader } from './log-reader.ts';
+import { LogReader, type Client } from './log-reader.ts';
 
 /**
  * Records events while there are streams, and for some minutes longer, so that they can resume.
@@ -25,14 +24,14 @@ export class EventLogs {
    *
    * @throws HearsayError with which the source refuses to open
    */
-  open(source: EventSource, lastId: string | undefined, response: ServerResponse): LogReader {
+  open(source: EventSource, client: Client): LogReader {
     const fits = ({ id, isEnded, source: { key } }: EventLog): boolean =>
-      key === source.key && !isEnded && (!source.isPrivate || id === lastId?.split('.')[0]);
+      key === source.key && !isEnded && (!source.isPrivate || id === client.lastId?.split('.')[0]);
     const log = this.#logs.values().find(fits) ?? this.#add(source);
     clearTimeout(this.#unread.get(log));
     this.#unread.delete(log);
     const onClose = (): void => this.#handleClose(log);
-    return new LogReader({ log, lastId, response, budget: this.#budget, onClose });
+    return new LogReader({ ...client, log, budget: this.#budget, onClose });
   }
 
   #add(source: EventSource): EventLog {
@@ -48,7 +47,9 @@ export class EventLogs {
     if (log.readers.size > 0) return;
     if (!log.wasRead) return this.#close(log);
     this.#unread.set(log, setTimeout(() => this.#close(log), KEEP_MS).unref());
-    if (this.#unread.size > UNREAD_MAX) this.#close(this.#unread.keys().next().value!);
+    const { isPrivate = false } = log.source;
+    const alike = [...this.#unread.keys()].filter(({ source }) => !source.isPrivate === !isPrivate);
+    if (alike.length > (isPrivate ? UNREAD_PRIVATE_MAX : UNREAD_MAX)) this.#close(alike[0]!);
   }
 
   #close(log: EventLog): void {
@@ -60,10 +61,12 @@ export class EventLogs {
 
   /** The largest log gives way, so a busy source costs a quiet one nothing. */
   #trim(newBytes = 0): void {
+    const weightOf = ({ bytes, hasSpare }: EventLog): number =>
+      bytes * (hasSpare ? SPARE_WEIGHT : 1);
     while (this.#bytes > Math.max(this.#budget.freeBytes, BYTES_MIN, newBytes))
       this.#logs
         .values()
-        .reduce((a, b) => (b.bytes > a.bytes ? b : a))
+        .reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a))
         .dropOldest();
   }
 }
@@ -72,5 +75,9 @@ export class EventLogs {
 const KEEP_MS = 5 * 60_000;
 /** As many as there can be streams. */
 const UNREAD_MAX = 512;
+/** Each costs time for every event of its source. */
+const UNREAD_PRIVATE_MAX = 16;
+/** An event that a stream still needs is worth that many times one that all have read. */
+const SPARE_WEIGHT = 16;
 /** Keeps small events flowing while large requests use the whole budget. */
 const BYTES_MIN = 4 * 2 ** 20;

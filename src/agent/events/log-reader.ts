@@ -6,10 +6,15 @@ import type { Chunks, Piece, TakePiece } from '../api/send-body.ts';
 import type { EventLog, Reader } from './event-log.ts';
 import { eventFrame, idLine, overflowOf, type Notice } from './event-source.ts';
 
-export interface ReaderOptions {
-  readonly log: EventLog;
+export interface Client {
   readonly lastId: string | undefined;
+  /** True if `ready` should follow a snapshot or `overflow`, and start a stream without those. */
+  readonly wantsReady: boolean;
   readonly response: ServerResponse;
+}
+
+interface ReaderOptions extends Client {
+  readonly log: EventLog;
   readonly budget: MemoryBudget;
   readonly onClose: () => void;
 }
@@ -109,7 +114,8 @@ export class LogReader implements Reader {
   }
 
   #open(notices: Iterable<Notice>): void {
-    const rest = notices[Symbol.iterator]() as Opening['rest'];
+    const ready = this.#options.wantsReady ? [{ type: 'ready' }] : [];
+    const rest = [notices, ready].values().flatMap((some) => some);
     this.#opening = { next: rest.next().value, rest };
   }
 

@@ -3,60 +3,53 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
 export class Connections {
-  readonly #countMax: number;
-  /** Those that may be closed, least recently used first. Strangers have shown no token. */
-  readonly #strangers = new Set<string>();
-  readonly #idle = new Set<string>();
   /** By the client's address, which TLS shares with the socket below it. */
   readonly #all = new Map<string, { readonly socket: Socket; openRequests: number }>();
-  #openRequests = 0;
-
-  constructor(countMax = CONNECTIONS_MAX) {
-    this.#countMax = countMax;
-  }
-
-  get requestsMax(): number {
-    return Math.floor(this.#countMax * BUSY_SHARE);
-  }
+  /** Each is in one of these, least recently used first. Strangers have shown no token. */
+  readonly #strangers = new Set<string>();
+  readonly #idle = new Set<string>();
+  readonly #busy = new Set<string>();
 
   add(socket: Socket): void {
     const key = keyOf(socket);
-    if (this.#all.size >= this.#countMax) {
+    if (this.#all.size >= CONNECTIONS_MAX) {
       const larger = this.#strangers.size >= this.#idle.size ? this.#strangers : this.#idle;
-      const oldest = larger.values().next().value!;
-      this.#all.get(oldest)!.socket.destroy();
-      this.#remove(oldest);
+      this.#close(larger.values().next().value!);
     }
     this.#all.set(key, { socket, openRequests: 0 });
-    this.#strangers.add(key);
-    socket.once('close', () => this.#all.get(key)?.socket === socket && this.#remove(key));
+    this.#move(key, this.#strangers);
+    socket.once('close', () => this.#all.get(key)?.socket === socket && this.#close(key));
   }
 
-  /** Keeps a connection until its response ends. Returns false if too many requests are open. */
-  keep(response: ServerResponse): boolean {
+  /** Call it first for each request. */
+  count(response: ServerResponse): void {
     const key = keyOf(response.req.socket);
     const connection = this.#all.get(key);
-    if (connection === undefined) return true;
-    this.#strangers.delete(key);
-    this.#idle.delete(key);
-    if (this.#openRequests >= this.requestsMax) {
-      if (connection.openRequests === 0) this.#idle.add(key);
-      return false;
-    }
-    this.#openRequests++;
-    connection.openRequests++;
+    if (connection === undefined) return;
+    if (++connection.openRequests > PIPELINED_MAX) return this.#close(key);
     response.once('close', () => {
-      if (this.#all.get(key) !== connection) return;
-      this.#openRequests--;
-      if (--connection.openRequests === 0) this.#idle.add(key);
+      if (--connection.openRequests === 0 && this.#busy.has(key)) this.#move(key, this.#idle);
     });
-    return true;
   }
 
-  /** A pipelined response gets no event `close`, so its connection ends it. */
-  #remove(key: string): void {
-    this.#openRequests -= this.#all.get(key)!.openRequests;
-    for (const table of [this.#all, this.#strangers, this.#idle]) table.delete(key);
+  /** Keeps a connection until its responses end. Returns false if too many are kept. */
+  keep(response: ServerResponse): boolean {
+    const key = keyOf(response.req.socket);
+    if (!this.#all.has(key) || this.#busy.has(key)) return true;
+    const hasRoom = this.#busy.size < BUSY_MAX;
+    this.#move(key, hasRoom ? this.#busy : this.#idle);
+    return hasRoom;
+  }
+
+  #move(key: string, to: Set<string> | undefined): void {
+    for (const set of [this.#strangers, this.#idle, this.#busy]) set.delete(key);
+    to?.add(key);
+  }
+
+  #close(key: string): void {
+    this.#all.get(key)!.socket.destroy();
+    this.#all.delete(key);
+    this.#move(key, undefined);
   }
 }
 
@@ -66,4 +59,6 @@ function keyOf({ remoteAddress, remotePort }: Socket): string {
 
 const CONNECTIONS_MAX = 2048;
 /** Holds all streams, locks and calls at their limits. */
-const BUSY_SHARE = 3 / 4;
+export const BUSY_MAX = 1536;
+/** Requests behind a stream would pile up for good. */
+const PIPELINED_MAX = 128;

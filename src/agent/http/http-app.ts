@@ -7,6 +7,7 @@ import { loadHono } from '../api/load-http.ts';
 import type { ApiEnv, Caller, TokenRole } from '../api/route.ts';
 import { errorResponse, unknownRoute } from '../api/send-error.ts';
 import { ClientLimits } from './client-limits.ts';
+import { BUSY_MAX } from './connections.ts';
 import type { HttpSettings } from './http-options.ts';
 import { WebPages } from './web-pages.ts';
 
@@ -43,7 +44,7 @@ export function httpApp(options: HttpAppOptions): Hono<HttpEnv> {
     if (!clients.allowRequest(`${env.incoming.socket.remoteAddress} ${kind}`))
       throw new HearsayError('TOO_MANY_REQUESTS', 'too many requests: wait a second');
     if (!isKnown || clients.connections.keep(env.outgoing)) return next();
-    const text = `${clients.connections.requestsMax} requests are already open: try again`;
+    const text = `${BUSY_MAX} requests are already open: try again`;
     throw new HearsayError('TOO_MANY_REQUESTS', text);
   });
   const callApi = async (context: Context<HttpEnv>): Promise<Response> => {

@@ -27,6 +27,7 @@ export class HttpServer {
     const { host, port } = settings;
     const server = createServer(settings, fetch);
     server.on('connection', (socket) => connections.add(socket));
+    server.prependListener('request', (_, response) => connections.count(response));
     limitDraining(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(listenError('http', error, settings)));

@@ -1,6 +1,7 @@
 /** The daemon's rules, over the table of all routes, so that a new route can't forget one. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { LiveCluster } from '../../live/live-cluster.ts';
@@ -89,6 +90,26 @@ test('a stalled upload gives way, and large values arrive whole', async () => {
   expect([a!.value === value, b]).toEqual([true, { key: 'b', base64: 'AQ==' }]);
 });
 
+test('uploads without a length take turns', async () => {
+  const { send } = await start();
+  async function* paced() {
+    for (let i = 0; i < 20; i++) yield await sleep(5, new Uint8Array(2 ** 18));
+  }
+  const headers = { 'content-type': 'application/octet-stream' };
+  const put = async () =>
+    send({ method: 'PUT', path: '/v1/map/a' }, { body: paced(), duplex: 'half', headers });
+  expect(await Promise.all([put(), put(), put()])).toMatchObject(Array(3).fill({ status: 200 }));
+});
+
+test('a connection with endless pipelined requests is closed', async () => {
+  const { open, send } = await start();
+  const socket = (await open()).resume();
+  const head = `HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${TOKENS.read}\r\n\r\n`;
+  socket.write(`GET /v1/events ${head}${`GET /v1/health/live ${head}`.repeat(2000)}`);
+  await new Promise((resolve) => socket.once('close', resolve));
+  expect((await send(get('/v1/members'))).status).toBe(200);
+});
+
 test('renewals and health checks pass the limit of requests', async () => {
   const { send } = await start();
   vi.spyOn(ClientLimits.prototype, 'allowRequest').mockReturnValue(false);
@@ -142,6 +163,17 @@ test.for(ROUTES.filter(({ events, method }) => events && method === 'GET'))(
     await events.return();
   },
 );
+
+test('a client library gets an id with an event, even if nothing has happened', async () => {
+  const { send } = await start();
+  for (const path of ['/v1/map?watch', '/v1/topics/a']) {
+    const headers = { accept: 'text/event-stream' };
+    const events = readServerSentEvents(await send(get(path), { headers }));
+    const ready = { data: '{"type":"ready"}', id: expect.stringMatching(/\.0$/) };
+    expect((await events.next()).value).toEqual(ready);
+    await events.return();
+  }
+});
 
 test('a watch and a topic resume without a loss', async () => {
   const { cluster, send } = await start();

@@ -49,7 +49,8 @@ export function answerOf(
   const known = knownInstances(cluster, listed).filter(isWanted);
   const doubt = known.length === 0 ? viewDoubt(cluster) : undefined;
   if (doubt === undefined) return known;
-  const text = `the instances are unknown, because this daemon ${doubt}: try again`;
+  const advice = 'try again. A daemon that starts alone waits 20 s for members';
+  const text = `the instances are unknown, because this daemon ${doubt}: ${advice}`;
   return new HearsayError('VIEW_INCOMPLETE', text);
 }
 

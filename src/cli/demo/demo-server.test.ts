@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
-import { EventStream } from '../../features/kit/event-stream.ts';
+import { LogReader } from '../../agent/events/log-reader.ts';
 import { PLAYGROUND_PORT } from '../../lab/cli/commands/playground-server.ts';
 import type { DemoControls } from './demo-controls.ts';
 import { openDemoServer } from './demo-server.ts';
@@ -20,7 +20,7 @@ test('a forwarded stream ends with its request, without a further event', async 
     await server.close();
   });
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] }); // Stops the heartbeats.
-  const ended = vi.spyOn(EventStream.prototype, 'return');
+  const ended = vi.spyOn(LogReader.prototype, 'close');
   const reader = (await fetch(`${server.url}/v1/map?watch`, { headers })).body!.getReader();
   await reader.read();
   await reader.cancel();
