@@ -45,7 +45,7 @@ test('a process that does not reach the leader gets no lock, and says whom it sa
   const { nodes, warnings, world } = await watched();
   nodes.a.singleton('one', forever);
   await world.run(1000);
-  world.partition([['a']], { mode: 'reject' });
+  world.partition([['b']], { mode: 'reject' });
   const cause = new RegExp(`names a at ${nodes.a.self.address} as the leader.*check`);
   await expect(
     world.until(nodes.b.lock('one', { timeoutMs: 60_000 }, forever), 70_000),

@@ -13,7 +13,7 @@ describePage('docs/guide/leader-election.md', {
     await second.line(/^polling$/);
   },
 
-  "'importer'": async (sample) => {
+  "'counter'": async (sample) => {
     const first = sample.start({ after: EVALUATOR });
     await becomes(first, "cluster.map.get('position') >= 1", true);
     const second = sample.start({ after: EVALUATOR });

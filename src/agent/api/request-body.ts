@@ -78,7 +78,7 @@ export function parseBody(
     if (!(error instanceof SyntaxError)) throw error;
     if (!isContent) throw new UsageError(code, 'the body is not valid JSON');
     const problem = text === '' ? 'the body is missing' : 'the body is not valid JSON';
-    const advice = `send JSON (strings need double quotes, and there is no NaN)${orBytes}`;
+    const advice = `send JSON (strings need double quotes) without NaN${orBytes}`;
     throw new UsageError(code, `${problem}: ${advice}`);
   }
 }

@@ -1,8 +1,12 @@
-import { networkInterfaces } from 'node:os';
-import { expect, test, vi } from 'vitest';
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
+import { afterEach, expect, test, vi } from 'vitest';
 import { dnsSettings } from './dns-options.ts';
 
-vi.mock(import('node:os'), { spy: true });
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
 
 test.for([
   ['0.0.0.0:53', 'IPv4', ['10.0.0.1', '10.0.0.2']],
@@ -12,7 +16,8 @@ test.for([
   '%s is refused if a reply could come from another address',
   ([serveDns, family, ips]) => {
     const eth0 = ips.map((address) => ({ address, family, internal: false }));
-    vi.mocked(networkInterfaces).mockReturnValue({ eth0 } as never);
+    vi.spyOn(os, 'networkInterfaces').mockReturnValue({ eth0 } as never);
+    syncBuiltinESMExports();
     expect(() => dnsSettings({ serveDns })).toThrow(`such as ${ips[0]}`);
     eth0.pop();
     expect(dnsSettings({ serveDns })).toMatchObject({ port: 53 });

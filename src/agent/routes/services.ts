@@ -13,9 +13,11 @@ import { answerOf, hasServer, viewDoubt } from '../services/view-limits.ts';
 export const serviceRoutes = [
   route('GET', '/v1/services', {
     role: 'read',
-    summary: 'List the instances of all services, including unhealthy ones',
+    summary: 'List all instances, also unhealthy ones. With `partial`, even if some may be missing',
+    query: { partial: flag },
     answer: answers.serviceInstances,
-    handle: ({ agent: { cluster } }) => orThrow(answerOf(cluster, cluster.services.all())),
+    handle: ({ agent: { cluster }, query }) =>
+      query.partial ? cluster.services.all() : orThrow(answerOf(cluster, cluster.services.all())),
   }),
   route('GET', '/v1/services/{name}', {
     role: 'read',

@@ -171,7 +171,7 @@ async function instancesOf(
   if (hasDeparted(member)) return [];
   // Whether an unsound member's instances are used depends on the other instances.
   if (shownStatus(member) === 'unsound')
-    return (await client.services()).filter((each) => each.member === member.name);
+    return (await client.services({ partial: true })).filter((each) => each.member === member.name);
   const offered = entries
     .filter(({ key }) => key.startsWith(SERVICE_PREFIX))
     .flatMap(

@@ -59,7 +59,10 @@ export function ServicesPage(): JSX.Element {
   const { value: status, isStale, problem } = useSummary();
   const counted = status?.services ?? [];
   const size = counted.reduce((sum, { healthy, unhealthy }) => sum + healthy + unhealthy, 0);
-  const listed = usePolledAnswer(async () => client.services(), 1000 + size * MS_PER_INSTANCE);
+  const listed = usePolledAnswer(
+    async () => client.services({ partial: true }),
+    1000 + size * MS_PER_INSTANCE,
+  );
   const { value: report, problem: callProblem } = usePolledAnswer(async () => client.skills());
   // The list can be older than the news of a failure.
   const instances = withCalls((report && listed.value) ?? [], report).filter(({ member }) => {
