@@ -53,7 +53,8 @@ export function sendWhole(context: ApiContext, body: Piece, headers: Headers): A
   const [{ outgoing }, budget] = [context.env, context.get('budget')];
   const length = typeof body === 'string' ? Buffer.byteLength(body) : body.length;
   // A route that has reserved room has only estimated it.
-  if (context.req.method === 'GET' && !budget.hasShare(outgoing)) budget.take(outgoing, length);
+  const isRead = ['GET', 'HEAD'].includes(context.req.method);
+  if (isRead && !budget.hasShare(outgoing)) budget.take(outgoing, length);
   else budget.force(outgoing, length);
   const pieces = [body];
   return sendPieces(context, () => pieces.pop(), { ...headers, 'content-length': String(length) });
