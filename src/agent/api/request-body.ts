@@ -5,9 +5,9 @@ import { BYTES_TYPE, mediaTypeOf } from '../client/media-types.ts';
 import { UsageError, type ErrorCode } from '../../core/index.ts';
 import { adviceFor } from '../../cluster/options/setting-schema.ts';
 import { PAYLOAD_LIMIT } from '../../features/send/messages.ts';
-import { collectIfShort } from './collect-garbage.ts';
+import { collectIfShort } from '../transfers/collect-garbage.ts';
 import { content, fields, payload, takesBytes } from './fields.ts';
-import { SMALL_BYTES } from './memory-budget.ts';
+import { SMALL_BYTES } from '../transfers/memory-budget.ts';
 import type { ApiContext, Route } from './route.ts';
 import { errorResponse } from './send-error.ts';
 

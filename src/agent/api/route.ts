@@ -14,7 +14,7 @@ import type { ClientLimits } from '../http/client-limits.ts';
 import type { ClientLocks } from '../locks/client-locks.ts';
 import type { RegisteredServices } from '../services/registered-services.ts';
 import type { MemberHistory } from '../../live/history/member-history.ts';
-import type { MemoryBudget } from './memory-budget.ts';
+import type { MemoryBudget } from '../transfers/memory-budget.ts';
 
 /** Rights of a caller. Each role includes the ones before it. Without a token it is `none`. */
 export const ROLES = ['none', 'read', 'write', 'admin'] as const;

@@ -6,12 +6,13 @@ import type { MemberState } from '../../features/state/api/state.ts';
 import { lengthOf } from '../../features/state/entries/value.ts';
 import { encodeNotice } from '../control/control-content.ts';
 import { overflowOf, type EventSource, type Notice } from '../events/event-source.ts';
-import { inTurn } from './in-turn.ts';
-import { SMALL_BYTES } from './memory-budget.ts';
+import { inTurn } from '../transfers/in-turn.ts';
+import { SMALL_BYTES } from '../transfers/memory-budget.ts';
 import type { ApiContext } from './route.ts';
-import { BYTES_HEADERS, JSON_HEADERS, type Answer, type TakePiece } from './send-body.ts';
+import { BYTES_HEADERS, JSON_HEADERS, type Answer } from './send-body.ts';
+import type { TakePiece } from '../transfers/body-writer.ts';
 import { sendContent, sendJson, sendPieces, sendWhole } from './send-body.ts';
-import { noticeJson, storedOf } from './stored-values.ts';
+import { noticeJson, storedOf } from '../transfers/stored-values.ts';
 
 export type Entries = MemberState | SharedMap;
 

@@ -3,7 +3,8 @@ import { HearsayError } from '../../core/index.ts';
 import { EVENTS_TYPE } from '../client/media-types.ts';
 import { eventFrame, idLine, type EventSource, type Notice } from '../events/event-source.ts';
 import type { ApiContext, RouteParts } from './route.ts';
-import { sendPieces, type Answer, type TakePiece } from './send-body.ts';
+import { sendPieces, type Answer } from './send-body.ts';
+import type { TakePiece } from '../transfers/body-writer.ts';
 
 export const RESUME_HEADERS = { 'Last-Event-ID': 'ID of the last event that the client received' };
 
@@ -47,7 +48,7 @@ export function sendEvents(
   return sendFrames(context, () => {
     budget.release(outgoing);
     const result = results.pop();
-    if (result === undefined) return iterator.next().then((next) => results.push(next));
+    if (result === undefined) return iterator.next().then((one) => results.push(one));
     if (result.done === true) return undefined;
     const frame = eventFrame(result.value, idLine(String(++count)));
     budget.force(outgoing, frame.length);

@@ -4,7 +4,7 @@ import { HearsayError } from '../../core/index.ts';
 import type { CallReport, SkillReport } from '../client/calls/call-report.ts';
 import { collectCalls, type Collected } from './collect-calls.ts';
 import { reportFor } from './report-for-role.ts';
-import type { TokenRole } from '../api/route.ts';
+import type { Access } from '../client/messages.ts';
 
 export interface Clock {
   now(): number;
@@ -32,7 +32,7 @@ export class CallReports {
   }
 
   /** Returns recent figures. A client that polls doesn't wait for a frozen member every time. */
-  async skills(role: TokenRole = 'read'): Promise<SkillReport> {
+  async skills(role: Access['role'] = 'read'): Promise<SkillReport> {
     const last = this.#last;
     const overdueMs = last ? this.#clock.now() - last.askedMs - this.#reuseMs(last) : Infinity;
     let figures = last!;
@@ -49,7 +49,7 @@ export class CallReports {
    *
    * @throws HearsayError TOO_MANY_REQUESTS
    */
-  async calls(skill: string | null, role: TokenRole = 'read'): Promise<CallReport> {
+  async calls(skill: string | null, role: Access['role'] = 'read'): Promise<CallReport> {
     const lists = this.#lists;
     if (!lists.has(skill)) {
       if (lists.size >= LISTS_MAX)

@@ -42,7 +42,7 @@ export async function callSkill(
     const result = await services.send(skill, payload, options);
     // Closes the connection if the client doesn't read the result.
     if (!options.signal.aborted) caller.streams?.allowStream(outgoing, caller.isRevoked);
-    return sendContent(context, result ?? null);
+    return await sendContent(context, result ?? null);
   } catch (error) {
     if (!(error instanceof HearsayError)) throw error;
     // A 4xx status would promise that the handler didn't run.

@@ -1,9 +1,9 @@
 import type { SlotFigures } from '../../features/services/calls/report.ts';
-import type { TokenRole } from '../api/route.ts';
+import type { Access } from '../client/messages.ts';
 import type { SkillReport } from '../client/calls/call-report.ts';
 
 /** A role that can't make calls must not see payloads, and error messages often quote them. */
-export function reportFor<R extends SkillReport>(role: TokenRole, report: R): R {
+export function reportFor<R extends SkillReport>(role: Access['role'], report: R): R {
   if (role === 'write' || role === 'admin') return report;
   const skills = report.skills.map((skill) => ({
     ...skill,

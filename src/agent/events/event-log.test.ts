@@ -2,8 +2,8 @@ import { EventEmitter } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { expect, test } from 'vitest';
 import { EventStream } from '../../features/kit/event-stream.ts';
-import { MemoryBudget } from '../api/memory-budget.ts';
-import type { Chunks } from '../api/send-body.ts';
+import { MemoryBudget } from '../transfers/memory-budget.ts';
+import type { Chunks } from '../transfers/body-writer.ts';
 import { EventLogs } from './event-logs.ts';
 import type { EventSource } from './event-source.ts';
 

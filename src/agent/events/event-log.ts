@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { Overflow } from '../../features/kit/event-stream.ts';
-import { SMALL_BYTES } from '../api/memory-budget.ts';
-import { chunksOf, type Chunks } from '../api/send-body.ts';
+import { SMALL_BYTES } from '../transfers/memory-budget.ts';
+import { chunksOf, type Chunks } from '../transfers/body-writer.ts';
 import { eventFrame, type EventSource, type Notice, type Notices } from './event-source.ts';
 
 /** Several logs can have the same event. */

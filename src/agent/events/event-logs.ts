@@ -1,4 +1,4 @@
-import type { MemoryBudget } from '../api/memory-budget.ts';
+import type { MemoryBudget } from '../transfers/memory-budget.ts';
 import { EventLog } from './event-log.ts';
 import type { EventSource } from './event-source.ts';
 import { LogReader, type Client } from './log-reader.ts';

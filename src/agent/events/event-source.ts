@@ -1,6 +1,6 @@
 /** What a resumable stream consists of, and its format. */
-import type { Chunks } from '../api/send-body.ts';
-import { noticeJson } from '../api/stored-values.ts';
+import type { Chunks } from '../transfers/body-writer.ts';
+import { noticeJson } from '../transfers/stored-values.ts';
 
 export interface Notice {
   readonly type: string;

@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { inTurn } from '../api/in-turn.ts';
-import type { MemoryBudget } from '../api/memory-budget.ts';
-import type { Chunks, Piece, TakePiece } from '../api/send-body.ts';
+import { inTurn } from '../transfers/in-turn.ts';
+import type { MemoryBudget } from '../transfers/memory-budget.ts';
+import type { Chunks, Piece, TakePiece } from '../transfers/body-writer.ts';
 import type { EventLog, Reader } from './event-log.ts';
 import { eventFrame, idLine, overflowOf, type Notice } from './event-source.ts';
 

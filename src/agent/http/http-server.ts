@@ -5,7 +5,7 @@ import { RateLimit, UsageError } from '../../core/index.ts';
 import { reachableIp } from '../../live/net/interface-address.ts';
 import { checkedSecureContext } from '../../live/net/secure-context.ts';
 import { loadHttp, requestListener, type FetchCallback } from '../api/load-http.ts';
-import { SMALL_BYTES } from '../api/memory-budget.ts';
+import { SMALL_BYTES } from '../transfers/memory-budget.ts';
 import { listenError } from '../options/listen-address.ts';
 import { Connections } from './connections.ts';
 import type { ServerSettings } from './http-options.ts';

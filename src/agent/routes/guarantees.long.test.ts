@@ -6,7 +6,7 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Agents } from '../../../test/agent/agents.ts';
 import { LiveCluster } from '../../live/live-cluster.ts';
 import * as answers from '../api/answers.ts';
-import { MemoryBudget } from '../api/memory-budget.ts';
+import { MemoryBudget } from '../transfers/memory-budget.ts';
 import type { Route } from '../api/route.ts';
 import { readServerSentEvents } from '../client/server-sent-events.ts';
 import { ClientLimits } from '../http/client-limits.ts';
@@ -98,7 +98,8 @@ test('uploads without a length take turns', async () => {
   const headers = { 'content-type': 'application/octet-stream' };
   const put = async () =>
     send({ method: 'PUT', path: '/v1/map/a' }, { body: paced(), duplex: 'half', headers });
-  expect(await Promise.all([put(), put(), put()])).toMatchObject(Array(3).fill({ status: 200 }));
+  const responses = await Promise.all([put(), put(), put()]);
+  expect(responses.map(({ status }) => status)).toEqual([200, 200, 200]);
 });
 
 test('a connection with endless pipelined requests is closed', async () => {

@@ -54,15 +54,15 @@ const CURRENT_MS = 6000;
 /** A long list costs the agent more, so it is read less often: 10,000 instances every 20 s. */
 const MS_PER_INSTANCE = 2;
 
+/** A daemon that is cut off shows its own side. */
+const listInstances = async () => client.services({ partial: true });
+
 export function ServicesPage(): JSX.Element {
   const texts = textsOf(TEXTS);
   const { value: status, isStale, problem } = useSummary();
   const counted = status?.services ?? [];
   const size = counted.reduce((sum, { healthy, unhealthy }) => sum + healthy + unhealthy, 0);
-  const listed = usePolledAnswer(
-    async () => client.services({ partial: true }),
-    1000 + size * MS_PER_INSTANCE,
-  );
+  const listed = usePolledAnswer(listInstances, 1000 + size * MS_PER_INSTANCE);
   const { value: report, problem: callProblem } = usePolledAnswer(async () => client.skills());
   // The list can be older than the news of a failure.
   const instances = withCalls((report && listed.value) ?? [], report).filter(({ member }) => {

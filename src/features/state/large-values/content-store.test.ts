@@ -27,6 +27,22 @@ test('deletes a value some time after its last reference was removed', () => {
   expect([store.get(value.reference), store.bytes]).toEqual([undefined, 0]);
 });
 
+test('a busy key leaves behind its last value, and those that members are fetching', () => {
+  const store = new ContentStore(2 ** 28);
+  const references = [0, 1, 2, 3, 4].map((i) => ({ hash: String(i), length: 10_000_000 }));
+  for (const [i, reference] of references.entries()) {
+    store.put({ ...content(i), reference }, i);
+    store.addReference(reference);
+    store.use(references[0]!, i);
+    if (i > 0) store.removeReference(references[i - 1]!, i);
+  }
+  expect(references.filter((one) => store.get(one)).map(({ hash }) => hash)).toEqual([
+    '0',
+    '3',
+    '4',
+  ]);
+});
+
 test('only referenced values take room from others', () => {
   const [first, second, third] = [content(1), content(2), content(3)];
   const store = storeWith(2500, first, second);

@@ -9,7 +9,7 @@ let turn: { readonly endMs: number; readonly over: Promise<void> } | undefined;
 
 /** Runs `work` now, or in a later turn of the event loop if this one has taken too long. */
 export async function inTurn<T>(work: () => T): Promise<Awaited<T>> {
-  while (turn !== undefined && performance.now() > turn.endMs) await turn.over;
+  while (performance.now() > (turn?.endMs ?? Infinity)) await turn!.over;
   turn ??= { endMs: performance.now() + TURN_MS, over: endTurn() };
   collectIfShort();
   return await work();

@@ -5,7 +5,7 @@ import { wholeOf, type Content } from '../../features/state/entries/content.ts';
 import { isInline, type HeldValue } from '../../features/state/entries/value.ts';
 import { encodeNotice } from '../control/control-content.ts';
 import { SMALL_BYTES } from './memory-budget.ts';
-import type { Chunks } from './send-body.ts';
+import type { Chunks } from './body-writer.ts';
 
 export interface StoredValue extends Chunks {
   readonly kind: HeldValue['kind'];
