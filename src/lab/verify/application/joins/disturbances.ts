@@ -28,11 +28,10 @@ export class Disturbances {
     );
   }
 
-  /** True if the machine of this process loses power for good. */
+  /** True if this process fails for good. Its machine's refusals could come from a firewall. */
   staysOff(name: string): boolean {
     const last = this.#faults.findLast((fault) => 'node' in fault && fault.node === name);
-    // In the simulator, an address at which no node has ever run is silent too.
-    return last?.type === 'power-off' || (last?.type === 'crash' && last.atMs === 0);
+    return last?.type === 'power-off' || last?.type === 'crash';
   }
 
   /** True if the process was paused or cut off within this time. */

@@ -1,6 +1,6 @@
 /**
  * Checks when a process may read the map: never as empty while it can know better, and always in
- * the end unless a seed has no power or none runs. No warning excuses an empty map.
+ * the end unless a seed has failed for good or none runs. No warning excuses an empty map.
  */
 import { canReadMap } from '../can-read-map.ts';
 import type { WorldRun } from '../world-run.ts';
