@@ -35,9 +35,9 @@ const CHUNKS = {
   live: within(LIBRARY, 'live', 'systems'),
   'live/version': within(CLIENT, 'live/version'), // Otherwise the metrics would import `cli`.
   'agent/client': within(CLIENT, 'agent/client'),
-  'agent/values': within(COMMANDS, 'agent/client/parse-value', 'agent/client/changed-number'),
   'agent/control': within(CLIENT, 'agent'),
   cli: within(CLIENT, 'cli', 'lab/cli/experiments/views'),
+  'cli/value': within(COMMANDS, 'cli/value'), // With the parser that it imports.
 };
 
 export const chunkGroups = [

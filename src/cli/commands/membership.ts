@@ -77,7 +77,7 @@ counting it as a failure.
 
 Examples:
   hearsay evict web-7
-  hearsay evict --app web-7-4211-ab12
+  hearsay evict --app web-7-4211-ab12cd
   hearsay evict $(hearsay members --status dead --json | jq -r '.[].name')`,
     )
     .action(async (names: string[], flags: ControlFlags) => {

@@ -14,5 +14,5 @@ export function isPattern(name: string): boolean {
   return name.endsWith('-*');
 }
 
-/** The PID and random digits that follow the host name. */
-const GENERATED_SUFFIX = /-\d+-[\da-f]{4}$/;
+/** The PID and random digits that follow the host name. 0.9 draws four digits. */
+const GENERATED_SUFFIX = /-\d+-(?:[\da-f]{2}){2,3}$/;
