@@ -123,6 +123,7 @@ export class SimLifecycle<P extends Protocol<M, E>, M, E> {
     if (node.isAlive) node.instanceChangedAt = this.#world.now;
     node.state = state;
     node.inbox = undefined;
+    this.#world.cpu?.takeInput(node.index);
     node.outbox = undefined;
     node.overdueTimers = undefined;
     node.introduction = undefined;

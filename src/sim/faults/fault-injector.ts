@@ -1,4 +1,6 @@
 import { UsageError, type Protocol } from '../../core/index.ts';
+import { checkQuota } from '../cpu/cpu-model.ts';
+import { Cpu } from '../cpu/cpu.ts';
 import { DriftingClock } from '../engine/drifting-clock.ts';
 import { applyNetworkFault, isWorseThanModel, type NetworkFault } from './network-fault.ts';
 import type { Fault, Restart } from './fault.ts';
@@ -49,6 +51,8 @@ export class FaultInjector<P extends Protocol<M, E>, M, E> {
         return this.#starve(this.#affectedNode(fault.node));
       case 'feed':
         return this.#feed(this.#affectedNode(fault.node));
+      case 'throttle':
+        return this.#throttle(this.#affectedNode(fault.node), fault.quota);
       case 'partition':
       case 'one-way-cut':
       case 'pair-cut':
@@ -120,7 +124,7 @@ export class FaultInjector<P extends Protocol<M, E>, M, E> {
   #pause(node: SimNode<P, E>): void {
     if (node.state !== NodeState.Up) return;
     node.state = NodeState.Paused;
-    node.inbox ??= [];
+    this.#holdInput(node);
     node.overdueTimers = [];
   }
 
@@ -135,8 +139,19 @@ export class FaultInjector<P extends Protocol<M, E>, M, E> {
 
   #starve(node: SimNode<P, E>): void {
     if (!node.isListening) return;
-    node.inbox ??= [];
+    this.#holdInput(node);
     node.outbox ??= [];
+  }
+
+  #holdInput(node: SimNode<P, E>): void {
+    node.inbox ??= this.#world.cpu?.takeInput(node.index) ?? [];
+  }
+
+  /** If computing was free, all other nodes get a core each. */
+  #throttle(node: SimNode<P, E>, quota: number): void {
+    checkQuota('throttle', quota);
+    (this.#world.cpu ??= new Cpu(this.#world, {})).throttle(node.index, quota);
+    setNodeFault(node, 'throttle', quota < 1);
   }
 
   #feed(node: SimNode<P, E>): void {

@@ -19,6 +19,11 @@ export type Fault =
   | { readonly type: 'starve'; readonly node: string }
   /** Ends `starve`: releases the queued messages in order. */
   | { readonly type: 'feed'; readonly node: string }
+  /**
+   * Limits the process to a share of a core, like a container's CPU limit. 1 turns it off. From
+   * then on, computing takes time on all nodes.
+   */
+  | { readonly type: 'throttle'; readonly node: string; readonly quota: number }
   | Partition
   | OneWayCut
   | PairCut

@@ -13,6 +13,7 @@ const ENDS: Readonly<Partial<Record<ScenarioFault['type'], End>>> = {
   'power-off': restart,
   pause: () => ({ type: 'resume' }),
   starve: () => ({ type: 'feed' }),
+  throttle: () => ({ quota: 1 }),
   partition: heal,
   'one-way-cut': heal,
   'pair-cut': heal,

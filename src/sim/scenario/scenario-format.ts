@@ -93,6 +93,7 @@ const fault = variant(
     resume: { node: names },
     starve: { node: names },
     feed: { node: names },
+    throttle: { node: names, quota: fraction },
     partition: { groups: list(names), ...cut },
     'one-way-cut': { from: names, to: names, ...cut },
     'pair-cut': { pairs: list(pair), ...cut },

@@ -59,6 +59,14 @@ export abstract class FaultMethods {
   }
 
   /**
+   * Limits the process to a share of a core, like a container's CPU limit. 1 turns it off. From
+   * then on, the computing of hearsay takes time in all processes.
+   */
+  throttle(node: string, quota: number): void {
+    this.apply({ type: 'throttle', node, quota });
+  }
+
+  /**
    * Isolates the groups from each other. Unlisted processes form one extra group.
    *
    * @example

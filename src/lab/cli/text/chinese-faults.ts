@@ -10,6 +10,7 @@ export const chineseFaults: FaultTexts = {
   resume: ({ node }) => `${node} 恢复运行`,
   starve: ({ node }) => `扣留 ${node} 的消息`,
   feed: ({ node }) => `放行 ${node} 的消息`,
+  throttle: ({ node, quota }) => `把 ${node} 限制为一个核心的 ${percent(quota)}`,
   restart: ({ address, node, saved }) => {
     const log = saved === 'wiped' ? '已清除' : '保留';
     return `${node} 重启，日志${log}${address === undefined ? '' : `，地址 ${address}`}`;

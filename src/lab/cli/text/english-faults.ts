@@ -10,6 +10,7 @@ export const englishFaults: FaultTexts = {
   resume: ({ node }) => `resume ${node}`,
   starve: ({ node }) => `hold back ${node}'s messages`,
   feed: ({ node }) => `release ${node}'s messages`,
+  throttle: ({ node, quota }) => `limit ${node} to ${percentText(quota)} of a core`,
   restart: ({ address, node, saved = 'kept' }) =>
     `restart ${node}, log ${saved}${address === undefined ? '' : `, at ${address}`}`,
   command: ({ argument, command, node }) =>
