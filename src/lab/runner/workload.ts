@@ -114,6 +114,8 @@ function changesOf(fault: ScenarioFault, size: number): Change[] {
     case 'pause':
     case 'starve':
       return absence(1);
+    case 'throttle':
+      return fault.quota < 1 ? absence(1) : [];
     case 'partition':
       return absence(cutOff(fault.groups, size));
     case 'one-way-cut':

@@ -51,6 +51,7 @@ export function expectedMeasures(given: Scenario): Expectations {
   const scenario = drawScenario(given);
   const { design, faults, network, nodes, untilMs } = scenario;
   if (typeof nodes !== 'number' || nodes < NODES_MIN || !isCalm(network)) return {};
+  if (scenario.cpu !== undefined) return {}; // The formulas assume that computing is free.
   const disturbances = faults.filter(
     (fault) => fault.type !== 'command' || MEMBERSHIP_COMMANDS.has(fault.command),
   );

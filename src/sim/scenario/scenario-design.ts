@@ -23,6 +23,8 @@ export interface Outcome {
 export interface ObservedRun {
   readonly elapsedMs: number;
   readonly hosts: readonly ObservedHost[];
+  /** @internal The CPU time of all nodes so far, if the run charges for it. */
+  readonly cpu?: { readonly workMs: number } | undefined;
   /** Subscribes to the events of all nodes. */
   on(listener: (host: ObservedHost, event: unknown) => void): () => void;
   /** Runs a function at a time since the start, after any faults due at that time. */

@@ -1,6 +1,7 @@
 /** Format of scenario files. Checks them, and is the source of their JSON schema. */
 import { z } from 'zod';
 import { parseAddress } from '../../core/bytes/address.ts';
+import { QUOTA_MIN } from '../cpu/cpu-model.ts';
 import { EXITS, parseRate } from './churn.ts';
 import { isLasting } from './fault-ends.ts';
 import {
@@ -13,6 +14,7 @@ import {
   list,
   number,
   oneOf,
+  quota,
   record,
   text,
   variant,
@@ -93,7 +95,7 @@ const fault = variant(
     resume: { node: names },
     starve: { node: names },
     feed: { node: names },
-    throttle: { node: names, quota: fraction },
+    throttle: { node: names, quota },
     partition: { groups: list(names), ...cut },
     'one-way-cut': { from: names, to: names, ...cut },
     'pair-cut': { pairs: list(pair), ...cut },
@@ -198,6 +200,15 @@ const network = fields({
   ),
 });
 
+const cpuModel = fields({
+  'quota?': described('Share of a core that each process may use. Default: 1.', quota),
+  'cores?': described('Cores that all processes share. Default: one each.', number(QUOTA_MIN)),
+  'processes?': described("Processes that the nodes share, besides the first node's.", integer(1)),
+  'speed?': described('Speed of a core. Default: 1.', number(QUOTA_MIN)),
+});
+
+const cpu = z.union([quota.transform((share) => ({ quota: share })), cpuModel]);
+
 export const scenarioFormat = fields({
   'title?': described('A short title, shown above the results.', text),
   'description?': described('What happens, and what the run shows.', text),
@@ -216,6 +227,10 @@ export const scenarioFormat = fields({
     topologyFormat,
   ),
   'network?': described('Latency, loss and bandwidth of all links.', network),
+  'cpu?': described(
+    'CPU quota per node, such as 10%, or a model. Default: computing is free.',
+    cpu,
+  ),
   'timeline?': described('Faults and commands, and when they happen.', timeline),
   'untilMs?': described('When the run ends. Default: 60 s after the last entry.', time),
   'checks?': described('Guarantees to check during the run.', list(check)),

@@ -53,6 +53,7 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
       design: parts.design,
       seed,
       network,
+      cpu: scenario.cpu,
       wire,
       security,
       bury: true, // Releases the names that only ended instances know.

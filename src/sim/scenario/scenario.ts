@@ -3,6 +3,7 @@ import type { Address } from '../../core/index.ts';
 import type { NetworkModel } from '../../core/network/network.ts';
 import type { BrokenMinorityOptions } from '../checkers/broken-minority.ts';
 import type { DataAgreementOptions } from '../checkers/data-agreement.ts';
+import type { CpuModel } from '../cpu/cpu-model.ts';
 import type { Fault } from '../faults/fault.ts';
 import type { Topology } from './topology.ts';
 
@@ -27,6 +28,8 @@ export interface Scenario {
   /** Sets `node.peers` in a custom protocol. Default: `full`. */
   readonly topology?: Topology;
   readonly network: NetworkModel;
+  /** Makes computing take time. Default: it's free. */
+  readonly cpu?: CpuModel;
   readonly faults: readonly ScenarioFault[];
   /**
    * A timeline with shares of the nodes or churn, as written. Each run draws its faults and

@@ -20,6 +20,7 @@ export function checkLive(scenario: Scenario, data: object): void {
   };
   if (design !== 'hearsay') refuse(['design'], 'real agents only run hearsay');
   if (scenario.start === 'converged') refuse(['start'], 'real agents cannot start out converged');
+  if (scenario.cpu !== undefined) refuse(['cpu'], 'the CPU model only exists in the simulator');
   const nodes = nodesOf(drawScenario(scenario));
   if (nodes.length > NODES_MAX) {
     const newcomers = nodes.at(-1)!.replaces === undefined ? '' : ', including those of churn';

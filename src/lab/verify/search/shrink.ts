@@ -192,6 +192,8 @@ function* simplify(shrinker: Shrinker): Steps {
     const { [option]: _, ...config } = current().config;
     yield* shrinker.try({ ...current(), config });
   }
+  const { cpu, ...withFreeCpu } = current();
+  if (cpu !== undefined) yield* shrinker.try(withFreeCpu);
   const { loss, latency } = current().network;
   if (loss !== undefined) yield* shrinker.try({ ...current(), network: { latency } });
   if (latency.type !== 'constant') {
@@ -242,6 +244,7 @@ function effectOf(fault: ScenarioFault): { readonly key: string; readonly ends: 
   }
   if (fault.type === 'wall-jump')
     return { key: `clock ${node} ${Math.abs(fault.byMs)}`, ends: fault.byMs < 0 };
+  if (fault.type === 'throttle') return { key: `throttle ${node}`, ends: fault.quota === 1 };
   const pair = PAIRS[type] ?? { of: type, ends: isRecovery(fault) };
   return { key: `${pair.of} ${node}${name}`, ends: pair.ends };
 }
