@@ -33,7 +33,10 @@ import {
 import { designOf, refuseUnknownOptions, warnOnce } from './options.ts';
 
 type All = typeof EXPERIMENTS & {
-  compare: Experiment<CommonSetting & { nodes: number; loss: number; latency: number }, SweepRow>;
+  compare: Experiment<
+    CommonSetting & { nodes: number; loss: number; latency: number; cpu: number },
+    SweepRow
+  >;
 };
 /** An agent function, a module from `import * as design`, or the name of an example. */
 type CustomDesign = LabProgram | GossipModule<never> | ExampleName;

@@ -30,6 +30,7 @@ import {
   toggle,
   type Parameter,
 } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 import { startMeasures, type Measures } from '../scenario/measure-scenario.ts';
 import { designOf, refuseUnknownOptions, warnOnce } from './options.ts';
 
@@ -53,6 +54,8 @@ export interface SimulateOptions<
   /** Unique writes per second, during the first half of the run. */
   readonly rate?: number;
   readonly loss?: number;
+  /** CPU quota of each node, as a share of a core. Default: computing is free. */
+  readonly cpu?: number;
   /** One-way latency in milliseconds. Default: 1 to 20. */
   readonly latency?: number;
   /** Faults and writes, as in a scenario file. Default: n0 writes x=A, if it has `write`. */
@@ -114,11 +117,13 @@ export async function simulate<M extends object = Record<string, number>>(
     rate: RATE,
     loss: LOSS,
     latency: time(''),
+    cpu: CPU,
   };
   const [design, options] = prepare(given, rules, 'timeline');
   const { latency, loss, nodes = sizeOf(design.topology) ?? NODES_DEFAULT, seed = 1 } = options;
   const { timeline = plainTimeline(design, options) } = options;
-  const data = { design: 'own', nodes, seed, timeline, network: definedOnly({ latency, loss }) };
+  const network = definedOnly({ latency, loss });
+  const data = { design: 'own', nodes, seed, timeline, network, cpu: options.cpu };
   const scenario = parseScenario(withOwnSettings(design, data, options), { own: design });
   let finish!: ReturnType<typeof startMeasures>;
   const run = design.open(

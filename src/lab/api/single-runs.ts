@@ -10,7 +10,7 @@ import type { LabProgram } from '../own/gossip-program.ts';
 import * as rumors from '../studies/rumor/rumor.ts';
 import { choice, LOSS, readOption, refuse, time, whole } from '../basics/parameter.ts';
 import type { Parameter } from '../basics/parameter.ts';
-import { DESIGN } from '../runner/common-settings.ts';
+import { CPU, DESIGN } from '../runner/common-settings.ts';
 import { designOf, refuseUnknownOptions } from './options.ts';
 
 type Optional<O> = Partial<Omit<O, 'design' | 'open'>> & {
@@ -28,7 +28,7 @@ export function converge(
   const options = checked(
     given,
     { ...CLUSTER, fanout: 3 },
-    'mode peers failed latency untilMs heartbeat tuning',
+    'mode peers failed latency cpu untilMs heartbeat tuning',
   );
   if (typeof given.design !== 'function') return convergence.converge(options);
   const own = designOf(given.design);
@@ -45,7 +45,7 @@ export function estimateConverge(given: Partial<ModelOptions> = {}): ModelResult
 
 /** Crashes nodes, and measures when the others notice. Default: one of 100 nodes. */
 export function detect(given: Optional<detection.DetectOptions> = {}): detection.DetectResult {
-  const others = 'powerOff latency tuning beforeMs afterMs untilMs';
+  const others = 'powerOff latency cpu tuning beforeMs afterMs untilMs';
   const options = checked(given, { ...CLUSTER, crash: 1 }, others);
   return typeof given.design === 'function'
     ? designOf(given.design).detect(options, {})
@@ -69,6 +69,7 @@ const RULES: Readonly<Record<string, Parameter>> = {
   fanout: whole('', [0, rumors.RUMOR_NODES_MAX]),
   peers: whole('', [0, rumors.RUMOR_NODES_MAX]),
   untilMs: time(''),
+  cpu: CPU,
   loss: { ...LOSS, read: (text) => (text === '1' ? 1 : LOSS.read(text)) },
 };
 

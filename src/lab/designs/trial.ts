@@ -3,6 +3,7 @@ import { addressOf, Simulation } from '../../sim/simulation.ts';
 import { LATENCY_DEFAULT } from '../../sim/scenario/parse-scenario.ts';
 import type { Checker, Violation } from '../../sim/checkers/checker.ts';
 import type { Counters } from '../../sim/counters.ts';
+import type { CpuModel } from '../../sim/cpu/cpu-model.ts';
 import type { Fault } from '../../sim/faults/fault.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
 import type { SimHost } from '../../sim/sim-host.ts';
@@ -39,6 +40,8 @@ export interface TrialOptions {
   readonly loss?: number;
   /** One-way latency; default {@link LATENCY}. */
   readonly latency?: LatencyModel | undefined;
+  /** CPU quota of each node, as a share of a core. Default: computing is free. */
+  readonly cpu?: number | undefined;
   readonly seed: number;
   /**
    * 'converged': all nodes know each other. 'introduced': they know the first node. 'seeded': they
@@ -68,6 +71,8 @@ export interface Trial {
   readonly elapsedMs: number;
   readonly counters: Readonly<Counters>;
   readonly traceHash: string;
+  /** CPU time of all nodes so far. Undefined if computing is free. */
+  readonly cpuMs: number | undefined;
   nameOf(node: number): string;
   nodeOf(name: string): number;
   members(node: number): Iterable<MemberView>;
@@ -135,6 +140,7 @@ export class ProtocolTrial<
       design: adapter.design,
       seed,
       network: { latency: options.latency ?? LATENCY, loss },
+      cpu: cpuModelOf(options),
       wire: options.wire ?? false,
       queue: options.queue ?? 'wheel',
       bury: options.bury ?? false,
@@ -177,6 +183,10 @@ export class ProtocolTrial<
 
   get counters(): Readonly<Counters> {
     return this.#simulation.counters;
+  }
+
+  get cpuMs(): number | undefined {
+    return this.#simulation.cpu?.workMs;
   }
 
   get traceHash(): string {
@@ -233,6 +243,10 @@ export class ProtocolTrial<
   get violations(): readonly Violation[] {
     return this.#simulation.violations;
   }
+}
+
+export function cpuModelOf({ cpu }: Pick<TrialOptions, 'cpu'>): CpuModel | undefined {
+  return cpu === undefined ? undefined : { quota: cpu };
 }
 
 /** Checks if all nodes of a trial list all others as alive. */

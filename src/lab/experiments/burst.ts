@@ -11,6 +11,7 @@ import { SEEDS, type BurstSetting } from '../studies/burst/burst-setting.ts';
 import { burst as simulate, type BurstResult } from '../studies/burst/burst.ts';
 import { ANY_SCALE, pick, type Experiment } from '../runner/experiment.ts';
 import { choice, LOSS, NODES_MAX, refuse, sizes, time, whole } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 import type { Parameter } from '../basics/parameter.ts';
 import { burstCost } from '../runner/run-cost.ts';
 import { systemKey } from '../designs/system-names.ts';
@@ -47,6 +48,7 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
     ]),
     tombstones: whole('departed members that hearsay remembers', [0, PRESETS.lan.tombstonesMax]),
     loss: LOSS,
+    cpu: CPU,
     crash: whole('members that crash as well: 0 or 1', [0, 1], [BURST_DEFAULTS.crash]),
     crashAfter: time('earliest time of the crash (default: halfway, at least 1s)'),
     limit: time('simulated time to wait after the change and the crash', [BURST_DEFAULTS.limit]),
@@ -57,6 +59,7 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
     crashKnownMs: 0,
     bytesPerNode: 0,
     busiestBytes: 0,
+    cpuMsPerNode: 1,
     connectionsPerNode: 1,
     falseFailures: 0,
     observedMs: 0,
@@ -79,6 +82,8 @@ export const burst: Experiment<BurstSetting, BurstResult> = {
     ...(crashAfter && !crash!.includes(1) ? ['--crash-after has no effect with --crash 0'] : []),
   ],
   // All rows need the same columns, although not every setting applies to every change.
-  csv: ({ runs }) =>
-    runs.map(({ result }) => ({ ...pick(result, Object.keys(burst.parameters)), ...result })),
+  csv({ given, runs }) {
+    const names = Object.keys(burst.parameters).filter((name) => name !== 'cpu' || name in given);
+    return runs.map(({ result }) => ({ ...pick(result, names), ...result }));
+  },
 };

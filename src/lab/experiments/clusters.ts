@@ -4,6 +4,7 @@ import { hearsayAdapter } from '../designs/hearsay.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { LOSS, sizes, whole } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 
 /** Means of all nodes. */
 export type ClusterCost = {
@@ -22,6 +23,7 @@ export const clusters: Experiment<ClusterSetting & { readonly clusters: number }
   parameters: {
     nodes: sizes(2, 1000, [200]),
     loss: LOSS,
+    cpu: CPU,
     clusters: whole('number of clusters to split the nodes into', [1, 500], [1, 2, 5, 20]),
   },
   runs: 1,

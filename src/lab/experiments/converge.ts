@@ -24,6 +24,7 @@ import {
   toggle,
   whole,
 } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 import { convergeCost, modelCost, type RunCost } from '../runner/run-cost.ts';
 import { mean } from '../basics/statistics.ts';
 import { checkSetting, DESIGN, designConfig, heartbeatTimes } from '../runner/common-settings.ts';
@@ -73,7 +74,7 @@ const THEORY_NODES_MIN = 100;
  */
 export const SPARSE_ROUNDS_MAX = 5000;
 /** Their columns are last, because programs may read the others by position. */
-const LATER_SETTINGS = ['topology', 'goal', 'latency', 'until', 'maxRounds', 'failed'];
+const LATER_SETTINGS = ['topology', 'goal', 'latency', 'until', 'maxRounds', 'failed', 'cpu'];
 
 const FANOUT = 3;
 const SMALL_TABLE = { nodes: [5, 10, 20, 50, 100], fanout: [2, 3, 5] };
@@ -95,6 +96,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
     loss: LOSS,
     failed: share('nodes that lose power after 500ms, such as 30%; never the seed'),
     latency: LATENCY,
+    cpu: CPU,
     nodes: sizes(1, MODEL_NODES_MAX, [100]),
     fanout: TUNING.fanout,
     peers: whole('start with this many random peers instead of one seed node', [1, 64]),
@@ -109,6 +111,7 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
     timeMs: 0,
     messagesPerNode: 1,
     bytesPerNode: 0,
+    cpuMsPerNode: 1,
     messagesPerNodePerSecond: 1,
     bytesPerNodePerSecond: 0,
   },
@@ -137,8 +140,13 @@ export const converge: Experiment<ConvergeSetting, ConvergeRow, JsonRow> = {
       ? ['peers: with only 1, most large networks split into islands that never converge: use 2']
       : []),
   ],
-  theory: ({ design, failed, fanout, loss, mode, nodes }) =>
-    design === 'heartbeat' && mode === 'push' && loss === 0 && !failed && nodes >= THEORY_NODES_MIN
+  theory: ({ cpu, design, failed, fanout, loss, mode, nodes }) =>
+    design === 'heartbeat' &&
+    mode === 'push' &&
+    loss === 0 &&
+    !failed &&
+    !cpu &&
+    nodes >= THEORY_NODES_MIN
       ? {
           rounds: {
             value: (2 * ln(nodes)) / fanout!,
@@ -189,7 +197,9 @@ function complete(setting: ConvergeSetting): ConvergeSetting {
   checkLimit(setting);
   checkFailed(nodes, setting.failed);
   const hasModel = design === 'heartbeat';
-  const unmodelled = (['latency', 'failed'] as const).find((name) => setting[name] !== undefined);
+  const unmodelled = (['latency', 'failed', 'cpu'] as const).find(
+    (name) => setting[name] !== undefined,
+  );
   const auto = hasModel && !unmodelled && nodes > AUTO_PACKETS_MAX ? 'model' : 'packets';
   const engine = setting.engine === 'auto' ? auto : setting.engine;
   if (setting.failed && isOwn(design)) refuse('failed: only applies to built-in protocols');

@@ -7,6 +7,7 @@ import {
 } from '../studies/membership/detect.ts';
 import { ANY_SCALE, type Experiment } from '../runner/experiment.ts';
 import { LOSS, NODES_MAX, refuse, sizes, toggle, whole } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 import { detectCost } from '../runner/run-cost.ts';
 import { checkSetting, DESIGN, designConfig, heartbeatTimes } from '../runner/common-settings.ts';
 import { checkLimit, LATENCY, latencyOf, limitMsOf } from '../runner/common-settings.ts';
@@ -25,6 +26,7 @@ export const detect: Experiment<DetectSetting, DetectResult> = {
     design: DESIGN,
     nodes: sizes(1, NODES_MAX, [100]),
     loss: LOSS,
+    cpu: CPU,
     crash: whole('number of nodes that crash', [0, NODES_MAX - 1], [1]),
     powerOff: toggle('take down the whole machine, so connections time out'),
     ...TUNING,
@@ -43,6 +45,7 @@ export const detect: Experiment<DetectSetting, DetectResult> = {
     falseDeathViews: 2,
     messagesPerNodePerSecond: 1,
     bytesPerNodePerSecond: 0,
+    cpuMsPerNodePerSecond: 2,
     observedMs: 0,
     falseSuspicionsPerNodeHour: ANY_SCALE,
     falseDeathsPerNodeHour: ANY_SCALE,

@@ -19,7 +19,7 @@ import { choice, fanouts, LOSS, sizes } from '../basics/parameter.ts';
 import { RUMOR_MODES } from '../../systems/rumor/config.ts';
 import { roundsInTheory } from '../studies/rumor/theory.ts';
 
-export interface ExchangeOptions extends ClusterOptions {
+export interface ExchangeOptions extends Omit<ClusterOptions, 'cpu'> {
   readonly mode: SyncMode;
   readonly fanout?: number;
 }

@@ -5,6 +5,7 @@ import { fabricAdapter } from '../designs/fabric.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { fanouts, LOSS, sizes } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 
 export type BlockArrival = {
   readonly fanout: number;
@@ -16,7 +17,7 @@ export type BlockArrival = {
 };
 
 export const fabric: Experiment<ClusterSetting & { readonly fanout: number }, BlockArrival[]> = {
-  parameters: { nodes: sizes(2, 300, [50]), loss: LOSS, fanout: fanouts(16, [2, 3, 5]) },
+  parameters: { nodes: sizes(2, 300, [50]), loss: LOSS, cpu: CPU, fanout: fanouts(16, [2, 3, 5]) },
   runs: 11,
   measures: { push: 1, pushMs: 0, pull: 1, pullMs: 0, missed: 1 },
   run: spreadBlock,

@@ -2,7 +2,7 @@
 import { sizeFactor } from '../../membership/contract/sync-interval.ts';
 import { choice, LOSS, NODES_MAX, sizes } from '../basics/parameter.ts';
 import { DESIGN_NAMES, openTrial, type DesignName } from '../designs/trial.ts';
-import { DESIGN } from '../runner/common-settings.ts';
+import { CPU, DESIGN } from '../runner/common-settings.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { detectCost } from '../runner/run-cost.ts';
 import { trafficOf } from '../studies/membership/converge.ts';
@@ -10,7 +10,9 @@ import type { ClusterSetting } from './converged-cluster.ts';
 
 type LoadSetting = ClusterSetting & { readonly design: DesignName };
 type Load = LoadSetting &
-  Readonly<Record<'seed' | 'bytesPerNodePerSecond' | 'messagesPerNodePerSecond', number>>;
+  Readonly<Record<'seed' | 'bytesPerNodePerSecond' | 'messagesPerNodePerSecond', number>> & {
+    readonly cpuMsPerNodePerSecond?: number;
+  };
 
 /** The push-pull interval of a small cluster. The other protocols repeat their work more often. */
 const PERIOD_MS = 30_000;
@@ -26,9 +28,10 @@ export const load: Experiment<LoadSetting, Load> = {
     },
     nodes: sizes(2, NODES_MAX, [10, 30, 100]),
     loss: LOSS,
+    cpu: CPU,
   },
   runs: 3,
-  measures: { bytesPerNodePerSecond: 0, messagesPerNodePerSecond: 1 },
+  measures: { cpuMsPerNodePerSecond: 2, bytesPerNodePerSecond: 0, messagesPerNodePerSecond: 1 },
   run(setting) {
     const observedMs = periodMs(setting);
     const trial = openTrial({ ...setting, start: 'converged' });
@@ -36,12 +39,13 @@ export const load: Experiment<LoadSetting, Load> = {
     const before = trafficOf(trial, trial.size);
     trial.runUntil(WARM_UP_MS + observedMs);
     const after = trafficOf(trial, trial.size);
-    const rate = (key: 'bytesPerNode' | 'messagesPerNode'): number =>
-      (1000 * (after[key] - before[key])) / observedMs;
+    const rate = (key: 'bytesPerNode' | 'messagesPerNode' | 'cpuMsPerNode'): number =>
+      (1000 * (after[key]! - before[key]!)) / observedMs;
     return {
       ...setting,
       bytesPerNodePerSecond: rate('bytesPerNode'),
       messagesPerNodePerSecond: rate('messagesPerNode'),
+      ...(setting.cpu !== undefined && { cpuMsPerNodePerSecond: rate('cpuMsPerNode') }),
     };
   },
   cost: (setting) => detectCost(setting, (WARM_UP_MS + periodMs(setting)) / 1000),

@@ -12,6 +12,7 @@ import { hearsayAdapter } from '../designs/hearsay.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { LOSS, refuse, sizes, whole } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 
 /** The second at which each phase ends. */
 export const QUORUM_PHASES = { before: 10, apart: 40, after: 60 } as const;
@@ -41,6 +42,7 @@ export const quorum: Experiment<ClusterSetting & Split, QuorumAttempt[]> = {
   parameters: {
     nodes: sizes(3, 5, [5]),
     loss: LOSS,
+    cpu: CPU,
     cutOff: whole('nodes that are cut off; 1 is like the last survivor', [1, 2]),
   },
   runs: 5,

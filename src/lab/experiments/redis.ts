@@ -6,6 +6,7 @@ import { redisRole } from '../designs/redis-role.ts';
 import { convergedCluster, type ClusterOptions, type ClusterSetting } from './converged-cluster.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { LOSS, refuse, sizes, time, whole } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 import { REDIS_CLUSTER_DEFAULTS } from '../../systems/redis-cluster/config.ts';
 
 export const REDIS_STEPS = [
@@ -28,6 +29,7 @@ export const redis: Experiment<ClusterSetting & Outage & { readonly timeout: num
     parameters: {
       nodes: sizes(6, 200, [6]),
       loss: LOSS,
+      cpu: CPU,
       timeout: time('cluster-node-timeout', [REDIS_CLUSTER_DEFAULTS.nodeTimeoutMs]),
       failedMasters: whole('masters that lose power together (default: 1)', [1, 100]),
     },

@@ -1,5 +1,6 @@
 /** Two ways in which hearsay saves traffic: it stays within a zone, and syncs less when quiet. */
 import { choice, LOSS, sizes } from '../basics/parameter.ts';
+import { CPU } from '../runner/common-settings.ts';
 import { hearsayAdapter } from '../designs/hearsay.ts';
 import type { Experiment } from '../runner/experiment.ts';
 import { convergedCluster, type ClusterSetting } from './converged-cluster.ts';
@@ -22,6 +23,7 @@ export const zones: Experiment<ZonesSetting, ZoneTraffic> = {
   parameters: {
     nodes: sizes(4, 1000, [40]),
     loss: LOSS,
+    cpu: CPU,
     zones: choice('the option tuning.zones', ['off', 'on'], ['off', 'on']),
   },
   runs: 3,

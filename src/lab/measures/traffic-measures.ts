@@ -13,12 +13,14 @@ export interface MessageTotal {
   readonly bytes: number;
 }
 
-/** Measures what the nodes send: messages, bytes, and the copies of each event. */
+/** Measures what the nodes send: messages, bytes and the copies of each event, and CPU time. */
 export class TrafficMeasures implements MessageObserver {
   readonly events: EventRecorder;
   readonly #run: ObservedRun;
   /** A node and those that replace it count as one. */
   readonly #size: number;
+  /** False if only a `throttle` starts the charging, so that it misses a part of the run. */
+  readonly #hasCpu: boolean;
   /** Zone of each node; undefined if there are no zones. */
   readonly #zones: readonly (string | undefined)[] | undefined;
   /** Sent bytes with envelopes, without TCP handshakes. */
@@ -31,6 +33,7 @@ export class TrafficMeasures implements MessageObserver {
   constructor(run: ObservedRun, scenario: Scenario) {
     this.#run = run;
     this.#size = clusterSize(scenario);
+    this.#hasCpu = scenario.cpu !== undefined;
     const zones = typeof scenario.nodes === 'number' ? [] : scenario.nodes.map(({ zone }) => zone);
     this.#zones = new Set(zones).size > 1 ? zones : undefined;
     this.#traffic = run.measureTraffic();
@@ -68,7 +71,7 @@ export class TrafficMeasures implements MessageObserver {
   }
 
   get measures(): Readonly<Record<string, number>> {
-    const { elapsedMs, hosts } = this.#run;
+    const { cpu, elapsedMs, hosts } = this.#run;
     const seconds = elapsedMs / 1000;
     const messages = hosts.map(({ index }) => this.#traffic.messagesOf(index) / seconds);
     const bytes = hosts.map(({ index }) => this.#traffic.bytesOf(index) / seconds);
@@ -81,6 +84,7 @@ export class TrafficMeasures implements MessageObserver {
       messagesPerSecondMax: messages.reduce((a, b) => Math.max(a, b), 0),
       bytesPerNodePerSecond: perNode(bytes),
       bytesPerSecondMax: bytes.reduce((a, b) => Math.max(a, b), 0),
+      ...(this.#hasCpu && cpu && { cpuMsPerNodePerSecond: cpu.workMs / this.#size / seconds }),
       ...(this.#zones &&
         this.#totals.size > 0 && {
           bytesBetweenZonesPerSecond: this.#bytesBetweenZones / seconds,

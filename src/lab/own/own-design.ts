@@ -293,9 +293,9 @@ export class OwnDesign implements ScenarioDesign {
       Pick<Scenario, 'faults' | 'untilMs'> & { goal?: Goal | undefined },
     given: OwnOptions,
   ): ConvergeResult {
-    const { design, latency, loss, mode = null, nodes, peers, seed, untilMs } = options;
+    const { cpu, design, latency, loss, mode = null, nodes, peers, seed, untilMs } = options;
     const scenario: Scenario = {
-      ...parseScenario({ nodes, seed, network: definedOnly({ latency, loss }) }),
+      ...parseScenario({ nodes, seed, cpu, network: definedOnly({ latency, loss }) }),
       topology: this.topologyOf(options.topology) ?? 'full',
       config: definedOnly({ peers, ...given }) as Scenario['config'],
       faults: options.faults,
@@ -316,7 +316,7 @@ export class OwnDesign implements ScenarioDesign {
       converged: finish !== undefined,
       rounds: finish?.round ?? null,
       timeMs: finish ? milliseconds(finish.atMs) : null,
-      ...trafficOf({ ...run.outcome, ...finish }, nodes),
+      ...trafficOf({ ...run.outcome, cpuMs: run.cpuMs, ...finish }, nodes),
       observedMs: milliseconds(finish?.atMs ?? run.elapsedMs),
     };
   }

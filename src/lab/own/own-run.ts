@@ -62,6 +62,7 @@ interface Finish {
   readonly atMs: number;
   /** At that moment. The simulation may go on to the end of the round. */
   readonly counters: Outcome['counters'];
+  readonly cpuMs: number | undefined;
 }
 
 /** One run of a scenario with a user's file. */
@@ -150,6 +151,10 @@ export class OwnRun {
     return this.#run.observed.elapsedMs;
   }
 
+  get cpuMs(): number | undefined {
+    return this.#run.observed.cpu?.workMs;
+  }
+
   /** @throws FileError for a bug in `measure` or `check`. A bug in the protocol sets `error`. */
   runUntil(atMs = this.#scenario.untilMs): this {
     this.#run.runUntil(atMs);
@@ -180,7 +185,8 @@ export class OwnRun {
   }
 
   #finish(round: number): Finish {
-    return { round, atMs: this.elapsedMs, counters: { ...this.#run.outcome.counters } };
+    const { cpuMs, elapsedMs: atMs } = this;
+    return { round, atMs, counters: { ...this.#run.outcome.counters }, cpuMs };
   }
 
   #runRounds(isFinished: () => boolean): void {

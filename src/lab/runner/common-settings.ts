@@ -1,6 +1,7 @@
 /** Settings that have one name in all experiments, and their options in each design. */
 import { definedOnly } from '../../core/defined-only.ts';
 import type { LatencyModel } from '../../core/network/latency.ts';
+import { parseShare } from '../../core/setting-text.ts';
 import type { Row } from '../../core/table.ts';
 import { HEARTBEAT_DEFAULTS, HEARTBEAT_MODES } from '../../systems/heartbeat/config.ts';
 import type { HeartbeatConfig, HeartbeatMode } from '../../systems/heartbeat/config.ts';
@@ -10,6 +11,7 @@ import { choice, fanouts, LOSS, refuse, sizes, time, whole } from '../basics/par
 import type { Parameter } from '../basics/parameter.ts';
 import { DESIGN_OPTIONS } from '../designs/design-options.ts';
 import { systemKey } from '../designs/system-names.ts';
+import { QUOTA_MIN } from '../../sim/cpu/cpu-model.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 
 /** Times are in milliseconds. */
@@ -47,6 +49,7 @@ export const TUNING = {
 /** How a run is observed, as opposed to how the protocol is tuned. */
 export interface LimitSetting {
   readonly latency?: number;
+  readonly cpu?: number;
   readonly maxRounds?: number;
   readonly until?: number;
 }
@@ -57,11 +60,23 @@ export const MAX_ROUNDS = whole('maximum gossip rounds, instead of --until', [1,
 /** Longer runs take hours, even with a few nodes. */
 const UNTIL_MS_MAX = 7 * 86_400_000;
 
+export const CPU: Parameter<number> = {
+  help: 'CPU quota per node, such as 0.1 or 10% of a core (default: computing is free)',
+  placeholder: 'quota',
+  advice: `Expected a share of a core from ${QUOTA_MIN} to 1, such as 0.1 or 10%.`,
+  step: 0.1,
+  read(text) {
+    const quota = parseShare(text) ?? Number.NaN;
+    return quota >= QUOTA_MIN && quota <= 1 ? quota : undefined;
+  },
+};
+
 export const SCENARIO_PARAMETERS = {
   nodes: sizes(1, NODES_MAX),
   design: DESIGN,
   loss: LOSS,
   latency: LATENCY,
+  cpu: CPU,
   ...TUNING,
 };
 

@@ -37,6 +37,11 @@ export interface Experiment<S = object, R = unknown, J = R extends readonly (inf
   readonly isTimed?: boolean;
 }
 
+/** True for a measure that only runs with `--cpu` have. */
+export function isCpuMeasure(key: string): boolean {
+  return key.startsWith('cpuMsPerNode');
+}
+
 /** In place of decimal places, it asks for four significant digits. */
 export const ANY_SCALE = -1;
 

@@ -142,12 +142,16 @@ function separate([joined, value]: [string, SweepValue]): [string, SweepValue][]
 
 /** Sets fields of a written scenario by path or by name, and options of its design. */
 export function withSettings(data: object, settings: Row): object {
-  const { paths = [], names = [] } = Object.groupBy(Object.entries(settings), ([name]) =>
+  // A quota leaves the rest of the CPU model as it is.
+  const entries = Object.entries(settings).map(
+    ([name, value]) => [name === 'cpu' ? 'cpu.quota' : name, value] as const,
+  );
+  const { paths = [], names = [] } = Object.groupBy(entries, ([name]) =>
     isFieldPath(name) ? 'paths' : 'names',
   );
   const { design, nodes, loss, latency, ...options } = Object.fromEntries(names);
   const changed: Record<string, unknown> = {
-    ...paths.reduce((edited, [path, value]) => withField(edited, path, value), data),
+    ...paths.reduce((edited, [path, value]) => withField(edited, path, value), withCpuModel(data)),
     ...definedOnly({ design, nodes }),
   };
   const network = definedOnly({
@@ -166,6 +170,12 @@ export function withSettings(data: object, settings: Row): object {
     ...changed,
     config: key ? designConfig({ ...options, design: key } as CommonSetting, config) : config,
   };
+}
+
+/** Writes out `cpu: 0.1`, so that paths can lead into it. */
+function withCpuModel(data: object): object {
+  const { cpu = null } = data as Row;
+  return typeof cpu === 'object' ? data : { ...data, cpu: { quota: cpu } };
 }
 
 interface CommonScenario {

@@ -20,6 +20,7 @@ import {
   workersOption,
 } from '../options/flags.ts';
 import { LOSS } from '../../basics/parameter.ts';
+import { CPU } from '../../runner/common-settings.ts';
 import { fittingRuns } from '../../pool/memory.ts';
 import { Progress } from '../progress/progress.ts';
 import { detect, type DetectResult } from '../../studies/membership/detect.ts';
@@ -39,6 +40,7 @@ interface AdviseFlags extends OutputFlags {
   readonly design: AdvisedDesign;
   readonly nodes?: number;
   readonly loss: number;
+  readonly cpu?: number;
   readonly rtt: number;
   readonly detectWithin?: number;
   readonly bytesPerSecond?: number;
@@ -82,6 +84,7 @@ export function registerAdvise(sim: Command): void {
     )
     .addOption(nodesOption('cluster sizes (default: 100; Redis and Cassandra: 12)', 2, 2000))
     .addOption(listOption('loss', LOSS))
+    .addOption(listOption('cpu', CPU))
     .option('--rtt <time>', 'round-trip time, in ms or as 40ms', parseMilliseconds, 20)
     .option(
       '--detect-within <time>',
@@ -99,7 +102,11 @@ export function registerAdvise(sim: Command): void {
     .addHelpText('after', EXAMPLES)
     .action((files: OutputFlags) => {
       checkOutputFlags(command, files);
-      return answerEach(command, ['nodes', 'loss'], (flags: AdviseFlags) => () => answer(flags));
+      return answerEach(
+        command,
+        ['nodes', 'loss', 'cpu'],
+        (flags: AdviseFlags) => () => answer(flags),
+      );
     });
 }
 
@@ -109,6 +116,7 @@ async function answer(flags: AdviseFlags): Promise<Answer> {
   const options: AdviceOptions = {
     nodes: flags.nodes ?? defaults.nodes,
     loss: flags.loss,
+    cpu: flags.cpu,
     rttMs: flags.rtt,
     detectWithinMs: flags.detectWithin ?? defaults.detectWithinMs,
     bytesPerSecond: flags.bytesPerSecond ?? defaults.bytesPerSecond,

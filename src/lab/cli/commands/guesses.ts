@@ -36,6 +36,7 @@ const FLAG_HINTS: Hints = [
   [/timeout|-after$/, '--suspect-after', '--timeout', 'detect --suspect-after'],
   [/^(crash(es)?|kill|fail(ures)?)$/, '--crash', 'detect --crash'],
   [/^(latency|delay|rtt)$/, '--latency', '--rtt', 'compare --latency 10,50'],
+  [/^(cpus?|quota|cpu-(quota|limit))$/, '--cpu', 'burst --cpu'],
   [/^(writes?|write-rate|workload)$/, '--rate'],
   [/^(rounds|cycles|until|duration)$/, '--rounds', 'run --design FILE --rounds'],
   [/^(f|k|fanout)$/, '--fanout', 'converge --fanout'],

@@ -13,17 +13,24 @@ import { sections } from '../text/settings-table.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 
 const RAN = { key: 'observedMs', unit: 1000, digits: 0, en: 'ran, s', zh: '观测/秒' } as const;
-const COLUMNS = [
+const MAIN = [
   { key: 'agreedMs', unit: 1000, digits: 2, en: 'agree, s', zh: '一致/秒' },
   { key: 'crashKnownMs', unit: 1000, digits: 2, en: 'crash, s', zh: '崩溃/秒' },
   { key: 'bytesPerNode', unit: 1000, digits: 0, en: 'mean kB', zh: '平均 kB' },
+] as const;
+const FALSE = { key: 'falseFailures', unit: 1, digits: 0, en: 'false', zh: '误判' } as const;
+const COLUMNS = [
+  ...MAIN,
   { key: 'bytesPerNodePerSecond', unit: 1000, digits: 1, en: 'kB/s', zh: 'kB/秒' },
   { key: 'busiestBytes', unit: 1000, digits: 0, en: 'max kB', zh: '最多 kB' },
   { key: 'connectionsPerNode', unit: 1, digits: 1, en: 'conns', zh: '连接' },
-  { key: 'falseFailures', unit: 1, digits: 0, en: 'false', zh: '误判' },
+  FALSE,
   RAN,
 ] as const;
-type Column = (typeof COLUMNS)[number];
+const CPU = { key: 'cpuMsPerNode', unit: 1, digits: 0, en: 'CPU ms', zh: 'CPU 毫秒' } as const;
+/** Has less about traffic, so that a list of quotas fits one table. */
+const CPU_COLUMNS = [...MAIN, CPU, FALSE, RAN];
+type Column = (typeof COLUMNS)[number] | typeof CPU;
 type Texts = readonly string[];
 
 /** With more changes, the headline names only the fastest and the slowest. */
@@ -57,7 +64,9 @@ const TEXTS = {
     worst: 'Worst',
     legend:
       'Traffic is what the average and the busiest ' +
-      'member sent during the run. "conns" counts TCP connections opened per member. ' +
+      'member sent during the run. "conns" counts TCP connections opened per member.',
+    cpuLegend: 'Traffic and CPU time are what the average member used during the run.',
+    falseLegend:
       '"false" counts member-failed events about members that were running or had left cleanly.',
     crash:
       'One member also crashes, during or after the change. "crash" is the time until every ' +
@@ -85,8 +94,9 @@ const TEXTS = {
     median: '中位数',
     worst: '最差',
     legend:
-      '流量是观测期间每个成员的平均发送量和最忙成员的发送量。“连接”是每个成员发起的 TCP 连接数。' +
-      '“误判”是针对仍在运行或已正常离开的成员的 member-failed 事件数。',
+      '流量是观测期间每个成员的平均发送量和最忙成员的发送量。“连接”是每个成员发起的 TCP 连接数。',
+    cpuLegend: '流量和 CPU 时间是观测期间每个成员的平均用量。',
+    falseLegend: '“误判”是针对仍在运行或已正常离开的成员的 member-failed 事件数。',
     crash:
       '另有一个成员在变化期间或之后崩溃。“崩溃”是从那时起到所有成员得知的时间，“一致”不考虑该成员。',
     counts: (nodes: number, counts: string[]) =>
@@ -120,10 +130,11 @@ Examples:
   hearsay sim burst --change churn --rate 0.2 --tombstones 0,16000`,
   table(results, lang) {
     const groups = groupsOf(results, lang);
+    const columns = results.given.cpu ? CPU_COLUMNS : COLUMNS;
     const tableAt = (share: number): string => {
       const rows = groups.map(({ runs, settings }) => ({
         ...settings,
-        ...Object.fromEntries(COLUMNS.map((one) => [one[lang], statistic(runs, one, share).text])),
+        ...Object.fromEntries(columns.map((one) => [one[lang], statistic(runs, one, share).text])),
         [label('finished', lang)]: `${runs.filter((run) => run.finished).length}/${runs.length}`,
       }));
       return sections(rows, Object.keys(groups[0]!.settings));
@@ -132,9 +143,9 @@ Examples:
     return `${TEXTS[lang].median}\n\n${tableAt(0.5)}\n${TEXTS[lang].worst}\n\n${tableAt(1)}`;
   },
   inNotes: ['count'],
-  notes: ({ runs, varied }, lang) => [
+  notes: ({ given, runs, varied }, lang) => [
     runs.some(({ settings }) => settings.crash > 0) && TEXTS[lang].crash,
-    TEXTS[lang].legend,
+    sentences([TEXTS[lang][given.cpu ? 'cpuLegend' : 'legend'], TEXTS[lang].falseLegend]),
     ...(varied.includes('count')
       ? []
       : countNotes(
@@ -203,6 +214,7 @@ Examples:
       agreedMs: 'all lists agree, ms',
       crashKnownMs: 'crash known to all, ms',
       bytesPerNode: 'bytes/member',
+      cpuMsPerNode: 'CPU ms/member',
       busiestBytes: 'bytes, busiest member',
       connectionsPerNode: 'connections/member',
       falseFailures: 'false failures',
@@ -233,6 +245,7 @@ Examples:
       agreedMs: '所有列表一致 (ms)',
       crashKnownMs: '所有成员得知崩溃 (ms)',
       bytesPerNode: '字节/成员',
+      cpuMsPerNode: 'CPU 毫秒/成员',
       busiestBytes: '最忙成员的字节数',
       connectionsPerNode: '连接数/成员',
       falseFailures: '误判次数',

@@ -1,4 +1,5 @@
 import { load } from '../../experiments/load.ts';
+import { isCpuMeasure } from '../../runner/experiment.ts';
 import type { ViewOf } from '../runner/view.ts';
 import { changesOf } from '../text/finding.ts';
 import { listed } from '../text/finding-texts.ts';
@@ -30,6 +31,7 @@ Examples:
     across: ['design', 'nodes'],
     isForAnyMeasure: true,
     text({ meansOf, measure: { digits, key } }, lang) {
+      if (isCpuMeasure(key)) return undefined;
       const texts = SIM_TEXTS[lang];
       const rows = meansOf(key)
         .map((one) => ({ ...one, x: Number(one.settings['nodes']) }))
@@ -49,13 +51,21 @@ Examples:
     about:
       'Membership traffic that an idle node sends. ' +
       'hearsay and Serf use SWIM. A large heartbeat table takes several packets.',
-    labels: { bytesPerNodePerSecond: 'bytes/node/s', messagesPerNodePerSecond: 'msgs/node/s' },
+    labels: {
+      bytesPerNodePerSecond: 'bytes/node/s',
+      cpuMsPerNodePerSecond: 'CPU ms/node/s',
+      messagesPerNodePerSecond: 'msgs/node/s',
+    },
   },
   zh: {
     question: '节点的负载会随集群规模增长吗？',
     about:
       '空闲节点为成员协议发送的流量。hearsay 和 Serf 使用 SWIM。' +
       '较大的心跳表要分成多个包发送。',
-    labels: { bytesPerNodePerSecond: '字节/节点/秒', messagesPerNodePerSecond: '消息/节点/秒' },
+    labels: {
+      bytesPerNodePerSecond: '字节/节点/秒',
+      cpuMsPerNodePerSecond: 'CPU 毫秒/节点/秒',
+      messagesPerNodePerSecond: '消息/节点/秒',
+    },
   },
 };

@@ -4,7 +4,7 @@ import { writeJson } from '../../../cli/output.ts';
 import type { OwnDesign } from '../../own/own-design.ts';
 import { cpuMs } from '../../pool/cpu-time.ts';
 import type { PoolWork } from '../../pool/run-all.ts';
-import { flatRows, type Run } from '../../runner/experiment.ts';
+import { flatRows, isCpuMeasure, type Run } from '../../runner/experiment.ts';
 import { refuse, type Parameter } from '../../basics/parameter.ts';
 import { planExperiment, type PlannedRun } from '../../runner/plan.ts';
 import { experimentWork } from '../../runner/work.ts';
@@ -43,6 +43,7 @@ async function measure(command: Command, view: View): Promise<void> {
   const loaded = ownPathOf(command) ? await import('../own/loaded-design.ts') : undefined;
   const own = loaded?.ownDesign();
   const given = givenLists(command, Object.keys(experiment.parameters), own);
+  if (isCpuMeasure(flags.measure ?? '') && !('cpu' in given)) refuse('measure: requires --cpu');
   const request = { name: command.name(), given, runs: flags.runs, seed: flags.seed };
   const { runs, varied, warnings } = planExperiment(experiment, request);
   // `--set` wins over a setting, so its column would be wrong.

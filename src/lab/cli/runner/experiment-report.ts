@@ -1,6 +1,6 @@
 /** The standard table and notes of an experiment. */
 import type { Language } from '../../../cli/text/language.ts';
-import { pick, type Results } from '../../runner/experiment.ts';
+import { isCpuMeasure, pick, type Results } from '../../runner/experiment.ts';
 import { dimensionsOf, summarize, xAxisOf, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { theoryKey } from '../charts/setting-points.ts';
 import type { ResultReport } from '../reports/html-report.ts';
@@ -27,7 +27,8 @@ export function experimentReport(
 ): ResultReport {
   const view = { ...standard, ...standard.variant?.(results) };
   const { columns = [], experiment } = view;
-  const compared = view.compared?.(results) ?? Object.keys(experiment.measures);
+  const keys = measureKeys(view, results);
+  const compared = [...(view.compared?.(results) ?? keys), ...keys.filter(isCpuMeasure)];
   const { about } = view[lang];
   const shown = { ...results, view, lang, texts: SIM_TEXTS[lang] };
   const { runs, texts } = shown;
@@ -76,6 +77,15 @@ export function experimentReport(
       runLabel(seeds, texts) +
       notes.map((note) => wrapped(note || '')).join(''),
   };
+}
+
+/** The CPU time comes last, and only if the runs charged for it. */
+function measureKeys({ experiment }: View, { given }: Results): string[] {
+  const keys = Object.keys(experiment.measures);
+  return [
+    ...keys.filter((key) => !isCpuMeasure(key)),
+    ...('cpu' in given ? keys.filter(isCpuMeasure) : []),
+  ];
 }
 
 /** Replaces the experiment's own question if the settings or the measure don't answer it. */
@@ -135,7 +145,7 @@ function fixedText(shown: Shown, varied: readonly string[]): string {
 
 /** For a single setting: a row for each measure. */
 function singleTable(shown: Shown, samples: readonly SettingResult[]): string {
-  const all = measuresOf(shown, Object.keys(shown.view.experiment.measures));
+  const all = measuresOf(shown, measureKeys(shown.view, shown));
   const rows = all.map((measure) => {
     const predicted = summarize(samples, theoryKey(measure.key))[0]!;
     return {

@@ -18,7 +18,9 @@ export function adviceText(
   texts: SimTexts,
 ): string {
   const { chosen, tradeOff } = advice;
-  const { loss, nodes, rttMs } = options;
+  const { cpu, loss, nodes, rttMs } = options;
+  const quota = cpu === undefined ? '' : `, ${texts.parameters['cpu']} ${cpu}`;
+  const cluster = texts.advise.cluster(nodes, texts.percent(loss), rttMs) + quota;
   const notes = [
     advice.isFastEnough ? texts.advise.choice : texts.advise.floors[knob.option],
     knob.option !== 'phiThreshold' &&
@@ -28,7 +30,7 @@ export function adviceText(
     knob.design === 'cassandra' && texts.advise.young,
   ].map((note) => (note === false ? '' : `\n${wrapped(note)}`));
   const rows = tradeOff.map((settings) => rowOf(settings, settings === chosen, knob, texts));
-  return `${systemTitle(knob.design)}, ${texts.advise.cluster(nodes, texts.percent(loss), rttMs)}
+  return `${systemTitle(knob.design)}, ${cluster}
 
 ${wrapped(adviceSummary(advice, options, knob, texts))}
 # ${texts.advise.paste(knob.file)}${knob.design === 'hearsay' ? texts.advise.orInCode : ''}

@@ -43,7 +43,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
     '要说明何时算收敛，请返回 state() 并添加 {0}',
   'done(world) needs an agent that returns state()': 'done(world) 需要 agent 返回 state()',
   'not supported by the model engine: use --engine packets (up to {0} nodes)':
-    '模型不考虑延迟：请用 --engine packets，最多 {0} 个节点',
+    '模型不支持此设置：请用 --engine packets，最多 {0} 个节点',
   'Pass one file or example at a time.': '一次只能指定一个文件或示例。',
   'Expected a file such as ./agent.mjs.': '请给出文件，例如 ./agent.mjs。',
   'the file changed while the command was running': '文件在两次运行之间被修改了',
@@ -122,6 +122,9 @@ const ENTRIES: Readonly<Record<string, string>> = {
   '{0} only applies to {1} and {2}': '{0} 只适用于 {1} 和 {2}',
   '{0} has no effect with {1}': '使用 {1} 时，{0} 不起作用',
   'Write the list without spaces.': '列表中不要加空格。',
+  'Expected a share of a core from {0} to 1, such as {1} or {2}.':
+    '请给出 {0} 到 1 个核心的配额，例如 {1} 或 {2}。',
+  'requires --cpu': '需要 --cpu',
   'Expected at least 0 and less than 1, such as {0} or {1}.':
     '请给出不小于 0 且小于 1 的比例，例如 {0} 或 {1}。',
   'Expected a duration such as {0} or {1}.': '请给出时间，例如 {0} 或 {1}。',
@@ -286,6 +289,8 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'expected <0>, not nothing': '缺少此项，应为<0>',
   'expected <0>, not {1}': '应为<0>，而不是 {1}',
   'expected {0} to {1}, not {2}': '应在 {0} 到 {1} 之间，而不是 {2}',
+  'a share of a core from {0} to 1, such as {1} or {2}':
+    ' {0} 到 1 个核心的配额（例如 {1} 或 {2}）',
   'a number from 0 to 1, such as {0} or {1}': ' 0 到 1 的数（例如 {0} 或 {1}）',
   'milliseconds from {0} to {1}, or a time such as 5s': ' {0} 到 {1} 的毫秒数，或 5s 这样的时间',
   'milliseconds from {0}, or a time such as 5s': '不小于 {0} 的毫秒数，或 5s 这样的时间',

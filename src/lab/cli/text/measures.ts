@@ -43,6 +43,7 @@ const DIGITS: Readonly<Record<keyof SimTexts['measures'], number>> = {
   bytesPerNodePerSecond: 0,
   bytesPerSecondMax: 0,
   bytesBetweenZonesPerSecond: 0,
+  cpuMsPerNodePerSecond: 2,
 };
 
 /** A measure as tables and charts show it. */

@@ -62,6 +62,7 @@ export function withLabels<T extends Setting>(
 
 function titleOf({ entry, name, values }: SweepParameter, lang: Language): string {
   if (name.includes('+')) return name;
+  if (name === 'cpu') return SIM_TEXTS[lang].parameters[name]!;
   const path = name.split('.');
   const field = path.at(-1) === 'node' && quantitiesOf(values) ? 'share' : path.at(-1)!;
   if (field === 'bitsPerSecond') return BANDWIDTH[lang];

@@ -57,6 +57,8 @@ function reasonsText(rows: SweepResults['rows'], { key }: ShownMeasure, texts: S
   ).join('');
 }
 
+const CPU_MEASURE = 'cpuMsPerNodePerSecond';
+
 /** What went wrong in any run, and the traffic. A column of zeros gives way to another trouble. */
 function sideMeasures(
   rows: SweepResults['rows'],
@@ -82,5 +84,6 @@ function sideMeasures(
     ...troubles,
     ...(hasDeaths ? [{ key: 'falseDeaths', label: texts.columns.falseDeaths, digits: 1 }] : []),
     { key: 'bytesPerNodePerSecond', label: texts.columns.bytesPerSecond, digits: 0 },
+    ...(CPU_MEASURE in rows[0]!.measures ? [shownMeasure(CPU_MEASURE, texts)] : []),
   ].filter(({ key }) => key !== main.key);
 }

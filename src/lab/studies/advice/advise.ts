@@ -14,6 +14,8 @@ export interface AdviceOptions {
   readonly nodes: number;
   /** Fraction of packets lost, 0 … 1. */
   readonly loss: number;
+  /** CPU quota of each node, as a share of a core. Default: computing is free. */
+  readonly cpu?: number | undefined;
   /** Round-trip time between nodes. */
   readonly rttMs: number;
   /** Time limit for all members to detect a machine failure. */
@@ -214,7 +216,7 @@ export function plannedRun(
   value: number,
   knob: Knob = HEARSAY_KNOB,
 ): DetectOptions {
-  const { loss, nodes, rttMs, seed } = options;
+  const { cpu, loss, nodes, rttMs, seed } = options;
   const beforeMs = knob.beforeMs?.(value, new Xoshiro128(seed, 'failure').float());
   return {
     design: knob.design,
@@ -222,6 +224,7 @@ export function plannedRun(
     crash: 1,
     powerOff: true,
     loss,
+    ...(cpu !== undefined && { cpu }),
     latency: { type: 'uniform', minMs: 0.4 * rttMs, maxMs: 0.6 * rttMs },
     seed,
     tuning: { [knob.design]: knob.settings(value, rttMs) },

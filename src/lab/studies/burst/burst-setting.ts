@@ -19,6 +19,8 @@ export interface BurstSetting {
   /** Number of departed members that the cluster remembers beforehand. */
   readonly tombstones?: number;
   readonly loss: number;
+  /** CPU quota of each member, as a share of a core. Default: computing is free. */
+  readonly cpu?: number;
   /** Number of members that also crash: 0 or 1. */
   readonly crash: number;
   /** Earliest time of the crash, from the start of the change. */

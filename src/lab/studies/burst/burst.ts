@@ -28,6 +28,8 @@ export interface BurstResult extends BurstSetting, BurstTimes {
   readonly seed: number;
   readonly bytesPerNode: number;
   readonly busiestBytes: number;
+  /** Only with `cpu`. */
+  readonly cpuMsPerNode?: number;
   /** TCP connections opened, without the idle ones that watch for crashes. */
   readonly connectionsPerNode: number;
   /** `member-failed` events about a member that was running or had left cleanly. */
@@ -61,7 +63,7 @@ export function burst({ seed, tuning = {}, ...given }: BurstOptions): BurstResul
   change.prepare?.(cluster);
   simulation.run(WARM_UP_MS);
 
-  const before = { ...trial.counters };
+  const before = { ...trial.counters, cpuMs: trial.cpuMs ?? 0 };
   const traffic = simulation.measureTraffic();
   const alarms = new FalseAlarms(trial, (_, peer) => peer !== undefined && cluster.hasFailed(peer));
   const times = observe(cluster, change, setting);
@@ -75,6 +77,7 @@ export function burst({ seed, tuning = {}, ...given }: BurstOptions): BurstResul
     ...times,
     bytesPerNode,
     busiestBytes: Math.max(...nodesBetween(0, trial.size).map((node) => traffic.bytesOf(node))),
+    ...(trial.cpuMs !== undefined && { cpuMsPerNode: (trial.cpuMs - before.cpuMs) / senders }),
     connectionsPerNode: (trial.counters.dials - before.dials) / senders,
     falseFailures,
     events: trial.counters.events,

@@ -1,7 +1,6 @@
 /** Time until every node knows every other, if all start at once and know only seeds. */
 import { isLive, UsageError } from '../../../core/index.ts';
 import type { LatencyModel } from '../../../core/network/latency.ts';
-import type { Counters } from '../../../sim/counters.ts';
 import {
   HEARTBEAT_DEFAULTS,
   type HeartbeatConfig,
@@ -30,6 +29,8 @@ export interface ConvergeOptions {
   readonly failed?: number | undefined;
   /** One-way latency. Default: 1 to 20 ms. */
   readonly latency?: LatencyModel | undefined;
+  /** CPU quota of each node, as a share of a core. Default: computing is free. */
+  readonly cpu?: number | undefined;
   /** Time limit. Default: 240 rounds of the heartbeat design, which is two minutes. */
   readonly untilMs?: number | undefined;
   /** Intervals and timeouts of the heartbeat design. */
@@ -55,6 +56,8 @@ export interface ConvergeResult {
   readonly timeMs: number | null;
   readonly messagesPerNode: number;
   readonly bytesPerNode: number;
+  /** Only with `cpu`. */
+  readonly cpuMsPerNode?: number;
   readonly events: number;
   readonly traceHash: string;
   /** Simulated time that the run covered: `timeMs`, or the time limit. */
@@ -77,7 +80,8 @@ export function converge(options: ConvergeOptions): ConvergeResult {
   // The first handshake with an address could take longer than the gossip, because it waits twice
   // as long after each loss. The flagship joins by TCP instead.
   const start = design === 'heartbeat' ? 'introduced' : 'seeded';
-  const trial = open({ design, nodes, loss, seed, start, tuning, peers, latency: options.latency });
+  const { cpu, latency } = options;
+  const trial = open({ design, nodes, loss, seed, start, tuning, peers, latency, cpu });
   const intervalMs = heartbeat.gossipIntervalMs ?? HEARTBEAT_DEFAULTS.gossipIntervalMs;
   const waitMs = options.untilMs ?? ROUNDS_MAX * intervalMs;
   const down = checkFailed(nodes, options.failed);
@@ -99,12 +103,16 @@ export function converge(options: ConvergeOptions): ConvergeResult {
 }
 
 export function trafficOf(
-  { counters, traceHash }: { readonly counters: Readonly<Counters>; readonly traceHash: string },
+  { counters, cpuMs, traceHash }: Pick<Trial, 'counters' | 'cpuMs' | 'traceHash'>,
   nodes: number,
-): Pick<ConvergeResult, 'messagesPerNode' | 'bytesPerNode' | 'events' | 'traceHash'> {
+): Pick<
+  ConvergeResult,
+  'messagesPerNode' | 'bytesPerNode' | 'cpuMsPerNode' | 'events' | 'traceHash'
+> {
   return {
     messagesPerNode: (counters.packets + counters.streamMessages) / nodes,
     bytesPerNode: counters.bytes / nodes,
+    ...(cpuMs !== undefined && { cpuMsPerNode: cpuMs / nodes }),
     events: counters.events,
     traceHash,
   };

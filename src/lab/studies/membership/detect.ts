@@ -21,6 +21,8 @@ export interface DetectOptions {
   readonly loss: number;
   /** One-way latency; default 1 to 20 ms. */
   readonly latency?: LatencyModel | undefined;
+  /** CPU quota of each node, as a share of a core. Default: computing is free. */
+  readonly cpu?: number | undefined;
   readonly seed: number;
   /** @internal */
   readonly tuning?: Tuning;
@@ -42,6 +44,7 @@ export interface DetectResult extends FalseAlarmCounts {
   readonly nodes: number;
   readonly crash: number;
   readonly loss: number;
+  readonly cpu?: number;
   readonly seed: number;
   readonly firstSuspectedMs: number | null;
   readonly firstDeadMs: number | null;
@@ -50,6 +53,8 @@ export interface DetectResult extends FalseAlarmCounts {
   /** Rate during the time before the crash. */
   readonly messagesPerNodePerSecond: number;
   readonly bytesPerNodePerSecond: number;
+  /** Only with `cpu`. */
+  readonly cpuMsPerNodePerSecond?: number;
   readonly events: number;
   readonly traceHash: string;
   /** Simulated time of the whole run. False suspicions and deaths are counted over all of it. */
@@ -71,7 +76,7 @@ export const WAIT_MS = 120_000;
 const HOUR_MS = 3_600_000;
 
 export function detect(options: DetectOptions): DetectResult {
-  const { design, nodes, crash, latency, loss, seed, tuning = {} } = options;
+  const { design, nodes, cpu, crash, latency, loss, seed, tuning = {} } = options;
   const { beforeMs = CRASH_MS, afterMs = AFTER_MS, untilMs = WAIT_MS, open = openTrial } = options;
   if (!(crash >= 0 && crash < nodes)) {
     throw new UsageError(
@@ -81,12 +86,13 @@ export function detect(options: DetectOptions): DetectResult {
   }
   if (!(untilMs > 0 && untilMs < Infinity))
     throw new UsageError('BAD_OPTION', `untilMs: expected a positive duration, not ${untilMs}`);
-  const trial = open({ design, nodes, loss, latency, seed, start: 'converged', tuning });
+  const trial = open({ design, nodes, loss, latency, cpu, seed, start: 'converged', tuning });
+  const startCpuMs = trial.cpuMs ?? 0;
   const alarms = new FalseAlarms(trial);
   const crashes = planCrashes(trial, alarms, options);
   const endMs = Math.max(beforeMs, ...crashes.map(({ atMs }) => atMs)) + untilMs;
   trial.runUntil(beforeMs);
-  const rates = ratesOf(trial);
+  const rates = ratesOf(trial, startCpuMs);
   const known = (): boolean => crashes.every(({ times }) => times.allDeadMs !== null);
   if (crash > 0 && trial.runUntil(known, endMs - beforeMs)) {
     trial.runUntil(Math.min(trial.elapsedMs + afterMs, endMs));
@@ -103,6 +109,7 @@ export function detect(options: DetectOptions): DetectResult {
     nodes,
     crash,
     loss,
+    ...(cpu !== undefined && { cpu }),
     seed,
     firstSuspectedMs: worst(crashes.map(({ times }) => times.firstSuspectedMs)),
     firstDeadMs: worst(crashes.map(({ times }) => times.firstDeadMs)),
@@ -142,12 +149,15 @@ function planCrashes(
 
 function ratesOf(
   trial: Trial,
-): Pick<DetectResult, 'messagesPerNodePerSecond' | 'bytesPerNodePerSecond'> {
+  startCpuMs: number,
+): Pick<DetectResult, `${'messages' | 'bytes' | 'cpuMs'}PerNodePerSecond`> {
+  const { cpuMs } = trial;
   const { packets, streamMessages, bytes } = trial.counters;
   const nodeSeconds = (trial.size * trial.elapsedMs) / 1000;
   return {
     messagesPerNodePerSecond: (packets + streamMessages) / nodeSeconds,
     bytesPerNodePerSecond: bytes / nodeSeconds,
+    ...(cpuMs !== undefined && { cpuMsPerNodePerSecond: (cpuMs - startCpuMs) / nodeSeconds }),
   };
 }
 
