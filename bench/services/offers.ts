@@ -1,8 +1,8 @@
 /** How soon simulated agents know each other's skills, at their start and when all add one. */
-import { World, type Cluster } from '../../src/entries/testing.ts';
+import { World, type Cluster, type WorldOptions } from '../../src/entries/testing.ts';
 import { median, sorted } from '../../src/lab/basics/statistics.ts';
 import { count, seconds, type BenchOptions, type Measurement } from '../support/measurement.ts';
-import { NETWORKS, type Network } from '../support/networks.ts';
+import { NETWORKS } from '../support/networks.ts';
 
 interface Spread {
   readonly ms: number;
@@ -12,6 +12,8 @@ interface Spread {
 
 /** The largest size takes minutes for each seed, so it only starts, and only without loss. */
 const LARGE = 1000;
+/** In all other cases, computing is free. */
+const CORE_EACH = ['no loss, a core each', { cpu: {} }] as const;
 const STEP_MS = 25;
 /** Traffic counts for this long. */
 const SPAN_MS = 5000;
@@ -21,17 +23,21 @@ export async function* offers({ quick, members }: BenchOptions): AsyncIterable<M
   for (const size of members ?? (quick ? [40] : [300, LARGE])) {
     const isLarge = size >= LARGE;
     const seeds = quick ? 1 : isLarge ? 3 : 5;
-    for (const [name, network] of Object.entries(NETWORKS).slice(0, isLarge ? 1 : undefined)) {
+    const networks = Object.entries(NETWORKS)
+      .slice(0, isLarge ? 1 : undefined)
+      .map(([name, network]) => [name, { network }] as const);
+    for (const [name, options] of [...networks, CORE_EACH]) {
       const runs: Spread[][] = [];
-      for (let seed = 1; seed <= seeds; seed++) runs.push(await run(size, seed, network, !isLarge));
+      for (let seed = 1; seed <= seeds; seed++)
+        runs.push(await run(size, { ...options, seed }, !isLarge));
       for (const [phase, text] of ['start', 'each add a skill'].slice(0, runs[0]!.length).entries())
         yield lineOf(`${count(size)} agents ${text}, ${name}`, runs, phase);
     }
   }
 }
 
-async function run(size: number, seed: number, network: Network, adds: boolean): Promise<Spread[]> {
-  const world = new World({ seed, network });
+async function run(size: number, options: WorldOptions, adds: boolean): Promise<Spread[]> {
+  const world = new World(options);
   const agents: Cluster[] = [];
   for (let i = 0; i < size; i++) {
     world.start(`a${i}`, async ({ joinCluster, name }) => {

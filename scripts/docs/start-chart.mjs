@@ -5,8 +5,9 @@ const SETTINGS = {
   design: ['hearsay', 'heartbeat'],
   mode: 'push-pull',
   interval: '200ms', // As in hearsay.
+  cpu: 1, // A core each.
   loss: [0, 0.01],
-  nodes: [10, 100, 300, 1000, 2000],
+  nodes: [10, 100, 300, 1000], // With 2,000, each run of classic gossip takes minutes.
 };
 
 const TEXTS = {
@@ -17,8 +18,9 @@ const TEXTS = {
       `at 1 % loss, ${oursLossy} s and ${classicLossy} s.\n` +
       `Without loss, classic gossip sends ${factor} times as many bytes.`,
     caption:
-      'Simulated agents start at once through one seed. Both protocols have 200 ms rounds and ' +
-      'fanout 3, and classic gossip exchanges heartbeat tables by push-pull. Means of five runs.',
+      'Simulated agents start at once through one seed, with a core each. Both protocols have ' +
+      'the same CPU costs (fitted on hearsay), 200 ms rounds and fanout 3. Classic gossip ' +
+      'exchanges heartbeat tables by push-pull. Means of five runs.',
     lossy: (name) => `${name}, 1 % loss`,
     names: { hearsay: 'hearsay', heartbeat: 'classic gossip' },
     axes: ['agents', 'seconds', 'kB per agent'],
@@ -29,7 +31,8 @@ const TEXTS = {
       `1,000 个节点用 hearsay 需要 ${ours} 秒，用经典 gossip 需要 ${classic} 秒；丢包 1% 时分别为 ` +
       `${oursLossy} 秒和 ${classicLossy} 秒。\n无丢包时，经典 gossip 发送的字节数是 hearsay 的 ${factor} 倍。`,
     caption:
-      '模拟的节点通过同一个种子节点同时启动。两种协议都是每轮 200 毫秒、扇出 3，' +
+      '模拟的节点通过同一个种子节点同时启动，每个节点独占一个核心。' +
+      '两种协议的 CPU 开销相同（按 hearsay 拟合），都是每轮 200 毫秒、扇出 3，' +
       '经典 gossip 以推拉方式交换心跳表。取五次运行的平均值。',
     lossy: (name) => `${name}，丢包 1%`,
     names: { hearsay: 'hearsay', heartbeat: '经典 gossip' },
@@ -47,6 +50,7 @@ export async function startPicture(language) {
   const { flagsText } = await compiled('lab/cli/text/settings-table.js');
   const { SIM_TEXTS } = await compiled('lab/cli/text/texts.js');
   const rows = await (results ??= experiment('converge', SETTINGS));
+  if (rows.some((row) => !row.converged)) throw new Error('the start chart has unfinished runs');
   const { axes, caption, lossy, names, subtitle, title } = TEXTS[language];
   const thousands = (key, where) =>
     mean(
