@@ -3,7 +3,7 @@ import { UsageError } from '../../core/index.ts';
 
 /** The CPUs of a simulation. With `{}`, each node has a core to itself. */
 export interface CpuModel {
-  /** Share of a core that a process may use in each 100 ms, like a container's limit. Default: 1. */
+  /** Share of a core that a process may use per 100 ms, like a container's limit. Default: 1. */
   readonly quota?: number;
   /** Number of cores that all processes share. Default: one for each process. */
   readonly cores?: number;

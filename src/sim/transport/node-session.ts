@@ -30,14 +30,14 @@ const UNKNOWN_SENDERS_MAX = 2;
 /** Small, so that a packet delayed by a minute is too old. A live node has a window of an hour. */
 const REPLAY_WINDOW = 64;
 
-export function createSession(cluster: string): NodeSession {
+/** @param isTight true for small limits, false for those of a live node */
+export function createSession(cluster: string, isTight: boolean): NodeSession {
   const routesTo = new Map<NodeId, number>();
+  const isKept = (nodeId: NodeId): boolean => routesTo.has(nodeId);
   return {
-    replayGuard: new ReplayGuard(
-      (nodeId) => routesTo.has(nodeId),
-      UNKNOWN_SENDERS_MAX,
-      REPLAY_WINDOW,
-    ),
+    replayGuard: isTight
+      ? new ReplayGuard(isKept, UNKNOWN_SENDERS_MAX, REPLAY_WINDOW)
+      : new ReplayGuard(isKept),
     challenges: new NodeIdDiscovery(cluster),
     routeCounts: routesTo,
   };

@@ -11,13 +11,16 @@ import type { SimWorld } from '../engine/world.ts';
  */
 export class SimReplayGuard<P, E> {
   readonly #world: SimWorld<P, E>;
+  /** Small limits help to find bugs, but the packets that they drop would distort a prediction. */
+  readonly #isTight: boolean;
 
   constructor(world: SimWorld<P, E>) {
     this.#world = world;
+    this.#isTight = world.cpu === undefined;
   }
 
   sessionOf(node: SimNode<P, E>): NodeSession {
-    node.session ??= createSession(node.cluster);
+    node.session ??= createSession(node.cluster, this.#isTight);
     return node.session;
   }
 
