@@ -46,11 +46,13 @@ export class Discovery {
   #hasAskedMember = false;
 
   constructor(now: number, parts: DiscoveryParts, plan: DiscoveryPlan) {
-    const { reconnector, view } = parts;
+    const { joinClient, reconnector, view } = parts;
     const { sources, startAloneAfterMs = Infinity } = plan;
     this.#parts = parts;
     this.#plan = plan;
-    this.candidates = new Candidates(view, sources, now + startAloneAfterMs);
+    this.candidates = new Candidates(view, sources, now + startAloneAfterMs, (address) =>
+      joinClient.isAsking(address),
+    );
     this.contact = new Contact(view, this.candidates, reconnector);
     view.candidates = this.candidates;
     view.contact = this.contact;

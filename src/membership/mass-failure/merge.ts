@@ -75,11 +75,14 @@ export class Merge implements PartitionMerge {
 
   #isRecent(returnMs: number, now: number): boolean {
     const { condition, config } = this.#view;
-    return now - returnMs < MERGE_INTERVALS * config.gossipIntervalMs * condition.lagFactor;
+    // The factor may dip while an overloaded cluster is still merging.
+    const factor = Math.max(condition.lagFactor, condition.wasOverloaded(now) ? SLOW_FACTOR : 1);
+    return now - returnMs < MERGE_INTERVALS * config.gossipIntervalMs * factor;
   }
 }
 
 /** Gossip intervals in which thousands of refutations reach everyone: 6 s by default. */
 const MERGE_INTERVALS = 30;
+const SLOW_FACTOR = 10;
 /** Number of suspects that can indicate a partition. Fewer are cheap to check. */
 export const PARTITION_MIN = 8;

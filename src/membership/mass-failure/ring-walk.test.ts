@@ -60,7 +60,7 @@ test('unsound members are not probed, because their timeouts are normal', () => 
 
 test('a node that is short of CPU sends no extra probes', () => {
   const world = among();
-  world.setLagFactor(10);
+  world.setDelay(2000);
   expect(pinged(suspect(world, FAR))).toEqual([]);
 });
 

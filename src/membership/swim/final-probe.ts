@@ -27,7 +27,8 @@ export class FinalProbe {
       const delayMs = massFailure.finalProbeDelayMs(env, slot);
       if (delayMs > 0) return suspicions.defer(env, slot, suspicion, delayMs);
     }
-    const repeats = config.doubt && refutations.castDoubt(env.now) ? REPEATED_PINGS : 0;
+    const isSlow = this.#pingSender.isSlow(env.now, suspicion.update.info.peer);
+    const repeats = config.doubt && !isSlow && refutations.castDoubt(env.now) ? REPEATED_PINGS : 0;
     if (suspicion.state !== 'probed') this.send(env, suspicion);
     else if (suspicion.repeatedPings < repeats) {
       coverageMark('final-ping-repeated');
@@ -42,14 +43,15 @@ export class FinalProbe {
     coverageMark('last-question');
     const { condition, config, suspicions } = this.#view;
     const { accusers, info } = suspicion.update;
-    condition.handleFinalProbe(suspicion);
+    condition.handleFinalProbe(env.now, suspicion);
     suspicion.state = 'probed';
     const seq = this.#view.nextSeq();
-    this.#pingSender.sendPing(env, info.peer, seq);
+    this.#pingSender.sendTimedPing(env, info.peer, seq);
     // Enough accusers found the port closed, so another connection would be refused too.
     const isRefused = hasConclusiveAccusers(accusers, suspicions.live);
     // In a very short suspicion, only that refusal shows that this node isn't cut off.
-    const needsStream = suspicion.isShortened || (!isRefused && this.#isDialler(env));
+    const isUseless = isRefused || this.#pingSender.isSlow(env.now, info.peer);
+    const needsStream = suspicion.isShortened || (!isUseless && this.#isDialler(env));
     if (config.streamProbe && needsStream) this.#pingSender.sendStreamPing(env, info.peer, seq);
   }
 

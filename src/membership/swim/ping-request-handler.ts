@@ -64,16 +64,19 @@ export class PingRequestHandler {
     const seq = this.#view.nextSeq();
     this.#sent++;
     this.#open.set(seq, { requester: from, seq: requestSeq, target });
-    this.#pingSender.sendPing(env, target, seq);
-    env.after(this.#view.config.probeTimeoutMs * STREAM_AFTER, Timer.StreamPing, seq);
+    this.#pingSender.sendTimedPing(env, target, seq);
+    const { condition, config } = this.#view;
+    env.after(condition.stretch(config.probeTimeoutMs * STREAM_AFTER), Timer.StreamPing, seq);
   }
 
   sendStreamPing(env: MembershipEnv, seq: number): void {
     const indirectPing = this.#open.get(seq);
     if (indirectPing === undefined) return;
     const { config } = this.#view;
-    if (config.streamProbe && config.refusal && !this.#view.isPartitioned(indirectPing.target))
-      this.#pingSender.sendStreamPing(env, indirectPing.target, seq);
+    const { target } = indirectPing;
+    const isUseless = this.#view.isPartitioned(target) || this.#pingSender.isSlow(env.now, target);
+    if (config.streamProbe && config.refusal && !isUseless)
+      this.#pingSender.sendStreamPing(env, target, seq);
     env.after(config.probeTimeoutMs * (NACK_AFTER - STREAM_AFTER), Timer.Nack, seq);
   }
 

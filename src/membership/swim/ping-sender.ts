@@ -9,14 +9,17 @@ import { MESSAGE_BYTES } from '../wire/codec.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import type { Ping, StreamPing } from '../wire/messages.ts';
 import type { MembershipView } from './membership-view.ts';
+import { PingDelays } from './ping-delays.ts';
 
 export class PingSender {
+  readonly delays: PingDelays;
   readonly #view: MembershipView;
   /** Time of the last stream to each member, oldest first. */
   readonly #recentDials = new Map<Peer, number>();
 
   constructor(view: MembershipView) {
     this.#view = view;
+    this.delays = new PingDelays(view);
   }
 
   /** Number of streams that may still be open. */
@@ -31,6 +34,17 @@ export class PingSender {
       seq,
       updates: this.#view.takeBroadcasts('ping', 1, this.urgentUpdatesFor(env, to)),
     });
+  }
+
+  /** Like `sendPing`, and measures the round trip however long it takes. */
+  sendTimedPing(env: MembershipEnv, to: Peer, seq: number): void {
+    this.delays.add(seq, to, env.now);
+    this.sendPing(env, to, seq);
+  }
+
+  /** True if the member's last ack was late, so that further pings would only add to its load. */
+  isSlow(now: number, peer: Peer): boolean {
+    return this.delays.slowMs(now, peer) > 0;
   }
 
   /** Sends a ping without broadcasts, because the receiver is probably dead. */

@@ -96,8 +96,9 @@ export class MapCopy {
       if (this.#sources.isStalled) this.#view.dialSilentSeeds(env);
     }
     this.#advance(env, UNSETTLED_TICK_MS);
-    if (this.#state.type !== 'settled')
-      env.after(this.#isFirstSync ? TICK_MS : UNSETTLED_TICK_MS, Timer.MapCopy);
+    if (this.#state.type === 'settled') return;
+    const tickMs = this.#isFirstSync ? TICK_MS * this.#view.condition.lagFactor : UNSETTLED_TICK_MS;
+    env.after(tickMs, Timer.MapCopy);
   }
 
   /** A statement covers only the syncs that start after it, so a running one starts again. */
@@ -269,7 +270,7 @@ export class MapCopy {
   }
 }
 
-/** Waits count ticks instead of time, so they don't run out while this node is paused. */
+/** Waits count ticks instead of time, so they don't run out in a pause or an overload. */
 const TICK_MS = 20;
 /** An unsettled map can last for days. */
 const UNSETTLED_TICK_MS = 250;
