@@ -20,7 +20,7 @@ import { coverageMark } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import type { Message } from '../../membership/wire/messages.ts';
 import type { Batch } from './messages.ts';
-import { ACK_MS, CHECK_MS, SLOW_ACK_MS } from './way.ts';
+import { ACK_MS, ANSWER_MS, CHECK_MS, SLOW_ACK_MS } from './way.ts';
 
 /** A message with `remainingMs` leaves with the time that remains until its deadline. */
 export interface CarriedMessage extends Message {
@@ -68,6 +68,9 @@ export class Channel {
   #awaitingMs = 0;
   /** Messages from this number on all allow a slow acknowledgement. */
   #slowFrom = 0;
+  /** How late the last acknowledgement was, and the better of the last two. */
+  #lastLateMs = 0;
+  #lagMs = 0;
   #mayRetransmit = true;
   #wantsAck = false;
   /** Number of the next message to receive. */
@@ -132,6 +135,11 @@ export class Channel {
   delayMs(now: number): number {
     const oldest = this.#unacked.head ?? this.#unsent.head;
     return this.#awaitsAck ? now - Math.max(this.#awaitingMs, oldest!.queuedMs) : 0;
+  }
+
+  /** By how much acknowledgements keep being late, because the member is busy or the link full. */
+  lagMs(now: number): number {
+    return now - this.#progressMs < LAG_MEMORY_MS ? this.#lagMs : 0;
   }
 
   /** Number of the next message to be queued. */
@@ -288,11 +296,19 @@ export class Channel {
     return dropped;
   }
 
+  #noteLag(now: number): void {
+    const allowedMs = this.#oldest >= this.#slowFrom ? SLOW_ACK_MS : ACK_MS;
+    const lateMs = Math.max(0, this.delayMs(now) - allowedMs);
+    this.#lagMs = Math.min(lateMs, this.#lastLateMs, ANSWER_MS);
+    this.#lastLateMs = lateMs;
+  }
+
   #applyAck({ ack, hasGap, sentMs }: Batch, now: number): void {
     if (ack > this.#oldest) {
       // The batch left after the last message that it acknowledges, which bounds the clock offset.
       const queuedMs = this.#unacked.at(ack - 1 - this.#oldest)?.queuedMs ?? -Infinity;
       if (sentMs > 0) this.#clockOffsetMs = Math.max(this.#clockOffsetMs, queuedMs - sentMs);
+      this.#noteLag(now);
       this.#progressMs = now;
       this.#mayRetransmit = true;
       this.#dropWhile(() => this.#oldest < ack);
@@ -343,3 +359,5 @@ const CLOCK_STEP_MS = 1;
 const LATE_MS = 100;
 /** Limits the clock probes on a link that really is slow. */
 const PROBE_INTERVAL_MS = 2000;
+/** After a longer silence, the member is no longer taken for a busy one. */
+const LAG_MEMORY_MS = 3000;

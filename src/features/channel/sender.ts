@@ -164,7 +164,9 @@ export class Sender {
       return;
     }
     this.#active.add(remote);
-    const untilAskMs = isUsual ? remote.patienceMs + ROUNDING_MS - channel.silentMs(env.now) : 0;
+    const untilAskMs = isUsual
+      ? remote.patienceMs(env.now) + ROUNDING_MS - channel.silentMs(env.now)
+      : 0;
     // An acknowledgement that becomes due later then needs no second timer.
     const untilAckMs = Math.min(ACK_MS, channel.ackDueMs - env.now);
     this.#checks.set(env, Math.max(CHECK_MS, Math.min(untilAskMs, untilAckMs)));
@@ -227,7 +229,7 @@ export class Sender {
   #backoff(now: number): number {
     const { lagFactor } = this.#node.view.condition;
     if (lagFactor === 1) return 1;
-    const silent = [...this.#active].filter((one) => one.silentMs(now) >= one.patienceMs);
+    const silent = [...this.#active].filter((one) => one.silentMs(now) >= one.patienceMs(now));
     return Math.min(lagFactor, Math.max(1, silent.length / PROMPT_CHANNELS));
   }
 
@@ -240,8 +242,8 @@ export class Sender {
     channel.handleCheck(env.now);
     this.release(env, remote);
     if (!waiting.isEmpty) this.reach(env, remote, ASK_MS);
-    const askMs = Math.min(ANSWER_MS, Math.max(ASK_MS, silentMs / 8));
-    const isOverdue = silentMs >= remote.patienceMs * backoff;
+    const askMs = Math.min(ANSWER_MS, Math.max(ASK_MS, silentMs / 8, channel.lagMs(env.now)));
+    const isOverdue = silentMs >= remote.patienceMs(env.now) * backoff;
     if (isOverdue && env.now >= remote.askedMs + askMs * backoff) this.#ask(env, remote);
     else this.flush(env, remote);
     way.isStalled = silentMs >= STALL_MS;
@@ -261,7 +263,7 @@ export class Sender {
     const { view } = this.#node;
     const silentMs = remote.silentMs(env.now);
     remote.askedMs = env.now;
-    if (silentMs >= remote.patienceMs) view.reportSilence(env, info.peer);
+    if (silentMs >= remote.patienceMs(env.now)) view.reportSilence(env, info.peer);
     // The cause may be an unsupported release, which drops the batches that it can't read.
     if (way.isStalled && !view.phases.of(info.peer)) view.sendPhase(env, info.peer, 'ask');
     env.send(info.peer, { type: 'ping', seq: HELLO_SEQ, updates: [] });

@@ -140,14 +140,14 @@ export class CopySet {
   }
 
   #invite(env: StateEnv): void {
-    const { config } = this.#parts.view;
+    const { view } = this.#parts;
     if (env.now < this.#inviteMs) return;
     for (const { copy, hasPulled, id } of this.#joiners.values())
       if (!hasPulled) this.#invitations.send(env, copy, id);
     const invited = this.#candidates(env);
     for (const route of invited) this.#invitations.send(env, route);
     this.#hasOnlyOld = invited.length > 0 && invited.every((one) => this.#invitations.isOld(one));
-    if (invited.length + this.#joiners.size > 0) this.#inviteMs = env.now + lateMsOf(config) / 2;
+    if (invited.length + this.#joiners.size > 0) this.#inviteMs = env.now + lateMsOf(view) / 2;
   }
 
   /** A few members that would improve the set. The first to answer join. */
@@ -194,7 +194,7 @@ export class CopySet {
 
   /** A member that only a relay reaches answers, but can't pull. */
   #isStalled(now: number, { hasPulled, sinceMs }: Joiner): boolean {
-    return !hasPulled && now - sinceMs >= PULL_PATIENCE * lateMsOf(this.#parts.view.config);
+    return !hasPulled && now - sinceMs >= PULL_PATIENCE * lateMsOf(this.#parts.view);
   }
 
   #stays({ address, nodeId }: Route): boolean {

@@ -113,8 +113,8 @@ export class Forwards {
     const { retries } = sent.getOrInsertComputed(nodeId, () => {
       const transferMs = (referenceOf(write.entry)?.length ?? 0) / BYTES_PER_MS_MIN;
       return {
-        lateMs: env.now + lateMsOf(view.config) + transferMs,
-        retries: new Retries(view.config),
+        lateMs: env.now + lateMsOf(view) + transferMs,
+        retries: new Retries(view),
       };
     });
     if (!retries.take(env.now)) return;

@@ -165,7 +165,7 @@ export class LockedWrites implements MapRoles {
 
   #keepTicking(env: StateEnv): void {
     if (this.#backup.needsTicks || this.#leader?.needsTicks === true)
-      this.#ticks.set(env, lateMsOf(this.#parts.view.config) / 5);
+      this.#ticks.set(env, lateMsOf(this.#parts.view) / 5);
   }
 
   #reply(env: StateEnv, to: Route, reply: LockedAck | ReplicaRefusal, from = to): void {

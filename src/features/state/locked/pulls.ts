@@ -76,7 +76,7 @@ export class Pull {
   constructor(parts: PullParts, from: Route) {
     this.#parts = parts;
     this.from = from;
-    this.#retries = new Retries(parts.view.config);
+    this.#retries = new Retries(parts.view);
     this.#step = from.nodeId === parts.view.self.info.nodeId ? 'done' : 'new';
   }
 
