@@ -8,7 +8,7 @@
 import type { Peer } from '../../core/index.ts';
 import { maySlowDown, type Pace } from '../contract/pace.ts';
 import type { SharedConfig } from '../contract/process-shared-data.ts';
-import { Lateness } from './lateness.ts';
+import { Delay } from './delay.ts';
 
 export interface PacedNode {
   readonly config: SharedConfig;
@@ -20,8 +20,8 @@ export class Overload implements Pace {
   lagFactor = 1;
   readonly #node: PacedNode;
   /** These two are created when something is first late. */
-  #timers: Lateness | undefined;
-  #replies: Lateness | undefined;
+  #timers: Delay | undefined;
+  #replies: Delay | undefined;
   #slowedMs = -Infinity;
 
   constructor(node: PacedNode) {
@@ -47,7 +47,7 @@ export class Overload implements Pace {
   noteTimer(now: number, dueMs: number): void {
     const { config } = this.#node;
     const lateMs = now - dueMs - config.gossipIntervalMs * LATE_SHARE;
-    if (lateMs > 0 && config.adaptivePace) this.#timers ??= new Lateness();
+    if (lateMs > 0 && config.adaptivePace) this.#timers ??= new Delay();
     this.#timers?.note(now, dueMs, lateMs);
     this.#update(now);
   }
@@ -67,7 +67,7 @@ export class Overload implements Pace {
   #replyLateMs(tookMs: number, roundTrips: number): number {
     const { adaptivePace, probeTimeoutMs } = this.#node.config;
     const lateMs = tookMs / roundTrips - probeTimeoutMs;
-    if (lateMs > 0 && adaptivePace) this.#replies ??= new Lateness();
+    if (lateMs > 0 && adaptivePace) this.#replies ??= new Delay();
     return lateMs;
   }
 

@@ -1,0 +1,125 @@
+/** Clusters that are short of CPU time. "Work" is the time that the simulator charges for. */
+import { expect, onTestFinished, test } from 'vitest';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { CpuModel } from '../../sim/cpu/cpu-model.ts';
+import { World } from '../../sim/testing/world.ts';
+
+const FAST: CpuModel = { speed: 100 };
+/** 2 ms of CPU time per second for each of 100 members, as 1,000 have on two cores. */
+const CROWDED: CpuModel = { processes: 4, cores: 2, speed: 0.1 };
+
+/** Members that start evenly over `spreadMs`, with the first as their only seed. */
+function fleet(size: number, cpu: CpuModel, { spreadMs = 0, seed = 1 } = {}) {
+  const world = new World({ seed, cpu });
+  onTestFinished(() => world.close());
+  const clusters: Cluster[] = [];
+  const failed: string[] = [];
+  const sent = new Map<string, number>();
+  world.counts.observeMessages({
+    handleSend: ({ type }) => void sent.set(type, (sent.get(type) ?? 0) + 1),
+    handleReceipt() {},
+  });
+  for (let i = 0; i < size; i++) {
+    world.start(`m${i}`, async (io) => {
+      await io.sleep(i && 200 + (i * spreadMs) / size);
+      const seeds = i === 0 ? [] : ['m0'];
+      const options = { name: `m${i}`, seeds, retry: true, tags: { text: 'x'.repeat(200) } };
+      clusters[i] = await io.joinCluster({ ...options, bind: '0.0.0.0:7946', insecure: true });
+      clusters[i].on('member-failed', ({ member }) => failed.push(member.name));
+    });
+  }
+  const work = () => world.counts.cpu!.workMs - world.counts.cpu!.wakingMs;
+  /** Returns the time and work until `isDone`. */
+  async function phase(isDone: () => boolean) {
+    const [fromMs, before] = [world.elapsedMs, work()];
+    while (!isDone() && world.elapsedMs < fromMs + 120_000) await world.run(100);
+    const ms = world.elapsedMs - fromMs;
+    expect(isDone()).toBe(true);
+    await world.run(5000);
+    return { ms, work: work() - before };
+  }
+  const countListing = (count: number) => clusters.filter((one) => one.members.size === count);
+  const start = () => phase(() => countListing(size).length === size);
+  return { world, clusters, failed, sent, phase, start, countListing };
+}
+
+test('a start on crowded cores takes no more work than one on fast cores', async () => {
+  const [fast, slow] = [FAST, CROWDED].map((cpu) => fleet(100, cpu, { spreadMs: 2500 }));
+  const ratio = (await slow!.start()).work / (await fast!.start()).work;
+  expect(ratio).toBeLessThan(1.3);
+  expect(slow!.failed).toEqual([]);
+  expect(slow!.sent.get('admit')).toBeLessThan(105);
+});
+
+test('a throttled seed at most doubles the work of a start', async () => {
+  const [fast, slow] = [fleet(200, FAST), fleet(200, {})];
+  slow.world.throttle('m0', 0.1);
+  expect((await slow.start()).work / (await fast.start()).work).toBeLessThan(2);
+  expect(slow.failed).toEqual([]);
+  expect(slow.sent.get('join')).toBeLessThan(2.5 * 200);
+});
+
+test.for(['crash', 'powerOff', 'pause'] as const)(
+  'admitted nodes join within 15 s of the end of an overloaded seed: %s',
+  async (fault) => {
+    const { world, clusters, phase } = fleet(65, { quota: 0.05 });
+    await world.until(() => clusters[0]?.members.size >= 55);
+    const admitted = Array.from(clusters[0]!.members, ({ name }) => Number(name.slice(1)));
+    world[fault]('m0');
+    expect((await phase(() => admitted.every((i) => i in clusters))).ms).toBeLessThan(15_000);
+  },
+);
+
+test('ten seconds after an overload, a power loss is found as fast as before it', async () => {
+  const foundMs = async (quota: number, seed: number): Promise<number> => {
+    const { world, clusters, countListing, failed, phase, start } = fleet(40, {}, { seed });
+    await start();
+    for (const { name } of world.processes) world.throttle(name, quota);
+    for (let version = 0; version < 3; version++) {
+      for (const cluster of clusters) cluster.setTags({ version: `${version}` });
+      await world.run(10_000);
+    }
+    for (const { name } of world.processes) world.throttle(name, 1);
+    await world.run(10_000);
+    expect(failed).toEqual([]);
+    world.powerOff('m39');
+    return (await phase(() => countListing(39).length === 39)).ms;
+  };
+  const sums = { usual: 0, after: 0 };
+  for (const seed of [1, 2, 3, 4, 5]) {
+    sums.usual += await foundMs(1, seed);
+    sums.after += await foundMs(0.003, seed);
+  }
+  expect(sums.after / sums.usual).toBeLessThan(1.2);
+});
+
+test('a member whose acks are late gets few pings by stream, and stays a member', async () => {
+  const { world, failed, sent, start } = fleet(10, {});
+  await start();
+  sent.clear();
+  world.slow('m9', 600);
+  await world.run(120_000);
+  expect(failed).toEqual([]);
+  expect(sent.get('probe')).toBeLessThan(150); // Otherwise about 600.
+});
+
+test('members with 1 % of a core each keep counting under a lock', async () => {
+  const world = new World({ cpu: { quota: 0.01 } });
+  onTestFinished(() => world.close());
+  const counts: number[] = [];
+  for (const name of ['a', 'b', 'c', 'd', 'e']) {
+    world.start(name, async (io) => {
+      const options = { name, seeds: ['a', 'b', 'c'], bind: '0.0.0.0:7946', insecure: true };
+      const cluster = await io.joinCluster({ ...options, retry: true });
+      const count = async (): Promise<void> => {
+        const next = Number(cluster.map.get('count') ?? 0) + 1;
+        await cluster.map.set('count', next);
+        counts.push(next);
+      };
+      for (; name > 'b'; await io.sleep(1000)) await cluster.lock('count', count).catch(() => {});
+    });
+  }
+  await world.run(120_000);
+  expect(counts.length).toBeGreaterThan(60);
+  expect(counts).toEqual([...new Set(counts)].sort((a, b) => a - b));
+});
