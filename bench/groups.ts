@@ -10,7 +10,7 @@ import { locks } from './cluster/locks.ts';
 import { STORMS } from './cluster/storms.ts';
 import { crowdCosts } from './crowd/crowd.ts';
 import { fleetEvents } from './fleet/events.ts';
-import { fleet, packedFleet } from './fleet/fleet.ts';
+import { fleet, packedFleet, packedFleet1000, packedFleet400 } from './fleet/fleet.ts';
 import { lostMachinesReal } from './fleet/lost-machines.ts';
 import { flagship } from './lab/flagship.ts';
 import { reality } from './lab/reality.ts';
@@ -53,6 +53,8 @@ export const PUBLISHED: Groups = {
   // Real processes, which need a quiet machine.
   fleet,
   'fleet-packed': packedFleet,
+  'fleet-packed-400': packedFleet400,
+  'fleet-packed-1000': packedFleet1000,
   application,
   'application-12': largerApplication,
   rest,

@@ -5,18 +5,17 @@ import type { SystemName } from '../load/systems/client.ts';
 import { packageFolderOf } from '../load/systems/systems.ts';
 import { rssBytesOf } from '../support/process-costs.ts';
 import type { SeedCosts } from './phases.ts';
+import { PACKED_PROCESSES, startDelayMsOf } from './packed-member.ts';
 import type { Change, PackedPeerOptions } from './packed-peer.ts';
 import { addressOf, counterOf, ProcessFleet, SECRET } from './process-fleet.ts';
 import { nameOf, sideOf, tagOf } from './views.ts';
 
-/** Two on each side of the partition. */
-export const PACKED_PROCESSES = 4;
 /** Member 0 has this host and a process to itself, so that its costs can be measured. */
 const SEED_HOST = 2;
 /** Changes are printed in batches, because 500 members make 250,000 of them. */
 const BATCH_MS = 20;
-/** Time between two starts. They overlap, because a join can wait a second or more for its sync. */
-const START_EVERY_MS = 100;
+/** Lets the runtimes finish compiling and collecting what the boot has left. */
+const BOOT_AFTERMATH_MS = 1000;
 
 /** Encrypted library members that share a few processes. Each has its own sockets. */
 export class PackedFleet extends ProcessFleet {
@@ -29,11 +28,20 @@ export class PackedFleet extends ProcessFleet {
     this.#command = command;
   }
 
-  async start(): Promise<void> {
-    await this.#startProcess(SEED_HOST, [0]).line(/^\[/);
+  async boot(): Promise<void> {
+    const seed = this.#startProcess(SEED_HOST, [0]);
     const others = Array.from({ length: this.size - 1 }, (_, i) => i + 1);
     for (const [index, members] of Map.groupBy(others, (member) => member % PACKED_PROCESSES))
       this.#startProcess(sideOf(index), members);
+    await Promise.all(this.#peers.map((peer) => peer.line(/^ready$/)));
+    seed.child.stdin.write(`start ${Date.now()}\n`);
+    await seed.line(/^\[/);
+    await this.sleep(BOOT_AFTERMATH_MS);
+  }
+
+  async start(): Promise<void> {
+    const line = `start ${Date.now()}\n`;
+    for (const { child } of this.#peers.slice(1)) child.stdin.write(line);
   }
 
   seedCosts(): SeedCosts {
@@ -57,13 +65,13 @@ export class PackedFleet extends ProcessFleet {
       member,
       name: nameOf(member),
       bind: addressOf(member, host),
+      delayMs: member === 0 ? 0 : startDelayMsOf(member, this.size),
       tags: [tagOf(member, 0), tagOf(member, 1)] as const,
     }));
     const options: PackedPeerOptions = {
       members,
       seed: addressOf(0, SEED_HOST),
       secret: SECRET,
-      startEveryMs: START_EVERY_MS,
       batchMs: BATCH_MS,
     };
     const command = [...this.#command, JSON.stringify(options)];

@@ -3,9 +3,10 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Namespace } from '../../test/kernel/namespace.ts';
 import type { AppProcess } from '../../test/support/app-process.ts';
+import { busyMs } from '../support/machine.ts';
 import { cpuMsOf, rssBytesOf } from '../support/process-costs.ts';
 import { nowMs } from '../support/steps.ts';
-import type { Fleet } from './phases.ts';
+import type { Costs, Fleet } from './phases.ts';
 import { sideOf, Views } from './views.ts';
 
 /** Any 32 bytes. */
@@ -59,7 +60,7 @@ export abstract class ProcessFleet implements Fleet {
   }
 
   /** @throws Error with its last lines if a process has ended by itself */
-  costs() {
+  costs(): Costs {
     let [cpuMs, rssBytes, privateBytes] = [this.#cpuMsOfKilled, 0, 0];
     for (const { child, lines } of this.#measured) {
       if ((child.exitCode ?? child.signalCode) !== null)
@@ -72,6 +73,7 @@ export abstract class ProcessFleet implements Fleet {
       this.hosts.reduce((sum, host) => sum + counterOf(host, table, name), 0);
     return {
       cpuMs,
+      busyMs: busyMs(),
       rssBytes,
       privateBytes,
       bytes: total('IpExt', 'OutOctets'),

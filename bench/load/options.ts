@@ -1,5 +1,6 @@
 /** Command line options of the load tests. */
 import { SITES, type SiteName } from '../../test/kernel/lock-sites.ts';
+import { PHASES } from '../fleet/phases.ts';
 import type { BenchOptions } from '../support/measurement.ts';
 import { SYSTEMS } from './systems/systems.ts';
 import { WORKS } from './works.ts';
@@ -7,6 +8,7 @@ import { WORKS } from './works.ts';
 export const LOAD_FLAGS = {
   works: { type: 'string' },
   systems: { type: 'string' },
+  phases: { type: 'string' },
   sites: { type: 'string' },
   members: { type: 'string' },
   rounds: { type: 'string' },
@@ -16,10 +18,12 @@ export const LOAD_FLAGS = {
 
 export const LOAD_USAGE = `With one of these options, only --save writes the results:
   --works NAME,…    brokers: ${Object.keys(WORKS).join(', ')}
-  --systems NAME,…  fleet, fleet-packed, application, rest, import, brokers, joins,
+  --systems NAME,…  fleet, fleet-packed…, application, rest, import, brokers, joins,
                     lost-machines-real:
                     ${Object.keys(SYSTEMS).join(', ')}
                     (default: all but released and bare)
+  --phases NAME,…   fleet, fleet-packed… (the start always runs):
+                    ${Object.keys(PHASES).join(', ')}
   --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
   --members N,…     locks: numbers of processes; fleet (40), fleet-packed (100),
                     lost-machines-real (5): one number
@@ -38,10 +42,11 @@ type Flags = { readonly [Flag in keyof typeof LOAD_FLAGS]?: string | undefined }
 
 /** @throws Error with a line for the user */
 export function loadOptions(flags: Flags): Omit<BenchOptions, 'quick'> {
-  const { works, systems, sites, members, rounds, seconds, profile } = flags;
+  const { works, systems, phases, sites, members, rounds, seconds, profile } = flags;
   return {
     works: works?.split(',').map((name) => known('works', name, WORKS)),
     systems: systems?.split(',').map((name) => known('systems', name, SYSTEMS)),
+    phases: phases?.split(',').map((name) => known('phases', name, PHASES)),
     sites: sites?.split(',').map((name) => known('sites', name, SITES) as SiteName),
     members: members?.split(',').map((text) => wholeNumber('members', text, 2)),
     rounds: rounds === undefined ? undefined : wholeNumber('rounds', rounds, 1),

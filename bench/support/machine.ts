@@ -13,8 +13,9 @@ export async function busyCores(): Promise<number> {
   return Number(((busyMs() - before) / SAMPLE_MS).toFixed(2));
 }
 
-function busyMs(): number {
-  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys, 0);
+/** Total time for which the cores of this machine have worked, for any process. */
+export function busyMs(): number {
+  return cpus().reduce((sum, { times: t }) => sum + t.user + t.nice + t.sys + t.irq, 0);
 }
 
 const SAMPLE_MS = 3000;

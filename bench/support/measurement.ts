@@ -19,6 +19,7 @@ export interface BenchOptions {
   /** `bench/load/options.ts` describes this option and the following ones. */
   readonly works?: readonly string[] | undefined;
   readonly systems?: readonly string[] | undefined;
+  readonly phases?: readonly string[] | undefined;
   readonly sites?: readonly SiteName[] | undefined;
   readonly members?: readonly number[] | undefined;
   readonly rounds?: number | undefined;

@@ -16,7 +16,7 @@ import { brokersTable } from './brokers.mjs';
 export const BENCH_TABLES = {
   method,
   fleet: () => fleet('fleet'),
-  'fleet-packed': () => fleet('fleet-packed'),
+  'fleet-packed': packedFleets,
   detection,
   'lost-machines': () =>
     columnTable('simulated', linesOf('lost-machines', /^(?!.*always survived)/)),
@@ -55,6 +55,15 @@ function method() {
 }
 
 /** A row for each measure, and a column for each system or prediction. */
+/** One table for each size that has been measured. */
+function packedFleets() {
+  const groups = ['fleet-packed', 'fleet-packed-400', 'fleet-packed-1000'];
+  return groups
+    .filter((group) => group in benchResults())
+    .map(fleet)
+    .join('\n\n');
+}
+
 function fleet(group) {
   const all = linesOf(group);
   const missing = all.find(({ measured }) => measured.startsWith('not measured'));
@@ -63,7 +72,7 @@ function fleet(group) {
     const values = numbersOf(line);
     if (line.what.includes('false failure')) return values.some((value) => value > 0);
     if (!line.what.includes('99%')) return true;
-    // The previous line has the time until all lists are right.
+    // The previous line has the same figure for the whole phase.
     return numbersOf(all[i - 1]).some((value, column) => value > 1.5 * values[column]);
   });
   return `Measured with ${lines[0].on}.\n\n${columnTable('phase', lines)}`;

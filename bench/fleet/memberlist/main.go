@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"io"
 	"math/rand"
 	"net/netip"
@@ -23,10 +24,10 @@ const reconnectEvery = 30 * time.Second
 var (
 	compress = flag.Bool("compress", true, "compress messages, as memberlist does by default")
 	options  struct {
-		Members               []*member
-		Seed                  string
-		Secret                []byte
-		StartEveryMs, BatchMs time.Duration
+		Members []*member
+		Seed    string
+		Secret  []byte
+		BatchMs time.Duration
 	}
 	version atomic.Int32
 	mutex   sync.Mutex // Guards changes, and each member's failed.
@@ -34,27 +35,47 @@ var (
 )
 
 type member struct {
-	Member int
-	Name   string
-	Bind   netip.AddrPort
-	Tags   [2]string
-	list   *memberlist.Memberlist
-	failed map[string]bool // By address.
+	Member  int
+	Name    string
+	Bind    netip.AddrPort
+	DelayMs int64
+	Tags    [2]string
+	list    *memberlist.Memberlist
+	failed  map[string]bool // By address.
 }
 
 func main() {
 	flag.Parse()
 	must(json.Unmarshal([]byte(flag.Arg(0)), &options))
-	for _, m := range options.Members {
-		m.create()
-		go m.stayJoined()
-		time.Sleep(options.StartEveryMs * time.Millisecond)
-	}
+	fmt.Println("ready")
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
-		version.Add(1)
-		for _, m := range options.Members {
-			go m.list.UpdateNode(0) // It blocks until the broadcast is over.
+		switch line := input.Text(); line {
+		case "tags":
+			update(1)
+		case "offers":
+			update(2)
+		default:
+			start(line)
 		}
+	}
+}
+
+func start(line string) {
+	var startMs int64
+	_, err := fmt.Sscanf(line, "start %d", &startMs)
+	must(err)
+	for _, m := range options.Members {
+		time.AfterFunc(time.Until(time.UnixMilli(startMs+m.DelayMs)), func() {
+			m.create()
+			m.stayJoined()
+		})
+	}
+}
+
+func update(to int32) {
+	version.Store(to)
+	for _, m := range options.Members {
+		go m.list.UpdateNode(0) // It blocks until the broadcast is over.
 	}
 }
 
