@@ -9,6 +9,7 @@ import { lockRecovery } from './cluster/lock-recovery.ts';
 import { locks } from './cluster/locks.ts';
 import { STORMS } from './cluster/storms.ts';
 import { crowdCosts } from './crowd/crowd.ts';
+import { cpuModel } from './fleet/cpu-model.ts';
 import { fleetEvents } from './fleet/events.ts';
 import { fleet, packedFleet, packedFleet1000, packedFleet400 } from './fleet/fleet.ts';
 import { lostMachinesReal } from './fleet/lost-machines.ts';
@@ -99,6 +100,7 @@ export const CHECKS: Groups = {
   crash: crashes,
   live,
   crowd: crowdCosts,
+  'cpu-model': cpuModel,
   'fleet-events': fleetEvents,
   'lost-machines-real': lostMachinesReal,
   soak,

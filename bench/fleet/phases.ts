@@ -104,6 +104,7 @@ export interface Phase {
   readonly work?: WorkCounts | undefined;
   /** Means per member. */
   readonly bytes: number;
+  readonly packets: number;
   readonly rssBytes: number;
   readonly privateBytes: number;
   readonly seed?: SeedCosts | undefined;
@@ -251,13 +252,14 @@ async function measure(
   const outcome = await run();
   await rest();
   const seed = fleet.seedCosts?.();
-  const { cpuMs, work, bytes, rssBytes, privateBytes } = fleet.costs();
+  const { cpuMs, work, bytes, packets, rssBytes, privateBytes } = fleet.costs();
   return {
     ...outcome,
     falseFailures: fleet.views.falseFailures - before.falseFailures,
     cpuMs: cpuMs - before.cpuMs,
     work: work && workSince(before.work!, work),
     bytes: (bytes - before.bytes) / fleet.size,
+    packets: (packets - before.packets) / fleet.size,
     rssBytes: rssBytes / fleet.size,
     privateBytes: privateBytes / fleet.size,
     seed: seed && { ...seed, bytes: seed.bytes - seedBytes },

@@ -22,11 +22,11 @@ export const LOAD_USAGE = `With one of these options, only --save writes the res
                     lost-machines-real:
                     ${Object.keys(SYSTEMS).join(', ')}
                     (default: all but released and bare)
-  --phases NAME,…   fleet, fleet-packed… (the start always runs):
+  --phases NAME,…   fleet, fleet-packed…, cpu-model (the start always runs):
                     ${Object.keys(PHASES).join(', ')}
   --sites NAME,…    lock-faults, lock-recovery: ${Object.keys(SITES).join(', ')}
   --members N,…     locks: numbers of processes; fleet (40), fleet-packed (100),
-                    lost-machines-real (5): one number
+                    lost-machines-real (5): one number; cpu-model (100,200,400)
   --rounds N        brokers, locks, cache: rounds after the warm-up (6, 7, 9);
                     work-queue, streams (5);
                     fleet, application, rest (3); fleet-packed, application-12 (1);
