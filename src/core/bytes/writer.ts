@@ -97,28 +97,22 @@ export class ByteWriter implements Writer {
   }
 
   text(value: string): void {
-    if (value.length >= LONG_TEXT_BYTES) {
-      this.#longText(value);
-      return;
-    }
-    this.varint(textBytes(value));
-    for (let i = 0; i < value.length; i++) {
-      const unit = value.charCodeAt(i);
-      if (unit < 0x80) {
-        this.#byte(unit);
-        continue;
-      }
-      const point = pointAt(value, i);
-      if (point > 0xffff) i++;
-      this.#point(point);
-    }
-  }
-
-  #longText(value: string): void {
+    if (value.length < LONG_TEXT_BYTES && this.#shortAscii(value)) return;
     const start = this.#length;
     if (this.#encode(value, value.length)) return; // ASCII.
     this.#length = start;
     this.#encode(value, textBytes(value));
+  }
+
+  /** Writes nothing and returns false unless the text is ASCII. */
+  #shortAscii(value: string): boolean {
+    const at = this.#take(1 + value.length);
+    const data = this.#data;
+    data[at] = value.length;
+    let bits = 0;
+    for (let i = 0; i < value.length; i++) bits |= data[at + 1 + i] = value.charCodeAt(i);
+    if (bits >= 0x80) this.#length = at;
+    return bits < 0x80;
   }
 
   /** Writes a text of this length, or returns false if it is longer. */
@@ -131,25 +125,6 @@ export class ByteWriter implements Writer {
   #byte(value: number): void {
     const at = this.#take(1); // May replace `#data`, so it comes first.
     this.#data[at] = value;
-  }
-
-  #point(point: number): void {
-    if (point < 0x800) {
-      const at = this.#take(2);
-      this.#data[at] = 0xc0 | (point >> 6);
-      this.#data[at + 1] = 0x80 | (point & 0x3f);
-    } else if (point < 0x10000) {
-      const at = this.#take(3);
-      this.#data[at] = 0xe0 | (point >> 12);
-      this.#data[at + 1] = 0x80 | ((point >> 6) & 0x3f);
-      this.#data[at + 2] = 0x80 | (point & 0x3f);
-    } else {
-      const at = this.#take(4);
-      this.#data[at] = 0xf0 | (point >> 18);
-      this.#data[at + 1] = 0x80 | ((point >> 12) & 0x3f);
-      this.#data[at + 2] = 0x80 | ((point >> 6) & 0x3f);
-      this.#data[at + 3] = 0x80 | (point & 0x3f);
-    }
   }
 
   #put32(at: number, value: number): void {
