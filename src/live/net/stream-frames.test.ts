@@ -191,3 +191,24 @@ test.each([
   dialler.frames.write(FrameKind.Deflated, body);
   expect([acceptor.read(dialler.take()), acceptor.frames.flaw]).toEqual([[], flaw]);
 });
+
+test('the frames that have waited for the keys leave in one write', () => {
+  const [keyring, acceptor] = [new Keyring([SECRET]), new End(SECRET, false)];
+  const sent: Uint8Array[] = [];
+  let writes = 0;
+  const dialler = new StreamFrames(
+    keyring,
+    true,
+    (bytes, isPart) => {
+      if (isPart !== true) writes++;
+      sent.push(bytes);
+    },
+    false,
+  );
+  for (const bytes of [10, 100, 10]) dialler.write(FrameKind.Message, new Uint8Array(bytes));
+  acceptor.read(Buffer.concat(sent.splice(0)));
+  dialler.push(acceptor.take());
+  dialler.next();
+  expect(writes).toBe(2); // The first was the greeting.
+  expect(acceptor.read(Buffer.concat(sent.splice(0)))).toHaveLength(3);
+});
