@@ -26,7 +26,11 @@ function createTransport(limits = LIMITS, keyring = keyringOf('none')) {
   const checks: (() => void)[] = [];
   const hedges: (() => void)[] = [];
   const after = (ms: number, run: () => void) => void (ms <= HEDGE_MS && hedges.push(run));
-  const timers = { after, within: (_ms: number, run: () => void) => checks.push(run) };
+  const timers = {
+    after,
+    within: (_ms: number, run: () => void) => checks.push(run),
+    skip: () => {},
+  };
   const context = { ...instanceContext(() => now), keyring, timers };
   const pool = new ConnectionPool(limits);
   const makeRoom = pool.makeRoom.bind(pool);

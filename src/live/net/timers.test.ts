@@ -182,3 +182,34 @@ test('delays are limited to the maximum of setTimeout', async () => {
   while (timers.pending > 0) await turn();
   expect(ran).toBe(true);
 });
+
+test('skips the next timer, but no other one with that number or argument', async () => {
+  const { timers, clock } = setUp();
+  const ran: number[] = [];
+  await new Promise<void>((resolve) => {
+    for (const arg of [1, 2, 3])
+      timers.after(arg, () => ran.push(arg), undefined, { timer: 7, arg });
+    timers.after(4, resolve);
+    timers.skip({ timer: 7, arg: 1 });
+    timers.skip({ timer: 7, arg: 1 });
+    timers.skip({ timer: 8, arg: 2 });
+    clock.now += 5;
+  });
+  expect(ran).toEqual([2, 3]);
+});
+
+test('the timers that a timer creates share one call of setTimeout', async () => {
+  const { timers, clock } = setUp();
+  const spy = vi.spyOn(globalThis, 'setTimeout');
+  await new Promise<void>((resolve) => {
+    timers.after(1, () => {
+      spy.mockClear();
+      for (const delayMs of [3000, 2000, 1000]) timers.after(delayMs, () => {});
+      resolve();
+    });
+    clock.now += 2;
+  });
+  expect(spy).toHaveBeenCalledOnce();
+  spy.mockRestore();
+  timers.clear();
+});
