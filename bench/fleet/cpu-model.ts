@@ -1,10 +1,13 @@
 /** Refits the simulator's CPU costs on real members, and tests them on larger fleets. */
+import { joinCluster } from '../../src/entries/hearsay.ts';
 import { COSTS_MS, type Work } from '../../src/sim/cpu/cpu-model.ts';
 import { rounded, usableSystems } from '../load/rounds.ts';
 import type { BenchOptions, Measurement } from '../support/measurement.ts';
 import { cpuMsFor, fitCosts, type Sample } from './fit-costs.ts';
 import { packedScheduleOf, runReal, simulatePacked } from './fleet.ts';
 import type { Phase, PhaseName, Phases, Schedule } from './phases.ts';
+import { SECRET } from './process-fleet.ts';
+import { nameOf } from './views.ts';
 
 const FITTED_SIZE = 100;
 /** The counts of work depend on the costs, because a busy process doesn't have to wake up. */
@@ -36,17 +39,33 @@ export async function* cpuModel(options: BenchOptions): AsyncIterable<Measuremen
 /** Changes `COSTS_MS`, so that the simulations that follow use the new costs. */
 async function* refit(real: Phases, size: number, schedule: Schedule): AsyncIterable<Measurement> {
   const present = { ...COSTS_MS };
+  const starts = await measureStarts(size);
   for (let fit = 0; fit < FITS; fit++) {
     const samples = pairsOf(real, await simulatePacked(size, 1, schedule)).map(
       ([, { cpuMs }, { work }]): Sample => ({ cpuMs, work: work! }),
     );
-    Object.assign(COSTS_MS, fitCosts(samples, present));
+    Object.assign(COSTS_MS, fitCosts([...samples, starts], present));
   }
   for (const kind of Object.keys(present) as Work[]) {
     const measured = `${Number(COSTS_MS[kind].toPrecision(2))}`;
     const on = `fitted on ${size} members, now ${present[kind]}`;
     yield { what: `COSTS_MS.${kind}`, on, measured, target: '–' };
   }
+}
+
+/**
+ * Starts nodes that join nobody. Without this sample, the fit would charge each node for a share of
+ * the JIT compiler's work in a new process, which the model leaves out.
+ */
+async function measureStarts(count: number): Promise<Sample> {
+  const start = (member: number) =>
+    joinCluster({ name: nameOf(member), bind: '127.0.0.1:0', seeds: [], secret: SECRET });
+  const clusters = [await start(0)]; // The first one loads the library.
+  const before = process.cpuUsage();
+  while (clusters.length <= count) clusters.push(await start(clusters.length));
+  const { system, user } = process.cpuUsage(before);
+  await Promise.all(clusters.map((cluster) => cluster.leave()));
+  return { work: { starts: count }, cpuMs: (system + user) / 1000 };
 }
 
 function* compare(real: Phases, predicted: Phases, size: number): Iterable<Measurement> {

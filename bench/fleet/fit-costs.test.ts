@@ -1,15 +1,6 @@
 import { expect, test } from 'vitest';
 import { cpuMsFor, fitCosts, type CostsMs } from './fit-costs.ts';
 
-const NO_WORK = {
-  starts: 0,
-  wakeUps: 0,
-  timers: 0,
-  messages: 0,
-  bytes: 0,
-  connections: 0,
-  events: 0,
-};
 const PRESENT: CostsMs = {
   starts: 6,
   wakeUps: 0.2,
@@ -22,7 +13,7 @@ const PRESENT: CostsMs = {
 
 function samplesFor(costs: CostsMs) {
   const loads = [{ messages: 100 }, { connections: 10 }, { messages: 50, connections: 5 }];
-  return loads.map((load) => ({ work: { ...NO_WORK, ...load }, cpuMs: cpuMsFor(load, costs) }));
+  return loads.map((load) => ({ work: load, cpuMs: cpuMsFor(load, costs) }));
 }
 
 test('finds the costs that the samples separate', () => {

@@ -5,7 +5,7 @@ export type CostsMs = Readonly<Record<Work, number>>;
 
 export interface Sample {
   /** From the simulator. */
-  readonly work: WorkCounts;
+  readonly work: Partial<WorkCounts>;
   /** From real processes. */
   readonly cpuMs: number;
 }
