@@ -13,21 +13,24 @@ export interface CpuModel {
   readonly speed?: number;
 }
 
-/** Milliseconds for each unit of work, on a core of speed 1. They are fitted with encryption. */
+/**
+ * Milliseconds for each unit of work, on a core of speed 1, with encryption. To refit them, run
+ * `npm run bench -- --only cpu-model` on a quiet machine.
+ */
 export const COSTS_MS = {
   /** An instance of a node starts. The warm-up of a process, about 400 ms, is left out. */
-  starts: 6,
+  starts: 6.4,
   /** An idle process wakes up. */
-  wakeUps: 0.17,
-  timers: 0.015,
+  wakeUps: 0.31,
+  timers: 0.011,
   /** A packet or a stream message, at each end. */
-  messages: 0.13,
+  messages: 0.051,
   /** At each end. */
-  bytes: 0.00003,
+  bytes: 0.000014,
   /** At each end. */
-  connections: 0.8,
+  connections: 0.91,
   /** An event for the application, which stands for a new record. */
-  events: 0.025,
+  events: 0.017,
 };
 
 export type Work = keyof typeof COSTS_MS;
