@@ -114,8 +114,8 @@ async function* compare(options: BenchOptions, group: Group): AsyncIterable<Meas
   }
   const members = hasAgents
     ? `${size} daemons`
-    : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes and a seed, ` +
-      `started within ${START_SPREAD_MS / 1000} s`;
+    : `${size} members (${TAG_BYTES} B of tags each) in ${PACKED_PROCESSES} processes ` +
+      `and a seed, started within ${START_SPREAD_MS / 1000} s`;
   const on = `${members}, ${rounds} round${rounds === 1 ? '' : 's'}`;
   for (const row of ROWS) {
     const cells = columns.map((column) => [column.title, cellOf(row, column, schedule)]);
