@@ -215,6 +215,7 @@ function signingEnv(env: MembershipEnv, seal: Seal): MembershipEnv {
     afterSent: (to, lane, timer, arg) => env.afterSent(to, lane, timer, arg),
     watch: (peer) => env.watch?.(peer),
     unwatch: (peer) => env.unwatch?.(peer),
+    skip: (timer, arg) => env.skip?.(timer, arg),
     dial: (peer, timer, arg) => env.dial?.(peer, timer, arg),
     keep: (peer) => env.keep(peer),
     forget: (peer) => env.forget(peer),

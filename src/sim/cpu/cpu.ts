@@ -10,6 +10,12 @@ import { EventLoop, type Clock, type Cores } from './event-loop.ts';
 
 type Task = () => void;
 
+interface TimerLabel {
+  readonly instance: number;
+  readonly timer: number;
+  readonly arg: number;
+}
+
 /** The computing of all nodes so far. */
 export interface CpuUse {
   /** Units of each kind of work. */
@@ -39,6 +45,8 @@ export class Cpu implements CpuUse {
   /** By node: input that it hasn't read, and connections that only its kernel has accepted. */
   readonly #inputs: Fifo<Task>[] = [];
   readonly #backlogs: Fifo<Task>[] = [];
+  /** By node: the last timer that it has called stale. */
+  readonly #skipped: TimerLabel[] = [];
   /** The node whose task is running. */
   #running = -1;
 
@@ -92,6 +100,16 @@ export class Cpu implements CpuUse {
       if (this.#clock.now - dueMs > LATE_MS) this.#enqueue(node, task);
       else task();
     });
+  }
+
+  /** Saves the wake-up for a stale timer, as a live host does. */
+  skip(node: number, label: TimerLabel): void {
+    this.#skipped[node] = label;
+  }
+
+  isSkipped(node: number, { instance, timer, arg }: TimerLabel): boolean {
+    const label = this.#skipped[node];
+    return label?.timer === timer && label.arg === arg && label.instance === instance;
   }
 
   /** Like Node.js, accepts one connection in each turn of the loop. */

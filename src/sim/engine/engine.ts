@@ -114,6 +114,10 @@ export class Engine<P extends Protocol<M, E>, M, E> implements Effects<P, M, E> 
     }
   }
 
+  skip(node: SimNode<P, E>, timer: number, arg: number): void {
+    this.world.cpu?.skip(node.index, { instance: node.instance, timer, arg });
+  }
+
   afterSent(node: SimNode<P, E>, to: Peer, lane: Lane, timer: number, arg: number): void {
     const { instance } = node;
     this.#streams.afterSent(node, to, lane, () => {
@@ -177,6 +181,7 @@ export class Engine<P extends Protocol<M, E>, M, E> implements Effects<P, M, E> 
   ): void {
     if (node.instance !== instance || node.state === NodeState.Down || node.state === NodeState.Off)
       return;
+    if (this.world.cpu?.isSkipped(node.index, { instance, timer, arg }) === true) return;
     const { clock } = node;
     if (clock !== undefined) {
       const { now } = this.world;

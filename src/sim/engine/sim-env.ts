@@ -7,6 +7,7 @@ export interface Effects<P, M, E> {
   send(node: SimNode<P, E>, to: Peer, message: M, carrier: Carrier): void;
   sendReliably(node: SimNode<P, E>, to: Peer, message: M, token: number, lane: Lane): void;
   after(node: SimNode<P, E>, delayMs: number, timer: number, arg: number): void;
+  skip(node: SimNode<P, E>, timer: number, arg: number): void;
   afterSent(node: SimNode<P, E>, to: Peer, lane: Lane, timer: number, arg: number): void;
   watch(node: SimNode<P, E>, peer: Peer): void;
   unwatch(node: SimNode<P, E>, peer: Peer): void;
@@ -85,6 +86,10 @@ export class SimEnv<P, M, E> implements Env<M, E> {
       'a delay must be a non-negative number of milliseconds',
     );
     this.#effects.after(this.#node ?? throwDetached(), delayMs, timer, arg);
+  }
+
+  skip(timer: number, arg: number): void {
+    this.#effects.skip(this.#node ?? throwDetached(), timer, arg);
   }
 
   afterSent(to: Peer, lane: Lane, timer: number, arg = 0): void {
