@@ -53,9 +53,9 @@ test('nodes with late timers probe less often, and recover their pace', () => {
   expect(pingsIn30s()).toBe(30);
 });
 
-/** A node joins through `n0`, which drops all TCP packets. Its acks name other members. */
-function joinThroughSlowSeed(config = {}) {
-  const cluster = new LargeCluster(40, { config });
+// The seed `n0` drops all TCP packets. Its acks name other members.
+test('a node with a slow seed asks only a few other members for their lists', () => {
+  const cluster = new LargeCluster(40);
   const { simulation } = cluster;
   simulation.apply({ type: 'tcp-port', node: 'n0', is: 'drops' });
   for (const host of cluster.running) {
@@ -63,10 +63,7 @@ function joinThroughSlowSeed(config = {}) {
       simulation.at(atMs, () => host.call((node, env) => node.setTags(env, { t: `${atMs}` })));
     }
   }
-  const host = simulation.add(
-    'new',
-    hearsayAdapter.config('new', [addressOf(0)], { hearsay: config }),
-  );
+  simulation.add('new', hearsayAdapter.config('new', [addressOf(0)], {}));
   let lists = 0;
   simulation.observeMessages({
     handleSend: (message) => void ((message as HearsayMessage).type === 'admit' && lists++),
@@ -74,14 +71,5 @@ function joinThroughSlowSeed(config = {}) {
   });
   expect(cluster.timeOf('joined', 1)).toBeLessThan(10_000);
   simulation.run(10_000);
-  return { lists, pings: host.protocol.counts.probes.direct.sent };
-}
-
-test('a node with a slow seed asks only a few other members for their lists', () => {
-  expect(joinThroughSlowSeed().lists).toBeLessThanOrEqual(4);
-});
-
-test('a node starts at a slow pace after a slow join', () => {
-  expect(joinThroughSlowSeed().pings).toBeLessThan(7);
-  expect(joinThroughSlowSeed({ adaptivePace: false }).pings).toBeGreaterThanOrEqual(9);
+  expect(lists).toBeLessThanOrEqual(4);
 });

@@ -25,7 +25,7 @@ function fleet(size: number, cpu: CpuModel, { spreadMs = 0, seed = 1 } = {}) {
       const seeds = i === 0 ? [] : ['m0'];
       const options = { name: `m${i}`, seeds, retry: true, tags: { text: 'x'.repeat(200) } };
       clusters[i] = await io.joinCluster({ ...options, bind: '0.0.0.0:7946', insecure: true });
-      clusters[i].on('member-failed', ({ member }) => failed.push(member.name));
+      clusters[i]!.on('member-failed', ({ member }) => failed.push(member.name));
     });
   }
   const work = () => world.counts.cpu!.workMs - world.counts.cpu!.wakingMs;
@@ -63,7 +63,7 @@ test.for(['crash', 'powerOff', 'pause'] as const)(
   'admitted nodes join within 15 s of the end of an overloaded seed: %s',
   async (fault) => {
     const { world, clusters, phase } = fleet(65, { quota: 0.05 });
-    await world.until(() => clusters[0]?.members.size >= 55);
+    await world.until(() => (clusters[0]?.members.size ?? 0) >= 55);
     const admitted = Array.from(clusters[0]!.members, ({ name }) => Number(name.slice(1)));
     world[fault]('m0');
     expect((await phase(() => admitted.every((i) => i in clusters))).ms).toBeLessThan(15_000);

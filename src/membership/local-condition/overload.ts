@@ -64,6 +64,13 @@ export class Overload implements Pace {
     this.#update(now);
   }
 
+  /** The delay of its seed says little about the other members, so most of it is forgotten. */
+  noteJoin(now: number): void {
+    const lateMs = Math.min(this.#replies?.ms ?? 0, JOINED_MS_MAX);
+    if (lateMs > 0) (this.#replies = new Delay()).assume(now, lateMs);
+    this.#update(now);
+  }
+
   #replyLateMs(tookMs: number, roundTrips: number): number {
     const { adaptivePace, probeTimeoutMs } = this.#node.config;
     const lateMs = tookMs / roundTrips - probeTimeoutMs;
@@ -101,5 +108,7 @@ const MARGIN = 4;
 const SMALL_SHARE = 0.5;
 /** A burst of news often brings an overload back. */
 const MEMORY_MS = 60_000;
+/** Other nodes are probably still waiting for that seed, so this one starts slowly. */
+const JOINED_MS_MAX = 100;
 /** The handshake, the request, and the seed's check. */
 const ACCEPTANCE_ROUND_TRIPS = 3;

@@ -53,7 +53,7 @@ export class RollCall {
 
   /** True if timers are so late that missing acks prove nothing, and pings add to the load. */
   get isOverloaded(): boolean {
-    return this.#view.condition.lagFactor > LAG_FACTOR_MAX;
+    return this.#view.condition.ownLagFactor > 1;
   }
 
   /**
@@ -175,5 +175,3 @@ const SPOT_CHECK_QUORUM = 9;
 const REST_PERIODS = 2;
 /** More failed roll calls would tell nothing new. */
 const OUTAGE_REST_PERIODS = 20;
-/** Exceeded after two late timers in a row. */
-const LAG_FACTOR_MAX = 2;

@@ -97,8 +97,8 @@ export class MapCopy {
     }
     this.#advance(env, UNSETTLED_TICK_MS);
     if (this.#state.type === 'settled') return;
-    const tickMs = this.#isFirstSync ? TICK_MS * this.#view.condition.lagFactor : UNSETTLED_TICK_MS;
-    env.after(tickMs, Timer.MapCopy);
+    const factor = Math.min(this.#view.condition.lagFactor, LAG_FACTOR_MAX);
+    env.after(this.#isFirstSync ? TICK_MS * factor : UNSETTLED_TICK_MS, Timer.MapCopy);
   }
 
   /** A statement covers only the syncs that start after it, so a running one starts again. */
@@ -272,6 +272,8 @@ export class MapCopy {
 
 /** Waits count ticks instead of time, so they don't run out in a pause or an overload. */
 const TICK_MS = 20;
+/** The source may have failed in the overload, and a program is waiting. */
+const LAG_FACTOR_MAX = 5;
 /** An unsettled map can last for days. */
 const UNSETTLED_TICK_MS = 250;
 /** Any further nodes repeat their requests. */
