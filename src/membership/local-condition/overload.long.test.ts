@@ -116,7 +116,8 @@ test('members with 1 % of a core each keep counting under a lock', async () => {
         await cluster.map.set('count', next);
         counts.push(next);
       };
-      for (; name > 'b'; await io.sleep(1000)) await cluster.lock('count', count).catch(() => {});
+      if (name < 'c') return;
+      for (; ; await io.sleep(1000)) await cluster.lock('count', count).catch(() => {});
     });
   }
   await world.run(120_000);

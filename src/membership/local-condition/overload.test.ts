@@ -11,11 +11,11 @@ function node({ live = 100, adaptivePace = true } = {}) {
   let now = 0;
   return {
     overload,
-    timer(lateMs: number): void {
+    timer: (lateMs: number): void => {
       now += 1000 + lateMs;
       overload.noteTimer(now, now - lateMs);
     },
-    reply(from: Peer, tookMs: number): void {
+    reply: (from: Peer, tookMs: number): void => {
       now += Math.max(1000, tookMs);
       overload.noteReply(now, from, now - tookMs);
     },
