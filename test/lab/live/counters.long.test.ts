@@ -28,7 +28,8 @@ test.for([...COUNTER_BUGS, ...COPY_BUGS])('the search finds the bug $id', async 
 async function unreported(checkers: readonly string[], BuildWorld: typeof World, first: number) {
   const unseen = new Set(checkers);
   for (let seed = first; seed < first + 300 && unseen.size > 0; seed++) {
-    const { violations } = await runCounters(counterScenario({ seed, build: 'test' }), BuildWorld);
+    const scenario = counterScenario({ seed, build: 'test', hasOverloads: false });
+    const { violations } = await runCounters(scenario, BuildWorld);
     for (const { checker } of violations) unseen.delete(checker);
   }
   return [...unseen];

@@ -43,6 +43,8 @@ export class LockProcess implements Party {
   leavesAs: Ending | undefined;
   /** True while it handles the messages and timers of a pause. */
   isCatchingUp = false;
+  /** True while those wait for a CPU. */
+  #isBehind = false;
   readonly #timers: Timers;
   /** Overdue tasks, while it is paused. */
   readonly #overdue: (() => void)[] = [];
@@ -62,7 +64,7 @@ export class LockProcess implements Party {
   }
 
   get isRunning(): boolean {
-    return this.machine.process === this && this.machine.host.isRunning;
+    return this.machine.process === this && this.machine.host.isRunning && !this.#isBehind;
   }
 
   /** For reading, to aim a fault. */
@@ -102,6 +104,22 @@ export class LockProcess implements Party {
   resume(resumeNode: () => void): void {
     this.isCatchingUp = true;
     resumeNode();
+    this.#resumeProgram();
+  }
+
+  /** The same if computing takes time. The pause lasts until the protocol has caught up. */
+  resumeSlowly(resumeNode: () => void, onResumed: () => void): void {
+    this.isCatchingUp = this.#isBehind = true;
+    resumeNode();
+    const finish = (): void => {
+      this.#isBehind = false;
+      this.#resumeProgram();
+      onResumed();
+    };
+    this.machine.host.call((node, env) => node.catchUp(env, () => this.#timers.after(0, finish)));
+  }
+
+  #resumeProgram(): void {
     for (const task of this.#overdue.splice(0)) this.run(task);
     this.isCatchingUp = false;
   }

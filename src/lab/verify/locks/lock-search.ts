@@ -4,6 +4,7 @@ import { REFUSING } from '../../../features/locks/voters/election.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
 import { WALL_START_MS } from '../../../sim/engine/sim-env.ts';
 import { RunError } from '../../../sim/run-error.ts';
+import { overloadsOf, type OverloadOptions } from '../search/overloads.ts';
 import { EXCEPTION } from '../search/search.ts';
 import { CANDIDATE_SEQUENCES } from './candidate-sequences.ts';
 import { flipLinks, LINKED_MACHINES } from './flipping-links.ts';
@@ -45,10 +46,8 @@ interface Kind extends Sequence {
 export type LockRunKind = keyof typeof KINDS;
 export const LOCK_RUN_KINDS = Object.keys(KINDS) as LockRunKind[];
 
-export interface LockRunOptions extends Pick<
-  LockWorldOptions,
-  'seed' | 'trace' | 'createOldLocks'
-> {
+export interface LockRunOptions
+  extends OverloadOptions, Pick<LockWorldOptions, 'trace' | 'createOldLocks'> {
   /** Default: drawn from the seed. */
   readonly kind?: LockRunKind | undefined;
 }
@@ -66,7 +65,9 @@ export interface LockRun {
 
 export function runLockSeed({ seed, kind = kindOf(seed), ...options }: LockRunOptions): LockRun {
   const { run, ...place }: Kind = KINDS[kind];
-  const world = new LockWorld({ ...place, ...options, seed });
+  // The other kinds are scripts that depend on their timing.
+  const overloads = STORMS.has(run) ? overloadsOf({ ...options, seed }) : undefined;
+  const world = new LockWorld({ ...place, ...options, seed, overloads });
   let violation: Violation | undefined;
   try {
     run(world);
@@ -135,6 +136,7 @@ function brokenInvariant({ simulation, elapsedMs }: LockWorld): Violation | unde
     : { checker: 'invariants', atMs: elapsedMs, node: '', text };
 }
 
+const STORMS = new Set<Kind['run']>([runStorm, runSleepyStorm, runUpgrades]);
 const WEIGHTED = LOCK_RUN_KINDS.flatMap((kind) => {
   const { weight = 1 }: Kind = KINDS[kind];
   return Array.from({ length: weight }, () => kind);

@@ -3,8 +3,10 @@ import { Xoshiro128, type Address, type HostEvent } from '../../../core/index.ts
 import type { LockEvent, LockMembers, LockMessage } from '../../../features/locks/contract/env.ts';
 import { LockFeature } from '../../../features/locks/protocol.ts';
 import type { Violation } from '../../../sim/checkers/checker.ts';
+import type { CpuModel } from '../../../sim/cpu/cpu-model.ts';
 import { Simulation } from '../../../sim/simulation.ts';
 import { Choices } from '../../basics/scenario-choices.ts';
+import type { Overloads } from '../search/overloads.ts';
 import { DnsSource, FolderSource, NO_SOURCE, SeedsSource, TableSource } from './list-sources.ts';
 import type { ListSource } from './list-sources.ts';
 import {
@@ -12,7 +14,7 @@ import {
   type BrokenPromise,
   type Party,
 } from '../../designs/hearsay/audits/lock-history.ts';
-import { LockNetwork } from './lock-network.ts';
+import { LockNetwork, namesOf } from './lock-network.ts';
 import { LockProcess, type Ending, type Machine, type Release } from './lock-process.ts';
 import { LockProgram, SINGLETON, type ProgramContext } from './lock-program.ts';
 import { locksOnly } from './locks-only.ts';
@@ -31,6 +33,8 @@ export interface LockWorldOptions {
   readonly sharesIp?: boolean | undefined;
   /** Number of addresses. Default 48. */
   readonly machines?: number;
+  /** Default: computing is free. */
+  readonly overloads?: Overloads | undefined;
   /** Gets each line of a readable trace. */
   readonly trace?: ((atMs: number, text: string) => void) | undefined;
 }
@@ -43,6 +47,8 @@ export class LockWorld implements ProgramContext {
   readonly choices: Choices;
   /** A stream of their own, so that firewalls leave the other faults of a seed as they are. */
   readonly firewallChoices: Choices;
+  readonly overloads: Overloads | undefined;
+  readonly cpu: CpuModel | undefined;
   readonly network: LockNetwork;
   readonly source: ListSource;
   readonly referee: SimReferee;
@@ -87,7 +93,9 @@ export class LockWorld implements ProgramContext {
     const network = { latency: LATENCY };
     // The codecs take time, so messages travel as objects in most runs.
     const wire = seed % 4 === 1;
-    const simulation = new Simulation({ design: locksOnly, seed, network, wire });
+    this.overloads = options.overloads;
+    this.cpu = this.overloads?.cpu(USUAL_PROCESSES);
+    const simulation = new Simulation({ design: locksOnly, seed, network, wire, cpu: this.cpu });
     this.simulation = simulation;
     this.choices = new Choices(new Xoshiro128(seed, 'locks'));
     this.firewallChoices = new Choices(new Xoshiro128(seed, 'firewalls'));
@@ -200,6 +208,13 @@ export class LockWorld implements ProgramContext {
     this.simulation.apply({ type: 'slow', node: machine.host.name, byMs });
   }
 
+  /** Limits machines to a share of a core. It also applies to their later processes. */
+  throttle(machines: readonly Machine[], quota: number): void {
+    this.log?.(`the CPU quota of ${namesOf(machines)} is now ${quota}`);
+    for (const { host } of machines)
+      this.simulation.apply({ type: 'throttle', node: host.name, quota });
+  }
+
   deleteRecord(): void {
     this.log?.("the referee's record is deleted");
     this.referee.record = undefined;
@@ -222,8 +237,11 @@ export class LockWorld implements ProgramContext {
     this.after(forMs, () => {
       if (!process.isUp) return;
       this.log?.(`${process.name} resumes`);
-      process.resume(() => this.simulation.apply({ type: 'resume', node }));
-      this.history.checkResumed(process);
+      const resume = (): void => this.simulation.apply({ type: 'resume', node });
+      const check = (): void => this.history.checkResumed(process);
+      if (this.cpu !== undefined) return process.resumeSlowly(resume, check);
+      process.resume(resume);
+      check();
     });
   }
 
@@ -384,6 +402,8 @@ export const LATENCY = { type: 'uniform', minMs: 0.3, maxMs: 0.7 } as const;
 /** Twice the largest cluster, and some more. */
 const MACHINES = 48;
 const SEEDS = 3;
+/** Shared cores are sized for this many. */
+const USUAL_PROCESSES = 7;
 /** Steady clocks may err by 1 %. */
 const RATES = [0.99, 1, 1.01];
 /** With the drift between two corrections, wall clocks differ by less than 1 s. */

@@ -5,7 +5,7 @@ import type { Choices, TimeSpan } from '../../basics/scenario-choices.ts';
 
 export interface MinorityFaults {
   readonly faults: readonly ScenarioFault[];
-  readonly check: ScenarioCheck;
+  readonly check: ScenarioCheck & { readonly type: 'broken-minority' };
 }
 
 /** Breaks fewer than half of three or more nodes, in one to three groups. */

@@ -1,12 +1,15 @@
 /** Several nodes start together beside a cluster with a map, and have each other as seeds. */
 import { Xoshiro128 } from '../../../core/index.ts';
-import type { Scenario, ScenarioFault } from '../../../sim/scenario/scenario.ts';
+import type { ScenarioFault, ScenarioNode } from '../../../sim/scenario/scenario.ts';
 import { addressOf } from '../../../sim/simulation.ts';
 import { SETTINGS_PREFIX, SPREAD_MS } from '../../designs/hearsay/audits/sync-audit.ts';
 import { Choices } from '../../basics/scenario-choices.ts';
 
 /** Returns nodes and faults for at least three nodes. */
-export function newcomers(seed: number, count: number): Pick<Scenario, 'nodes' | 'faults'> {
+export function newcomers(
+  seed: number,
+  count: number,
+): { nodes: ScenarioNode[]; faults: ScenarioFault[] } {
   const choices = new Choices(new Xoshiro128(seed, 'newcomers'));
   const members = choices.between(1, Math.min(count - 2, MEMBERS_MAX));
   const all = Array.from({ length: count }, (_, i) => addressOf(i));
@@ -41,4 +44,4 @@ const MEMBERS_MAX = 3;
 /** By then the members know each other. */
 const WRITE_MS = 10_000;
 /** A first write may wait for some seconds. */
-const START_MS = 2 * WRITE_MS + SPREAD_MS;
+export const START_MS = 2 * WRITE_MS + SPREAD_MS;

@@ -21,6 +21,7 @@ import { forgottenFlows } from './network-faults.ts';
 import { forgedData } from './forged-data.ts';
 import { aged } from './aged.ts';
 import { largeWrites } from './large-writes.ts';
+import { overloadsOf, type OverloadOptions, type OverloadPlace } from './overloads.ts';
 import { packetFaults } from './packet-faults.ts';
 import { queryAsks } from './query-asks.ts';
 import { correctedClock, LAST_WRITES_MS } from './everyday-faults.ts';
@@ -28,14 +29,13 @@ import { BOUND_MS, SEARCH_TARGETS, SUBJECT_NAMES, type SearchTarget } from './se
 import { firstSeedFails } from './node-faults.ts';
 import { topicEvents } from './topic-events.ts';
 import { minorityFaults } from './minority-faults.ts';
-import { newcomers } from './newcomers.ts';
+import { newcomers, START_MS as NEWCOMERS_START_MS } from './newcomers.ts';
 import { Choices, ScenarioChoices, type FaultGenerator } from '../../basics/scenario-choices.ts';
 
 export const FAULT_SETS = ['all', 'half-broken', 'cache', 'bursts', 'aged'] as const;
 export type FaultSet = (typeof FAULT_SETS)[number];
 
-export interface RandomScenarioOptions {
-  readonly seed: number;
+export interface RandomScenarioOptions extends OverloadOptions {
   /** Name of a design in `SEARCH_TARGETS`. */
   readonly design: string;
   /** Name of the running program. */
@@ -55,7 +55,8 @@ export interface RandomScenarioOptions {
 
 export function randomScenario(options: RandomScenarioOptions): Scenario {
   const target = targetOf(options.design);
-  if (options.faults === 'aged') return aged(randomScenario({ ...options, faults: 'all' }));
+  if (options.faults === 'aged')
+    return aged(randomScenario({ ...options, faults: 'all', hasOverloads: false }));
   if (options.faults === 'cache') return cacheScenario(options, target);
   if (options.faults === 'bursts') return burstScenario(options, target);
   if (hasBrokenMinority(options)) return minorityScenario(options, target);
@@ -114,7 +115,7 @@ function generalScenario(options: RandomScenarioOptions, target: SearchTarget): 
     config['lostAfterMs'] = LOST_AFTER_MS;
   const packets = design === 'hearsay' ? packetFaults(seed, place, hasStreams) : [];
   const allNodes = [...initialNodes(choices, nodes), ...choices.extraNodes];
-  return {
+  const scenario: Scenario = {
     version: 1,
     build,
     seed,
@@ -129,6 +130,17 @@ function generalScenario(options: RandomScenarioOptions, target: SearchTarget): 
     checks: [...CHECKS, ...target.checks, ...(isChecked ? [data] : [])],
     security,
   };
+  return overloaded(options, scenario, {
+    names: choices.names,
+    central: choices.names.filter((name) => !choices.mayMove(name)),
+    span: [0, choices.untilMs],
+    momentsMs: [0, ...faults.map(({ atMs }) => atMs)],
+  });
+}
+
+function overloaded(options: RandomScenarioOptions, scenario: Scenario, place: OverloadPlace) {
+  const overloads = options.design === 'hearsay' ? overloadsOf(options) : undefined;
+  return overloads?.addTo(scenario, place) ?? scenario;
 }
 
 function targetOf(design: string): SearchTarget {
@@ -164,7 +176,7 @@ function minorityScenario(options: RandomScenarioOptions, target: SearchTarget):
   const untilMs = LENGTH_MS_MIN - BOUND_MS - AFTER_MS;
   const { check, faults } = minorityFaults(choices, names, [FROM_MS, untilMs]);
   const zones = zoneCount(random);
-  return {
+  const scenario: Scenario = {
     version: 1,
     build,
     seed,
@@ -180,6 +192,13 @@ function minorityScenario(options: RandomScenarioOptions, target: SearchTarget):
     untilMs: LENGTH_MS_MIN,
     checks: [check, ...CHECKS, ...target.checks],
   };
+  return overloaded(options, scenario, {
+    names: check.broken,
+    central: check.broken,
+    span: [FROM_MS, untilMs],
+    momentsMs: faults.map(({ atMs }) => atMs),
+    sparesOthers: true,
+  });
 }
 
 function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
@@ -241,17 +260,25 @@ function hasNewcomers({ design, nodes, seed }: RandomScenarioOptions): boolean {
 function newcomerScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
   const { seed, design, build } = options;
   const random = new Xoshiro128(seed, 'search');
-  return {
+  const { faults, nodes } = newcomers(seed, Math.max(3, size(random)));
+  const scenario: Scenario = {
     version: 1,
     build,
     seed,
     design,
     config: { seeds: [addressOf(0)] },
-    ...newcomers(seed, Math.max(3, size(random))),
+    nodes,
+    faults,
     network: randomNetwork(random),
     untilMs: LENGTH_MS_MIN,
     checks: [...CHECKS, ...target.checks],
   };
+  return overloaded(options, scenario, {
+    names: nodes.map(({ name }) => name),
+    central: ['n0'],
+    span: [NEWCOMERS_START_MS - 1000, NEWCOMERS_START_MS + LENGTH_MS],
+    momentsMs: [NEWCOMERS_START_MS],
+  });
 }
 
 /**

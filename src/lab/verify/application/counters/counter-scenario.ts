@@ -6,6 +6,7 @@
  */
 import { Xoshiro128 } from '../../../../core/index.ts';
 import type { Scenario } from '../../../../sim/scenario/scenario.ts';
+import { overloadsOf, type OverloadOptions } from '../../search/overloads.ts';
 import { CALM_MS, lastEntryMs, type ApplicationOptions } from '../application-scenario.ts';
 import { planBusyMembers } from './busy-scenario.ts';
 import { planIdleDeploy, planTakeover } from './copy-scenario.ts';
@@ -19,7 +20,8 @@ import { SETTING } from './write-checker.ts';
 /** The `design` of these scenarios, and their name in `sim search --faults`. */
 export const COUNTERS = 'counters';
 
-export function counterScenario({ seed, build, nodes }: ApplicationOptions): Scenario {
+export function counterScenario(options: ApplicationOptions & OverloadOptions): Scenario {
+  const { seed, build, nodes } = options;
   const plan = new CounterPlan(new Xoshiro128(seed, COUNTERS));
   const size = nodes ?? (plan.chance(0.03) ? plan.between(13, 40) : plan.pick(SIZES));
   plan.start(size);
@@ -34,7 +36,7 @@ export function counterScenario({ seed, build, nodes }: ApplicationOptions): Sce
   // Only a fast network shows whom a write waits for.
   const maxMs = story === busyMembers ? 2 : plan.pick([1, 2, 2, 20, 80]);
   const loss = story === busyMembers ? 0 : plan.pick([0, 0, 0.02, 0.1]);
-  return {
+  const scenario: Scenario = {
     version: 1,
     build,
     seed,
@@ -46,6 +48,12 @@ export function counterScenario({ seed, build, nodes }: ApplicationOptions): Sce
     checks: [],
     untilMs: lastMs + AUDIT_MS + CALM_MS,
   };
+  // The other stories depend on their timing.
+  const overloads = story === episodes ? overloadsOf(options) : undefined;
+  const names = plan.nodes.map(({ name }) => name);
+  const momentsMs = plan.faults.map(({ atMs }) => atMs);
+  const place = { names, central: names.slice(0, 3), span: [WARM_MS, lastMs], momentsMs } as const;
+  return overloads?.addTo(scenario, place) ?? scenario;
 }
 
 /** Chooses a setup, and adds faults and calls. */

@@ -16,10 +16,11 @@ const STEP_MS = 1000;
 
 /** Runs a scenario until all calls have ended. Pass another build's `World` to test that build. */
 export function runCounters(scenario: Scenario, BuildWorld = World): Promise<Outcome> {
-  const { seed, network, faults, untilMs } = scenario;
+  const { seed, network, cpu, faults, untilMs } = scenario;
   const world = new BuildWorld({
     seed,
     network,
+    ...(cpu && { cpu }),
     faults: faults.filter((fault) => fault.type !== 'command'),
   });
   const run = new WorldRun(world);

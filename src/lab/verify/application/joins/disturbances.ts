@@ -8,11 +8,15 @@ export class Disturbances {
   readonly replyMs: number;
   readonly #episodes: readonly Episode<'pause' | 'cut'>[];
   readonly #faults: Scenario['faults'];
+  readonly #throttles: readonly Episode<'throttle'>[];
+  readonly #sharesCores: boolean;
 
-  constructor({ faults, network: { latency, loss = 0 } }: Scenario) {
+  constructor({ cpu, faults, network: { latency, loss = 0 } }: Scenario) {
     const latencyMs = 'maxMs' in latency ? latency.maxMs : 'ms' in latency ? latency.ms : 0;
     this.replyMs = loss > 0 ? RETRANSMISSION_MS : TRIPS * latencyMs;
-    this.#faults = faults;
+    this.#faults = faults.filter(({ type }) => type !== 'throttle');
+    this.#throttles = episodesOf(faults, 'throttle');
+    this.#sharesCores = cpu?.cores !== undefined;
     this.#episodes = episodesOf(faults, 'pause', 'cut');
   }
 
@@ -41,6 +45,12 @@ export class Disturbances {
         ? start.groups.flat().includes(name)
         : 'node' in start && start.node === name,
     );
+  }
+
+  /** True if one of these processes had less than a core of its own within this time. */
+  slowDown(joiners: readonly Joiner[], fromMs: number, toMs: number): boolean {
+    const throttled = inForce(this.#throttles, fromMs, toMs).map(({ start }) => start.node);
+    return this.#sharesCores || joiners.some(({ name }) => throttled.includes(name));
   }
 
   /** True if the process kept running throughout this time, and was never paused or cut off. */

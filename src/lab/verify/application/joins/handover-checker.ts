@@ -85,6 +85,8 @@ export class HandoverChecker {
     if (code === 'ABORTED' && at.isCancelled) return;
     const seed = this.#reachableSeed(at);
     if (seed === undefined) return;
+    const isSlow = this.#disturbances.slowDown([at, seed], at.startMs, this.#run.now());
+    if (code === 'JOIN_TIMEOUT' && isSlow) return this.#run.mark('timeout excused: short of CPU');
     const text = `joinCluster rejected with ${code}, although its seed ${seed.name} was reachable`;
     this.#run.report('failed-join', at, text);
   }

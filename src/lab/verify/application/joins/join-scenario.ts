@@ -8,6 +8,7 @@ import type { DiscoveryOptions } from '../../../../cluster/options/join-cluster-
 import { Xoshiro128 } from '../../../../core/index.ts';
 import type { Scenario, ScenarioFault, ScenarioNode } from '../../../../sim/scenario/scenario.ts';
 import { Choices } from '../../../basics/scenario-choices.ts';
+import { overloadsOf, type OverloadOptions } from '../../search/overloads.ts';
 import { lastEntryMs, type ApplicationOptions } from '../application-scenario.ts';
 
 /** The `design` of these scenarios, and their name in `sim search --faults`. */
@@ -30,7 +31,8 @@ export interface SourceFault {
 }
 
 /** `nodes` is the number of newcomers. */
-export function joinScenario({ seed, build, nodes }: ApplicationOptions): Scenario {
+export function joinScenario(options: ApplicationOptions & OverloadOptions): Scenario {
+  const { seed, build, nodes } = options;
   const plan = new Plan(seed, nodes);
   const variant = new Choices(new Xoshiro128(seed, `${JOINS} variant`));
   const processes = variant.chance(0.25) ? restartSeeds(plan) : startProcesses(plan, variant);
@@ -39,7 +41,7 @@ export function joinScenario({ seed, build, nodes }: ApplicationOptions): Scenar
   const faults = plan.faults.toSorted((a, b) => a.atMs - b.atMs);
   const maxMs = plan.pick([1, 2, 2, 2, 10]);
   const loss = plan.pick([0, 0, 0, 0, 0.01, 0.03]);
-  return {
+  const scenario: Scenario = {
     version: 1,
     build,
     seed,
@@ -51,6 +53,14 @@ export function joinScenario({ seed, build, nodes }: ApplicationOptions): Scenar
     checks: [],
     untilMs: lastEntryMs(processes, faults) + CALM_MS,
   };
+  const overloaded = overloadsOf(options)?.addTo(scenario, {
+    names: [...plan.members, ...plan.newcomers],
+    central: plan.seeds,
+    span: [OVERLOADS_FROM_MS, START_MS + OVERLOADS_MS],
+    momentsMs: [START_MS, START_MS, ...faults.map(({ atMs }) => atMs)],
+  });
+  if (overloaded === undefined) return scenario;
+  return { ...overloaded, untilMs: lastEntryMs(processes, overloaded.faults) + CALM_MS };
 }
 
 /** The scenario so far. */
@@ -236,6 +246,10 @@ const SURVIVORS_MS = 5500;
 const KEEPERS = 'keepers';
 /** Leaves the writes time to reach all members. */
 const START_MS = 7000;
+/** By then the survivors have joined. */
+const OVERLOADS_FROM_MS = 6500;
+/** Overloads end this long after the mass start at the latest: three join timeouts. */
+const OVERLOADS_MS = 30_000;
 /** A seed collects newcomers for this long before it sends them its list. */
 const WAVE_MS = 200;
 /** Upper bounds for the time to the next fault. A recovery takes seconds. */

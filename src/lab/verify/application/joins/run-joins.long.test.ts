@@ -7,7 +7,7 @@ import { runJoins } from './run-joins.ts';
 /** A seed that writes data, and a newcomer that starts at 5 s. */
 function twoProcesses(...faults: ScenarioFault[]): Scenario {
   return {
-    ...joinScenario({ seed: 1, build: 'test' }),
+    ...joinScenario({ seed: 1, build: 'test', hasOverloads: false }),
     config: {},
     network: { latency: { type: 'constant', ms: 1 } },
     nodes: [{ name: 'seed' }, { name: 'new', atMs: 5000, config: { seeds: ['seed'] } }],
