@@ -17,6 +17,8 @@ export interface Machine {
   readonly skewMs: number;
   /** Further error, while somebody has set the clock wrong. */
   stepMs: number;
+  /** Added to the pauses between retries, while it is throttled. */
+  stretchMs: number;
   process: LockProcess | undefined;
 }
 

@@ -94,7 +94,7 @@ export class LockWorld implements ProgramContext {
     // The codecs take time, so messages travel as objects in most runs.
     const wire = seed % 4 === 1;
     this.overloads = options.overloads;
-    this.cpu = this.overloads?.cpu(USUAL_PROCESSES);
+    this.cpu = this.overloads?.cpu(PROCESSES_MAX);
     const simulation = new Simulation({ design: locksOnly, seed, network, wire, cpu: this.cpu });
     this.simulation = simulation;
     this.choices = new Choices(new Xoshiro128(seed, 'locks'));
@@ -211,8 +211,10 @@ export class LockWorld implements ProgramContext {
   /** Limits machines to a share of a core. It also applies to their later processes. */
   throttle(machines: readonly Machine[], quota: number): void {
     this.log?.(`the CPU quota of ${namesOf(machines)} is now ${quota}`);
-    for (const { host } of machines)
-      this.simulation.apply({ type: 'throttle', node: host.name, quota });
+    for (const machine of machines) {
+      machine.stretchMs = quota < 1 ? STRETCH_MS / quota : 0;
+      this.simulation.apply({ type: 'throttle', node: machine.host.name, quota });
+    }
   }
 
   deleteRecord(): void {
@@ -286,12 +288,13 @@ export class LockWorld implements ProgramContext {
     const machine: Machine = {
       host: simulation.add(
         node,
-        { live, createLocks },
+        { live, createLocks, stretch: (ms) => ms + machine.stretchMs },
         { idle: true, ...(address && { address }) },
       ),
       rate: this.#isOneMachine ? 1 : choices.pick(RATES),
       skewMs: this.#isOneMachine ? 0 : choices.between(-SKEW_MS_MAX, SKEW_MS_MAX),
       stepMs: 0,
+      stretchMs: 0,
       process: undefined,
     };
     if (machine.rate !== 1) simulation.apply({ type: 'drift', node, rate: machine.rate });
@@ -402,8 +405,10 @@ export const LATENCY = { type: 'uniform', minMs: 0.3, maxMs: 0.7 } as const;
 /** Twice the largest cluster, and some more. */
 const MACHINES = 48;
 const SEEDS = 3;
-/** Shared cores are sized for this many. */
-const USUAL_PROCESSES = 7;
+/** Shared cores suffice for this many, because they also last through the recovery. */
+export const PROCESSES_MAX = 20;
+/** Divided by the quota, it stands in for the stretch that membership measures: up to 16 s. */
+const STRETCH_MS = 32;
 /** Steady clocks may err by 1 %. */
 const RATES = [0.99, 1, 1.01];
 /** With the drift between two corrections, wall clocks differ by less than 1 s. */

@@ -130,12 +130,17 @@ function generalScenario(options: RandomScenarioOptions, target: SearchTarget): 
     checks: [...CHECKS, ...target.checks, ...(isChecked ? [data] : [])],
     security,
   };
-  return overloaded(options, scenario, {
+  return overloaded(options, scenario, overloadPlace(choices, faults));
+}
+
+/** Overloads may cover the start of the cluster, and any fault. */
+function overloadPlace(choices: ScenarioChoices, faults: Scenario['faults']): OverloadPlace {
+  return {
     names: choices.names,
     central: choices.names.filter((name) => !choices.mayMove(name)),
     span: [0, choices.untilMs],
     momentsMs: [0, ...faults.map(({ atMs }) => atMs)],
-  });
+  };
 }
 
 function overloaded(options: RandomScenarioOptions, scenario: Scenario, place: OverloadPlace) {
