@@ -58,10 +58,18 @@ export class CallLog<C extends Call> {
       if (!caller.isUp || caller.nodeId !== instance) this.open.delete(call);
       else if (caller.isRunning) {
         const passedMs = (elapsedMs - atMs) * this.#history.slowestRate(caller.name);
-        if (passedMs > durationMsMax)
+        const overdueMs = passedMs - durationMsMax;
+        if (overdueMs > 0 && !this.#mayBeBusy(caller.name, elapsedMs, overdueMs))
           report(caller.name, 'a call is still pending after its deadline');
       }
     }
+  }
+
+  /** True if computing takes time, and the call's timer may still be waiting for its turn. */
+  #mayBeBusy(node: string, nowMs: number, overdueMs: number): boolean {
+    const history = this.#history;
+    if (!history.hasThrottles) return false;
+    return overdueMs <= BACKLOG_MS || history.wasThrottledOrPaused(node, nowMs - BACKLOG_MS, nowMs);
   }
 }
 
@@ -95,3 +103,6 @@ const BYTES_PER_MS_MIN = 20;
 export const SETTLE_MS = 10_000;
 /** Time without faults before a call, after which it must succeed. The same as for membership. */
 export const CALM_MS = 60_000;
+
+/** Time in which a node works off what has queued up in a burst, a pause or a throttle. */
+const BACKLOG_MS = 10_000;

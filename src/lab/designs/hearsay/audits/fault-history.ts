@@ -1,4 +1,5 @@
 /** What the faults of a scenario do to the clocks and disks of its nodes. */
+import { episodesOf, inForce } from '../../../../sim/scenario/episodes.ts';
 import type { ScenarioFault } from '../../../../sim/scenario/scenario.ts';
 
 type FaultOf<T> = ScenarioFault & { readonly type: T };
@@ -9,6 +10,11 @@ export class FaultHistory {
   /** @param faults may grow during the run */
   constructor(faults: readonly ScenarioFault[]) {
     this.#faults = faults;
+  }
+
+  /** True if computing takes time in this run, which a throttle turns on. */
+  get hasThrottles(): boolean {
+    return this.#faults.some(({ type }) => type === 'throttle');
   }
 
   /** Lowest speed of the node's timers in the whole run; 1 without drift. */
@@ -27,6 +33,11 @@ export class FaultHistory {
 
   wasClockSetBack(node: string, fromMs: number, untilMs: number): boolean {
     return this.#faultsOf('wall-jump', node, fromMs, untilMs).some(({ byMs }) => byMs < 0);
+  }
+
+  wasThrottledOrPaused(node: string, fromMs: number, untilMs: number): boolean {
+    const episodes = inForce(episodesOf(this.#faults, 'throttle', 'pause'), fromMs, untilMs);
+    return episodes.some(({ start }) => start.node === node);
   }
 
   wasDiskWiped(node: string, fromMs: number, untilMs: number): boolean {

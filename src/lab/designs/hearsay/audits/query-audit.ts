@@ -10,6 +10,7 @@ import { isLarge } from '../../../../features/queries/large.ts';
 import type { Checker, Observed, Report } from '../../../../sim/checkers/checker.ts';
 import type { HearsaySimulation } from '../hearsay-simulation.ts';
 import { auditAnswers } from './answer-audit.ts';
+import type { AuditedEvent } from './call-commands.ts';
 import { ViolationBuffer } from './violation-buffer.ts';
 
 /** Node, member and instance that emitted an event. */
@@ -38,7 +39,13 @@ export class QueryAudit implements Checker {
   readonly #queries = new Map<string, AuditedQuery>();
   /** Time until which an instance remembers a query. */
   readonly #remembered = new Map<string, number>();
+  /** For queries that still wait in their asker's event loop: who has gone since the call. */
+  readonly #called = new Map<string, { readonly node: string; readonly gone: Set<string> }>();
   readonly #violations = new ViolationBuffer();
+
+  handleCall(node: string, id: string): void {
+    this.#called.set(id, { node, gone: new Set() });
+  }
 
   handleEvent(source: QueryEventSource, event: HearsayEvent, atMs: number): void {
     const { type } = event;
@@ -49,6 +56,7 @@ export class QueryAudit implements Checker {
     if (type === 'query-ended') this.#handleEnded(source, event);
     if (type === 'member-failed' || type === 'member-left' || type === 'member-evicted') {
       const { name } = event.member;
+      for (const { node, gone } of this.#called.values()) if (node === source.node) gone.add(name);
       for (const { asker, gone } of this.#queries.values()) {
         if (asker.node === source.node) gone.add(name);
       }
@@ -92,7 +100,9 @@ export class QueryAudit implements Checker {
     this.#remembered.set(key, atMs + leftMs + MEMORY_MS);
     if (from === source.member && !this.#queries.has(id)) {
       const endsMs = atMs + leftMs;
-      const [received, answered, gone] = [new Set<string>(), new Set<string>(), new Set<string>()];
+      const [received, answered] = [new Set<string>(), new Set<string>()];
+      const gone = this.#called.get(id)?.gone ?? new Set<string>();
+      this.#called.delete(id);
       const fresh = { isLarge: isLarge(payload), hasEnded: false, complete: undefined };
       this.#queries.set(id, { asker: source, endsMs, received, answered, gone, ...fresh });
     }
@@ -133,6 +143,8 @@ export function auditQueries(simulation: HearsaySimulation): Checker[] {
   const answers = auditAnswers(simulation);
   const audit = new QueryAudit();
   simulation.on((host, event) => {
+    const call = event as AuditedEvent;
+    if (call.type === 'ask-called') audit.handleCall(host.name, call.id);
     if (!/^(query|member)-/.test(event.type)) return;
     const { self: instance, name: node } = host;
     const member = host.protocol.self.name;
