@@ -105,8 +105,9 @@ export class MapCopy {
   handlePhaseChange(env: StateEnv, peer: Peer, after: Announcement, before?: Announcement): void {
     if (this.#view.progress.isMapSettled) return this.answerHeld(env);
     if (!hasSettledMap(after) || hasSettledMap(before)) return;
-    // A starting node holds requests, and answers them after its statement.
-    if (before?.hasData !== false || !this.#isFirstSync) this.#attempts.restart(peer);
+    // A starting node holds requests, and answers them after its statement, unless it's merging.
+    const wasHeld = before?.hasData === false && !this.#antiEntropy.hasAnswered(peer);
+    if (!wasHeld || !this.#isFirstSync) this.#attempts.restart(peer);
     if (!this.#isFirstSync) this.#advance(env);
   }
 
