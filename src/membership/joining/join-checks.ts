@@ -50,6 +50,8 @@ export class JoinChecks {
   readonly #bySeq = new Map<number, Check>();
   #nextDialMs = -Infinity;
   #dialAnsweredMs = -Infinity;
+  /** The check whose node was dialled last. */
+  #dialledSeq = 0;
 
   constructor(
     view: MembershipView,
@@ -97,6 +99,7 @@ export class JoinChecks {
     }
     if (this.size >= CROWD_MIN && env.now >= this.#nextDialMs) {
       this.#nextDialMs = env.now + config.probeTimeoutMs;
+      this.#dialledSeq = dialSeq;
       env.dial?.(joiningNode, Timer.JoinDialAnswer, 0);
     }
     env.after(condition.stretch(config.probeTimeoutMs), Timer.JoinReplyTimeout, dialSeq);
@@ -108,6 +111,9 @@ export class JoinChecks {
     if (check === undefined) return false;
     if (seq === check.dialSeq) {
       check.streams = 'yes';
+      // A prompt node says nothing about the silent ones, so the next node is dialled instead.
+      if (seq === this.#dialledSeq && env.now - check.sinceMs < this.#view.config.probeTimeoutMs)
+        this.#nextDialMs = this.#dialAnsweredMs = -Infinity;
       this.#view.condition.noteReply(env.now, check.joiningNode, check.sinceMs, ROUND_TRIPS);
     } else {
       check.isNameTaken = true;

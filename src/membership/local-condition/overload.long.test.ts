@@ -103,8 +103,8 @@ test('a member whose acks are late gets few pings by stream, and stays a member'
   expect(sent.get('probe')).toBeLessThan(150); // Otherwise about 600.
 });
 
-test('members with 1 % of a core each keep counting under a lock', async () => {
-  const world = new World({ cpu: { quota: 0.01 } });
+test('members with 0.5 % of a core each keep counting under a lock', async () => {
+  const world = new World({ cpu: { quota: 0.005 } });
   onTestFinished(() => world.close());
   const counts: number[] = [];
   for (const name of ['a', 'b', 'c', 'd', 'e']) {

@@ -49,6 +49,7 @@ export class Overload implements Pace {
     const lateMs = now - dueMs - config.gossipIntervalMs * LATE_SHARE;
     if (lateMs > 0 && config.adaptivePace) this.#timers ??= new Delay();
     this.#timers?.note(now, dueMs, lateMs);
+    this.#replies?.expire(now);
     this.#update(now);
   }
 

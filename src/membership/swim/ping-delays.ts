@@ -33,9 +33,11 @@ export class PingDelays {
 
   noteRoundTrip(now: number, from: Peer, sentMs: number): void {
     const { condition, config } = this.#view;
-    condition.noteReply(now, from, sentMs);
     const tookMs = Math.min(now - sentMs, TOOK_MS_MAX);
-    if (tookMs <= config.probeTimeoutMs || !config.adaptivePace) this.#slow?.delete(from);
+    const isLate = tookMs > config.probeTimeoutMs && config.adaptivePace;
+    // A member that is slow for good says nothing about the load of the cluster.
+    if (!isLate || this.#slow?.has(from) !== true) condition.noteReply(now, from, sentMs);
+    if (!isLate) this.#slow?.delete(from);
     else
       (this.#slow ??= new BoundedMap(SLOW_MAX)).setNewest(from, {
         tookMs,
