@@ -54,7 +54,6 @@ function method() {
   ].join('\n');
 }
 
-/** A row for each measure, and a column for each system or prediction. */
 /** One table for each size that has been measured. */
 function packedFleets() {
   const groups = ['fleet-packed', 'fleet-packed-400', 'fleet-packed-1000'];
@@ -64,6 +63,7 @@ function packedFleets() {
     .join('\n\n');
 }
 
+/** A row for each measure, and a column for each system or prediction. */
 function fleet(group) {
   const all = linesOf(group);
   const missing = all.find(({ measured }) => measured.startsWith('not measured'));
