@@ -32,6 +32,10 @@ export class Disturbances {
     );
   }
 
+  get hasOverloads(): boolean {
+    return this.#sharesCores || this.#throttles.length > 0;
+  }
+
   /** True if this process fails for good. Its machine's refusals could come from a firewall. */
   staysOff(name: string): boolean {
     const last = this.#faults.findLast((fault) => 'node' in fault && fault.node === name);

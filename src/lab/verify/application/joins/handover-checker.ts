@@ -64,24 +64,24 @@ export class HandoverChecker {
     if (this.#data.length === 0) return;
     const missing = this.#isHolder(at) ? undefined : this.#missing(at);
     if (at.warning !== undefined) {
-      this.#run.mark(`join warned: data ${at.warning}`);
+      this.#markJoin(`warned: data ${at.warning}`);
       this.checkWarning(at);
     } else if (missing === undefined) {
-      this.#run.mark('join complete');
+      this.#markJoin('complete');
     } else if (at.seeds.length === 0) {
-      this.#run.mark('join excused: has no seeds');
+      this.#markJoin('excused: has no seeds');
     } else {
       const evidence = this.#evidence(at);
-      if (evidence === undefined) return this.#run.mark('join excused: met no holder of the data');
+      if (evidence === undefined) return this.#markJoin('excused: met no holder of the data');
       const text = `joinCluster resolved without ${missing} or a warning, although ${evidence}`;
       const check = this.#holdsMap(at) ? 'missing-member' : 'missing-map';
-      this.#run.mark('join silently incomplete');
+      this.#markJoin('silently incomplete');
       this.#run.report(at.isCancelled ? 'cancelled-join' : check, at, text);
     }
   }
 
   handleRejected(at: Joiner, code: string): void {
-    this.#run.mark(`join rejected: ${code}`);
+    this.#markJoin(`rejected: ${code}`);
     if (code === 'ABORTED' && at.isCancelled) return;
     const seed = this.#reachableSeed(at);
     if (seed === undefined) return;
@@ -89,6 +89,11 @@ export class HandoverChecker {
     if (code === 'JOIN_TIMEOUT' && isSlow) return this.#run.mark('timeout excused: short of CPU');
     const text = `joinCluster rejected with ${code}, although its seed ${seed.name} was reachable`;
     this.#run.report('failed-join', at, text);
+  }
+
+  /** Overloads cause many timeouts and warnings, which must not hide those of other runs. */
+  #markJoin(outcome: string): void {
+    this.#run.mark(`${this.#disturbances.hasOverloads ? 'overloaded ' : ''}join ${outcome}`);
   }
 
   /** Undefined until all first members have the data. */
