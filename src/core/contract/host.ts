@@ -53,3 +53,6 @@ export interface Host<P, M, E> {
   /** A live host resolves once its sockets are closed. A simulated one stops immediately. */
   stop(): Promise<void> | void;
 }
+
+/** If a host's timer is later than this, the process was paused or lacked CPU. */
+export const LATE_MS = 20;

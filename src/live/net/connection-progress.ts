@@ -87,8 +87,8 @@ export class ConnectionProgress {
     return this.#wire.frames.hasReceipts && this.#receivedAt - this.#wire.writtenAt >= RECEIPT_MS;
   }
 
-  isSilent(now: number): boolean {
-    return now - this.#owedSince > SILENCE_MS;
+  isSilent(now: number, forMs: number = SILENCE_MS): boolean {
+    return now - this.#owedSince > forMs;
   }
 
   isIdle(now: number): boolean {

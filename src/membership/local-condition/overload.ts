@@ -10,12 +10,13 @@ import { maySlowDown, type Pace } from '../contract/pace.ts';
 import type { SharedConfig } from '../contract/process-shared-data.ts';
 import { Delay } from './delay.ts';
 
-export interface PacedNode {
+interface PacedNode {
   readonly config: SharedConfig;
   readonly roster: { readonly live: number };
 }
 
 export class Overload implements Pace {
+  /** By how much timers or replies keep being late; 0 without an overload. */
   delayMs = 0;
   lagFactor = 1;
   readonly #node: PacedNode;

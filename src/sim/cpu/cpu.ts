@@ -4,6 +4,7 @@
  * The kernel is free and never waits: it accepts connections and acknowledges data. All else takes
  * its turn in the event loop of the node's process, in the order that Node.js would choose.
  */
+import { LATE_MS } from '../../core/index.ts';
 import { Fifo } from '../../core/limits/fifo.ts';
 import { checkCpuModel, COSTS_MS, type CpuModel, type Work } from './cpu-model.ts';
 import { EventLoop, type Clock, type Cores } from './event-loop.ts';
@@ -149,7 +150,5 @@ export class Cpu implements CpuUse {
   }
 }
 
-/** The same as in `live/net/timers.ts`. */
-const LATE_MS = 20;
 /** Datagrams that fit into a live host's receive buffer of 4 MiB. */
 const INPUT_MAX = 4096;
