@@ -7,7 +7,7 @@ import { complaintTable } from './complaints.mjs';
 import { assumptionsTable, CLASSIC, convergePicture } from './converge.mjs';
 import { errorCodes, exitCodes } from './errors.mjs';
 import { eventWays } from './event-cost.mjs';
-import { featureMessages, hearsayMessages, hearsayOptions } from './hearsay.mjs';
+import { featureMessages, hearsayMessages, hearsayOptions, tuningOptions } from './hearsay.mjs';
 import { grafanaDashboard } from './grafana-dashboard.mjs';
 import { headline } from './headline.mjs';
 import { memberStates } from './member-states.mjs';
@@ -59,6 +59,7 @@ export const sections = {
   'feature-messages': { make: featureMessages },
 
   'hearsay-options': { make: hearsayOptions },
+  'tuning-options': { make: tuningOptions },
   'member-states': { make: memberStates },
   'merge-order': { make: mergeOrder },
   'merge-table': { make: mergeTable },

@@ -1,9 +1,24 @@
 // Messages and options of the protocol, from their sources.
+import { globSync } from 'node:fs';
+import { root } from '../checkout.mjs';
 import { compiled } from './files.mjs';
 import { declarations, literal, parse } from './syntax.mjs';
 import { table } from './table.mjs';
 
 const design = 'src/membership';
+const MESSAGE_FILES = ['src/features/**/*messages.ts', `${design}/wire/*-{messages,codec}.ts`];
+/** These options only switch off a part of failure detection, for experiments. */
+const SWITCHES = new Set([
+  'localHealth',
+  'nacks',
+  'dynamicSuspicion',
+  'tellSuspect',
+  'streamProbe',
+  'refusal',
+  'lastQuestion',
+  'pauseGuard',
+  'doubt',
+]);
 
 /** Membership messages. Bytes exclude the updates. */
 export async function hearsayMessages() {
@@ -34,20 +49,9 @@ export async function hearsayMessages() {
 /** Messages of the features, by their number on the wire. */
 export async function featureMessages() {
   const rows = [];
-  const modules = [
-    ...['', 'value-', 'mail-', 'replica-', 'locked-'].map((kind) => `state/wire/${kind}messages`),
-    ...['topics/wire', 'queries', 'send', 'cache', 'run-once', 'locks/contract', 'channel'].map(
-      (folder) => `${folder}/messages`,
-    ),
-  ];
   const { FEATURE_TYPES } = await compiled('cluster/protocol/codec.js');
-  for (const path of [
-    ...modules.map((name) => `features/${name}.ts`),
-    'membership/wire/identity-messages.ts',
-    'membership/wire/digest-codec.ts',
-    'membership/wire/wave-codec.ts',
-  ]) {
-    const source = parse(`src/${path}`);
+  for (const path of globSync(MESSAGE_FILES, { cwd: root })) {
+    const source = parse(path);
     for (const statement of source.program.body) {
       const { body, type } = statement.declaration ?? {};
       const [first, ...members] = type === 'TSInterfaceDeclaration' ? body.body : [];
@@ -59,6 +63,8 @@ export async function featureMessages() {
       }
     }
   }
+  const missing = FEATURE_TYPES.filter((name, i) => name && !rows.some(([number]) => number === i));
+  if (missing.length > 0) throw new Error(`no file of messages declares ${missing.join(', ')}`);
   const inOrder = rows.toSorted(([a], [b]) => a - b);
   return table(['no.', 'message', 'fields'], inOrder, { right: [true] });
 }
@@ -68,15 +74,19 @@ function exported({ program }, node) {
   return program.body.find(({ declaration }) => declaration === node) ?? node;
 }
 
-/** Every option with its presets, its range and what it means. */
-export async function hearsayOptions() {
+export const hearsayOptions = () => optionTable(() => true);
+export const tuningOptions = () => optionTable((name) => !SWITCHES.has(name));
+
+/** Options with their presets, their range and what they mean. */
+async function optionTable(isShown) {
   const { PRESETS } = await compiled('membership/contract/config.js');
   const source = parse(`${design}/contract/config.ts`);
   const known = declarations(source);
   const imported = Object.entries(await compiled('core'));
   const options = known.get('OPTIONS').expression;
   const ranges = literal(options, new Map([...imported, ...known]));
-  const rows = options.properties.map((property) => {
+  const shown = options.properties.filter(({ key }) => isShown(key.name));
+  const rows = shown.map((property) => {
     const name = property.key.name;
     const values = ['lan', 'wan', 'local'].map((preset) => show(PRESETS[preset][name]));
     const range = (ranges[name].range ?? []).map(show).join(' … ');

@@ -21,7 +21,7 @@ export function schemaWithDesigns(): JsonSchema {
 /** An option that several designs have gets a line for each. */
 function optionSchemas(): JsonSchema {
   const all = Object.entries(DESIGN_OPTIONS).flatMap(([design, options]) =>
-    options.map(({ name, default: value, native, en = 'See docs/reference/protocol.md.' }) => {
+    options.map(({ name, default: value, native, en = 'See docs/contributing/protocol.md.' }) => {
       const owner = systemTitle(design) + (native === undefined ? '' : ` (${native})`);
       const type = name.endsWith('Ms') ? ['number', 'string'] : typeof value;
       return { name, type, line: `${owner}: ${en} Default: ${JSON.stringify(value)}.` };

@@ -115,7 +115,7 @@ const en = {
     'Each option is shown with its default and its name in the real system. ' +
     'Set it under `config` in a scenario, or with --vary.',
   commands: 'Commands: ',
-  others: 'Explained in docs/reference/protocol.md: ',
+  others: 'Explained in docs/contributing/protocol.md: ',
   columns: {},
 };
 
@@ -124,7 +124,7 @@ const zh: typeof en = {
   summary:
     '每个选项后是默认值，旁边是它在真实系统中的名字。可在场景的 `config` 中或用 --vary 设置。',
   commands: '命令：',
-  others: '以下选项见 docs/reference/protocol.md：',
+  others: '以下选项见 docs/contributing/protocol.md：',
   columns: { option: '选项', default: '默认值', native: '原生名称', meaning: '含义' },
 };
 
