@@ -2,8 +2,10 @@
 import { expect, test } from 'vitest';
 import { report } from '../../../test/membership/discovery.ts';
 import { admit, lastPage, newcomer, SEEDS } from '../../../test/membership/joining-node.ts';
+import { READY, SYNCING, welcome } from '../../../test/membership/joining-node.ts';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { withGuestTag } from '../../membership/members/guest.ts';
+import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../membership/wire/announcement.ts';
 import type { MapEntry } from './entries/entry.ts';
 import type { EntryRow } from './table/entry-table.ts';
 import { MapCompleteness } from './map/map-completeness.ts';
@@ -31,13 +33,14 @@ function firstSymbol(entryCount: number) {
   } as const;
 }
 
-/** A newcomer without entries, whose first comparison has shown that its seed has this many. */
-function comparing(entryCount: number): IsolatedNode {
+/** A newcomer whose first comparison has shown that its seed has this many entries. */
+function comparing(entryCount: number, known: MapEntry[] = []): IsolatedNode {
   const world = newcomer();
   world.command((node, env) => node.startInitialSync(env));
   admit(world);
   lastPage(world);
   world.run(1);
+  if (known.length > 0) world.receive('s1', { type: 'data-gossip', entries: known });
   world.receive('s1', firstSymbol(entryCount));
   world.clearEffects();
   return world;
@@ -56,6 +59,32 @@ test.for([
   receivePage(world, half('a'), false);
   receivePage(world, half(prefix), true);
   expect(world.eventsOf('synced')).toHaveLength(synced);
+});
+
+test("entries that the node already had don't stand in for those that it lacks", () => {
+  const named = (start: string, length: number) =>
+    Array.from({ length }, (_, i) => mapEntry(start + i));
+  const world = comparing(510, named('known', 10));
+  receivePage(world, [...named('known', 10), ...named('new', 490)], true);
+  expect(world.eventsOf('synced')).toEqual([]);
+});
+
+test('a sync that a merging seed has begun to answer starts again once it has the data', () => {
+  const world = newcomer();
+  world.command((node, env) => node.startInitialSync(env));
+  world.receive('s1', welcome(world, SYNCING));
+  lastPage(world);
+  admit(world, 's2');
+  lastPage(world, 's2');
+  world.run(20);
+  world.command(({ data }, env) => data.syncWith(env, world.route('s1'), false));
+  world.receive('s1', firstSymbol(100));
+  const seq = ANNOUNCEMENT_SEQ + 2 * encodeAnnouncement(READY);
+  world.receive('s1', { type: 'ack', seq, updates: [] });
+  const earlier = Array.from({ length: 100 }, (_, i) => mapEntry(`k${i}`));
+  receivePage(world, earlier, true);
+  world.run(20);
+  expect(world.eventsOf('synced')).toEqual([]);
 });
 
 test('an empty page of an earlier comparison starts no further one', () => {

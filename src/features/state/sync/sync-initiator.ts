@@ -16,7 +16,7 @@ import type {
 } from '../wire/messages.ts';
 import type { StateEnv } from '../wire/env.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import { keyIdOf } from '../entries/entry.ts';
+import { compareEntries, keyIdOf, type Entry } from '../entries/entry.ts';
 import { removeOldSessions, type SyncResponder } from './sync-responder.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { EntryRow } from '../table/entry-table.ts';
@@ -145,7 +145,8 @@ export class SyncInitiator {
     if (session?.decoder === undefined) return undefined;
     session.added += added;
     for (const entry of entries)
-      if (session.arrived.size < session.lacking) session.arrived.add(keyIdOf(entry));
+      if (session.arrived.size < session.lacking && !this.#hadAtStart(session, entry))
+        session.arrived.add(keyIdOf(entry));
     session.activeMs = env.now;
     this.sessions.delete(from);
     if (!last) {
@@ -157,6 +158,12 @@ export class SyncInitiator {
     if (session.decoder.state === 'more')
       return { ...outcome, isPartial: true, theirStatus: undefined };
     return { ...outcome, isPartial: session.arrived.size < session.lacking, theirStatus };
+  }
+
+  /** Such an entry comes from a concurrent sync that the other side has started. */
+  #hadAtStart({ changes }: InitiatorSession, entry: Entry): boolean {
+    const row = this.#replica.table.rowOf(entry);
+    return row !== undefined && row.change <= changes && compareEntries(row.entry, entry) === 0;
   }
 
   #exchangeDifference(
