@@ -12,10 +12,12 @@ import type { Undelivered } from '../contract/events.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import { isGuest } from '../members/guest.ts';
 import { Timer } from '../contract/timers.ts';
+import type { JoinServer } from './join-server.ts';
 import { keepsCopies } from './keeps-copies.ts';
 
 export class HandOver {
   readonly #view: MembershipView;
+  readonly #joinServer: JoinServer;
   readonly #startMs: number;
   readonly #endMs: number;
   #features: readonly FeatureHandOver[] = [];
@@ -27,8 +29,9 @@ export class HandOver {
   #silentRounds = 0;
   #messagesReceived: number;
 
-  constructor(env: MembershipEnv, view: MembershipView, timeoutMs: number) {
+  constructor(env: MembershipEnv, view: MembershipView, joinServer: JoinServer, timeoutMs: number) {
     this.#view = view;
+    this.#joinServer = joinServer;
     this.#startMs = env.now;
     this.#endMs = env.now + timeoutMs;
     this.#messagesReceived = view.messagesReceived;
@@ -74,6 +77,7 @@ export class HandOver {
   isOver({ now }: MembershipEnv): boolean {
     const { messagesReceived } = this.#view;
     if (now >= this.#endMs) return true;
+    if (this.isAlone && this.#awaitsNewcomer(now)) return false;
     if (messagesReceived !== this.#messagesReceived) {
       this.#messagesReceived = messagesReceived;
       this.#silentRounds = 0;
@@ -104,6 +108,12 @@ export class HandOver {
     const all: Undelivered = Object.assign({ ...NOTHING }, ...parts);
     const isEmpty = !all.tags && all.events + all.state.length + all.map.length === 0;
     return isEmpty ? undefined : all;
+  }
+
+  /** A node that has just been sent the member list is only listed a round trip later. */
+  #awaitsNewcomer(now: number): boolean {
+    const newcomers = this.#joinServer.lists?.newcomers(now) ?? [];
+    return newcomers.some((peer) => this.#view.infoOf(peer) === undefined);
   }
 
   /** True if a process is missing, or may have started since discovery has shown its list. */

@@ -125,3 +125,25 @@ test('a newcomer warns if its only source crashes during the copy', async (conte
   expect(keys).toBeUndefined();
   expect(warnings.filter((text) => text.includes('the map cannot be read yet'))).toHaveLength(1);
 });
+
+test('the only member hands its map to a node that joins just as it leaves', async (context) => {
+  const outcomes = new Set<number | string>();
+  for (let delayMs = 30; delayMs < 60; delayMs += 3) {
+    const world = new World({ network: { latency: { type: 'uniform', minMs: 5, maxMs: 6 } } });
+    context.onTestFinished(() => world.close());
+    world.start('a', async ({ joinCluster, sleep }) => {
+      const cluster = await joinCluster({ name: 'a', seeds: [] });
+      await cluster.map.set('key', 1);
+      await sleep(5000 + delayMs - world.elapsedMs);
+      await cluster.leave();
+    });
+    await world.run(5000);
+    world.start('b', ({ joinCluster }) =>
+      joinCluster({ name: 'b', seeds: ['a'] })
+        .then((cluster) => void outcomes.add(cluster.map.size))
+        .catch((error) => void outcomes.add(error.code)),
+    );
+    await world.run(40_000);
+  }
+  expect(outcomes).toEqual(new Set([1, 'JOIN_TIMEOUT']));
+});
