@@ -34,7 +34,8 @@ export class MapChecker {
       const seeds = this.#members.filter((seed) => seed !== one && one.seeds.includes(seed.name));
       if (canReadMap(one.cluster!))
         return this.#holdsMap(one) === false && seeds.some((seed) => this.#holdsMap(seed));
-      const isOff = (seed: string): boolean => this.#disturbances.staysOff(seed);
+      const isOff = (seed: string): boolean =>
+        this.#disturbances.staysOff(seed) || this.#hasLeftUnseen(seed);
       const hasSeed = seeds.length > 0 || one.seeds.includes(one.name);
       return (hasSeed && !one.seeds.some(isOff)) || seeds.some((seed) => canReadMap(seed.cluster!));
     });
@@ -69,6 +70,16 @@ export class MapChecker {
 
   get #holders(): Joiner[] {
     return this.#members.filter((one) => this.#holdsMap(one));
+  }
+
+  /** A seed that exits before any member has listed it looks like one that has crashed. */
+  #hasLeftUnseen(seed: string): boolean {
+    const last = this.#joiners.findLast(({ name }) => name === seed);
+    if (last?.cluster === undefined || last.isRunning) return false;
+    const { nodeId } = last.cluster.self;
+    return !this.#members.some(({ cluster }) =>
+      cluster!.members.all().some((member) => member.nodeId === nodeId),
+    );
   }
 
   /** A firewall that rejects looks like a machine without a process. */
