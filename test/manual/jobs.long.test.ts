@@ -31,6 +31,15 @@ describePage('docs/guide/jobs.md', {
     expect(runs).toEqual([...new Set(runs)]);
   },
 
+  'const voters': async (sample) => {
+    const member = (name: string) => `import { joinCluster } from 'hearsay';
+      const cluster = await joinCluster({ name: '${name}', oneMachine: true });
+      ${waitFor('cluster.members.size === 3')}`;
+    for (const name of ['web-1', 'web-2']) sample.start({ code: member(name) });
+    const code = sample.code.replaceAll('60_000', '2000');
+    await sample.start({ before: member('web-0'), code }).line(/^report$/);
+  },
+
   syncUnlessBusy: async (sample) => {
     const before = `const sync = () => new Promise(() => console.log('syncs'));`;
     const after = `await syncUnlessBusy(); console.log('skipped');`;
