@@ -12,7 +12,7 @@ const path = (name: string): string => join(program.folder, name);
 const linesOf = (name: string): string[] => readFileSync(path(name), 'utf8').match(/.+/g) ?? [];
 
 test('a lost zone causes one mail and one summary, and a deploy causes neither', async (t) => {
-  const manual = readFileSync(join(root, 'docs/reference/agent.md'), 'utf8');
+  const manual = readFileSync(join(root, 'docs/guide/agent.md'), 'utf8');
   const command = /--on 'member-batch=(.+)'/.exec(manual)![1]!;
   expect(manual).toContain(`member-batch: ${command}\n`);
   const record = 'printenv HEARSAY_SUMMARY >> summaries; cat >> unread';

@@ -35,7 +35,7 @@ test('an agent reports to systemd when it has joined, and its commands cannot', 
 });
 
 test('the manual puts the key where the unit lets the agent rotate it', async () => {
-  const manual = readFileSync(join(root, 'docs/reference/deploy.md'), 'utf8');
+  const manual = readFileSync(join(root, 'docs/guide/agent.md'), 'utf8');
   const unit = readFileSync(join(root, 'examples/deploy/hearsay.service'), 'utf8');
   const state = join(folder, 'var/lib', /^StateDirectory=(.*)/m.exec(unit)![1]!);
   const file = join(folder, /`secretFile: (\S+)`/.exec(manual)![1]!);
