@@ -23,6 +23,7 @@ declare global {
   const clusters: Record<string, hearsay.Cluster>;
   const world: import('hearsay/testing').World;
   const reportSize: (io: hearsay.Io, report: (size: number) => void) => Promise<void>;
+  const survivesFaults: (simulated: typeof world) => Promise<void>, holders: Set<string>;
   const createStore: typeof import('hearsay/rate-limit').createStore;
   const createAdapter: typeof import('hearsay/socket.io').createAdapter;
   const rateLimit: typeof import('express-rate-limit').rateLimit;

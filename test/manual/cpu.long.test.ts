@@ -1,17 +1,7 @@
-/** Runs what the manual shows of the CPU model. */
+/** Runs the scenario and the commands that show the CPU model. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { World } from '../../src/entries/testing.ts';
 import { hearsay, scratch } from '../support/sim-command.ts';
-import { sampleWith } from './samples.ts';
-
-test('the sample of a world runs', async () => {
-  const code = sampleWith('docs/reference/testing.md', 'world.throttle').replace(/^import.*/, '');
-  const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
-  const world = (await new AsyncFunction('World', `${code} return world;`)(World)) as World;
-  expect(world.counts.cpu!.work.starts).toBe(2);
-  world.close();
-});
 
 test('the sample of a scenario runs', async () => {
   const [yaml] = /nodes: 20\ncpu:[^`]*/.exec(readFileSync('docs/reference/scenarios.md', 'utf8'))!;

@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { describePage, sampleWith, type Sample } from './samples.ts';
 
 const GUIDE = 'docs/guide/testing.md';
+const FIRST = sampleWith(GUIDE, "world.crash('c')");
 const WORKER = sampleWith(GUIDE, 'function reportSize');
 
 /** These samples have assertions of their own. */
@@ -11,8 +12,8 @@ async function expectToPass(sample: Sample, before = ''): Promise<void> {
 }
 
 describePage(GUIDE, {
-  'new World': async (sample) => expectToPass(sample),
-  'world.partition': async (sample) => expectToPass(sample, sampleWith(GUIDE, 'new World')),
+  "world.crash('c')": async (sample) => expectToPass(sample),
+  'world.partition': async (sample) => expectToPass(sample, FIRST),
   'function reportSize': async (sample) => {
     const after = `const world = new (await import('hearsay/testing')).World({ seed: 1 });
       world.start('a', (io) => reportSize(io, console.log));
@@ -23,7 +24,37 @@ describePage(GUIDE, {
     sample.start({ before: WORKER });
     await sample.start({ before: WORKER }).line(/^2$/);
   },
-  'explore(': async (sample) => expectToPass(sample, WORKER),
+  'seeds: 20': async (sample) => expectToPass(sample, WORKER),
+  survivesFaults: async (sample) => {
+    const before = `${WORKER}
+      async function survivesFaults(world) {
+        for (const name of ['a', 'b', 'c']) world.start(name, (io) => reportSize(io, () => {}));
+        await world.run(60_000);
+      }`;
+    await expectToPass(sample, before);
+  },
+  "type: 'zones'": async (sample) => {
+    const after = `world.start('b', async (io) => {
+        await io.sleep(5000);
+        console.log((await io.joinCluster()).members.size);
+      }, { zone: 'asia' });
+      await world.run(20_000);`;
+    await sample.start({ after }).line(/^2$/);
+  },
+  'world.throttle': async (sample) => {
+    const after = `console.log('starts:', world.counts.cpu.work.starts);`;
+    await sample.start({ after }).line(/^starts: 2$/);
+  },
+  'world.always': async (sample) => {
+    const before = `${FIRST} const holders = new Set();`;
+    const after = `await world.run(60_000);
+      console.log('passed');
+      world.start('d', async () => void holders.add('a').add('b'));
+      await world.run(1000).catch(({ message }) => console.log(message));`;
+    const app = sample.start({ before, after });
+    await app.line(/^passed$/);
+    await app.line(/at most one worker has the job/);
+  },
 });
 
 describePage('docs/recipes/crash-test.md', {
