@@ -53,8 +53,12 @@ export class Disturbances {
 
   /** True if one of these processes had less than a core of its own within this time. */
   slowDown(joiners: readonly Joiner[], fromMs: number, toMs: number): boolean {
-    const throttled = inForce(this.#throttles, fromMs, toMs).map(({ start }) => start.node);
-    return this.#sharesCores || joiners.some(({ name }) => throttled.includes(name));
+    return this.#sharesCores || joiners.some((one) => this.throttle(one, fromMs, toMs));
+  }
+
+  /** True if the process had a CPU quota within this time. */
+  throttle({ name }: Joiner, fromMs: number, toMs: number): boolean {
+    return inForce(this.#throttles, fromMs, toMs).some(({ start }) => start.node === name);
   }
 
   /** True if the process kept running throughout this time, and was never paused or cut off. */

@@ -117,7 +117,10 @@ export class HandoverChecker {
       if (!this.#disturbances.spare(write.writer, 0, now)) continue;
       const member = listed.find(({ nodeId }) => nodeId === cluster!.self.nodeId);
       // A process that was isolated declares healthy members dead, and may pass that on.
-      if (member?.status === 'dead' && this.#disturbances.haveBegun(now)) continue;
+      // A member without enough CPU time to answer fails like a paused one.
+      const mayFail =
+        this.#disturbances.haveBegun(now) || this.#disturbances.throttle(write.writer, 0, now);
+      if (member?.status === 'dead' && mayFail) continue;
       if (member === undefined || member.status === 'dead') return `the running member ${name}`;
       if (!hasState(at, write)) return `the state of ${name}`;
     }
