@@ -13,7 +13,7 @@ import { skipWithout } from '../support/required-tool.ts';
 import { hasPostgres, PostgresServer, Relay } from './postgres-server.ts';
 
 const FOLDER = resolve('.cache/postgres-clients');
-const sample = (text: string): string => sampleWith('docs/reference/discovery.md', text);
+const sample = (text: string): string => sampleWith('docs/reference/postgres.md', text);
 const POOL = sample('new Pool(');
 /** Code that defines `query`. */
 const CLIENTS = {

@@ -1,6 +1,6 @@
 /**
  * A member's load must not grow with the cluster, except for the reasons listed here. The table in
- * docs/reference/deploy.md says the same for users.
+ * docs/contributing/protocol.md says the same.
  */
 import { expect } from 'vitest';
 import { measure, type Cost, type Costs, type Setup, type Situation } from './growth-meter.ts';
