@@ -150,9 +150,8 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'ended-state-kept',
     what: 'the state of an ended instance is kept',
-    file: 'features/state/protocol.ts',
-    text: `if (endedOwner !== undefined)
-      this.#replica.forgetOwner(env, endedOwner, before?.name ?? '');`,
+    file: 'features/state/store/state-replica.ts',
+    text: 'this.#forgetOwner(env, before.nodeId);',
     instead: '',
   },
   {
@@ -238,21 +237,21 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     id: 'large-value-beyond-limit',
     what: 'a member stores a large value for which it has no room',
-    file: 'features/state/store/state-replica.ts',
-    text: 'exceededLimit(this, entry, share)',
-    instead: 'this.table.exceededLimit(entry, this.ownNodeId, share)',
+    file: 'features/state/store/admission.ts',
+    text: 'this.exceededLimit(entry, share)',
+    instead: 'this.#table.exceededLimit(entry, self.info.nodeId, share)',
   },
   {
     id: 'shared-value-deleted',
     what: 'a large value is deleted although another entry refers to it',
-    file: 'features/state/large-values/content-store.ts',
+    file: 'features/state/table/content-store.ts',
     text: '.references > 0) return;',
     instead: '.references < 0) return;',
   },
   {
     id: 'unused-values-kept',
     what: 'large values without an entry are kept',
-    file: 'features/state/large-values/content-store.ts',
+    file: 'features/state/table/content-store.ts',
     text: 'now - usedMs < UNREFERENCED_MS',
     instead: 'now >= usedMs',
   },

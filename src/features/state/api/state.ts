@@ -1,5 +1,5 @@
 import type { StateEntry } from '../entries/entry.ts';
-import type { ReadableEntry } from '../store/entry-values.ts';
+import type { ReadableEntry } from '../table/entry-table.ts';
 import { toValue, type Content } from '../../kit/content.ts';
 import { badArgument, checkText } from '../../../core/arguments.ts';
 import { limitArguments } from '../../../membership/api/limit-arguments.ts';

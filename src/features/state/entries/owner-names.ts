@@ -1,7 +1,6 @@
 /** Maps nodeIds of known instances to member names, because entries name their owner by nodeId. */
 import type { MemberInfo } from '../../../membership/members/member-info.ts';
 import type { NodeId } from '../../../core/index.ts';
-import type { Member } from '../../../membership/contract/events.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 
 export class OwnerNames {
@@ -11,7 +10,7 @@ export class OwnerNames {
 
   constructor(view: FeatureView) {
     this.#view = view;
-    for (const slot of view.roster.slots()) this.#addOwner(view.roster.info(slot) as MemberInfo);
+    for (const slot of view.roster.slots()) this.add(view.roster.info(slot) as MemberInfo);
   }
 
   /** Undefined: the owner is not a known member. */
@@ -33,18 +32,15 @@ export class OwnerNames {
     return roster.info(roster.slot(name))?.nodeId;
   }
 
-  /** Returns the instance that has been replaced or forgotten, if there is one. */
-  applyMemberChange(before: Member | undefined, after: Member | undefined): NodeId | undefined {
-    if (after !== undefined) this.#addOwner(after);
-    if (before === undefined || before.nodeId === after?.nodeId) return undefined;
-    return this.#names.delete(before.nodeId) ? before.nodeId : undefined;
+  add({ name, nodeId }: Pick<MemberInfo, 'name' | 'nodeId'>): void {
+    if (nodeId !== this.#view.self.info.nodeId) this.#names.set(nodeId, name);
+  }
+
+  delete(nodeId: NodeId): void {
+    this.#names.delete(nodeId);
   }
 
   clear(): void {
     this.#names.clear();
-  }
-
-  #addOwner({ name, nodeId }: Pick<MemberInfo, 'name' | 'nodeId'>): void {
-    if (nodeId !== this.#view.self.info.nodeId) this.#names.set(nodeId, name);
   }
 }

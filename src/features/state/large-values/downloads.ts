@@ -4,7 +4,7 @@ import { contentKey } from '../entries/content.ts';
 import { servesData } from '../entries/serves-data.ts';
 import type { StateEnv } from '../wire/env.ts';
 import { BATCH_BYTES_MAX, type Chunk, type ChunkUnavailable } from '../wire/value-messages.ts';
-import { UNREFERENCED_MS } from './content-store.ts';
+import { UNREFERENCED_MS } from '../table/content-store.ts';
 import { Download } from './download.ts';
 import type { TransferParts } from './transfer.ts';
 import type { Offer } from './waiting-entries.ts';

@@ -3,7 +3,7 @@ import type { Content, Crypto } from '../../../core/index.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import type { StateEnv } from '../wire/env.ts';
-import type { ContentStore } from './content-store.ts';
+import type { ContentStore } from '../table/content-store.ts';
 import type { Offer } from './waiting-entries.ts';
 
 export interface TransferParts {

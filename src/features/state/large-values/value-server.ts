@@ -14,7 +14,7 @@ import { servesData } from '../entries/serves-data.ts';
 import { type StateEnv, Timer } from '../wire/env.ts';
 import { BATCH_BYTES_MAX, chunkBits, HASH_LIST } from '../wire/value-messages.ts';
 import type { ChunkRequest, ValuesOffer, ValuesRequest } from '../wire/value-messages.ts';
-import type { ContentStore } from './content-store.ts';
+import type { ContentStore } from '../table/content-store.ts';
 import type { Downloads } from './downloads.ts';
 
 interface Request {

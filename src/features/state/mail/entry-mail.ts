@@ -364,7 +364,7 @@ export class EntryMail {
   #parcelItemOf({ row }: OutboxItem, waitId: number, now: number): ParcelItem {
     const entry = entryWithAge(row, now);
     const isCarried = mailedLengthOf(entry.value) > 0;
-    const content = isCarried ? this.#replica.values.contentOf(entry) : undefined;
+    const content = isCarried ? this.#replica.table.contents.contentOf(entry) : undefined;
     return { entry, waitId, bytes: content && wholeOf(content) };
   }
 

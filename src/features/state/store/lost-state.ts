@@ -6,12 +6,13 @@ import { coverageMark, type Content, type Peer } from '../../../core/index.ts';
 import { referenceOf, type StateEntry } from '../entries/entry.ts';
 import type { HeldValue } from '../entries/value.ts';
 import type { ValueFetcher } from '../large-values/value-fetcher.ts';
+import type { EntryTable } from '../table/entry-table.ts';
 import type { StateEnv } from '../wire/env.ts';
-import { exceededLimit, type LimitedParts } from './data-limits.ts';
-import type { EntryValues } from './entry-values.ts';
+import type { Admission } from './admission.ts';
 
-interface Replica extends LimitedParts {
-  readonly values: EntryValues;
+interface Replica {
+  readonly table: EntryTable;
+  readonly admission: Admission;
   readonly fetcher: ValueFetcher;
   knows(entry: StateEntry): boolean;
   writeState(env: StateEnv, key: string, value: HeldValue): void;
@@ -37,9 +38,9 @@ export class LostState {
   /** Returns true if the entry still needs its value. */
   recover(env: StateEnv, entry: StateEntry, fetched: Content | undefined): boolean {
     const replica = this.#replica;
-    if (replica.knows(entry) || exceededLimit(replica, entry) !== undefined) return false;
-    if (fetched !== undefined) replica.values.store.put(fetched, env.now);
-    const value = replica.values.valueOf(entry);
+    if (replica.knows(entry) || replica.admission.exceededLimit(entry) !== undefined) return false;
+    if (fetched !== undefined) replica.table.contents.put(fetched, env.now);
+    const value = replica.table.contents.valueOf(entry);
     if (value === undefined) return true;
     coverageMark('own-value-recovered');
     replica.writeState(env, entry.key, value);

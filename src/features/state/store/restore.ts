@@ -4,20 +4,14 @@
  * Only a revocation removes a value of the map. Other entries that the node does not accept are set
  * aside, see `EntryLog`. Limits do not apply to what a node has saved.
  */
-import type { Content, LogRecord } from '../../../core/index.ts';
+import type { LogRecord } from '../../../core/index.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
-import { referenceOf, type Entry, type MapEntry } from '../entries/entry.ts';
+import type { MapEntry } from '../entries/entry.ts';
 import type { StateEnv } from '../wire/env.ts';
-import { contentKey } from '../entries/content.ts';
 import { encodeDropped, loadState, type SavedState } from '../wire/saved-entries.ts';
 import { restoredEntry, revalidatedEntry, signedEntry } from '../wire/signed-entries.ts';
 import type { StateReplica } from './state-replica.ts';
 import { isPermitted } from '../../../membership/node-identity.ts';
-
-interface RestoredNode {
-  readonly view: FeatureView;
-  readonly replica: StateReplica;
-}
 
 /**
  * Restores the entries that this node saved before a restart. Returns true if its map was settled.
@@ -26,16 +20,16 @@ interface RestoredNode {
  */
 export function restoreEntries(
   env: StateEnv,
-  node: RestoredNode,
+  view: FeatureView,
+  replica: StateReplica,
   records: readonly LogRecord[],
   absentMs: number,
 ): boolean {
-  const { replica, view } = node;
   const { completeness, log, ownNodeId: owner, table } = replica;
   const { tombstoneMs } = view.config;
   const saved = loadState(records, env.wallMs);
   log.readClock(env);
-  for (const entry of acceptedEntries(env, node, saved)) replica.restoreEntry(env, entry);
+  for (const entry of acceptedEntries(env, view, replica, saved)) replica.restoreEntry(env, entry);
   completeness.restore(saved.mapStatus, absentMs > tombstoneMs, table.map.rows.values());
   completeness.saveStatus(env);
   // The new instance counts its versions from 1, and needs no tombstones of the previous one.
@@ -43,7 +37,8 @@ export function restoreEntries(
     if (entry.value === undefined) continue;
     // The key of an adapter only announces an instance, and members would refuse it now.
     if (!isPermitted(view, view.self.name, 'adapters', entry.key)) continue;
-    restoreContent(env, replica, contentIn(saved, entry));
+    const content = saved.contentOf(entry);
+    if (content !== undefined) table.contents.put(content, env.now);
     const ownEntry = { ...entry, owner, version: ++replica.version };
     replica.restoreEntry(env, signedEntry(ownEntry, view.self.signer));
   }
@@ -61,9 +56,8 @@ export function restoreEntries(
  * Takes out the entries that new members would refuse after a change of identity, and brings back
  * those that are accepted now. Returns the number of values that it has taken out of the map.
  */
-export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
-  const { replica, view } = node;
-  const { log, owners, table } = replica;
+export function revalidateEntries(env: StateEnv, view: FeatureView, replica: StateReplica): number {
+  const { log, table } = replica;
   const signer = view.self.signer!;
   const aside = loadState([...log.aside.values()].flat(), env.wallMs);
   log.aside.clear();
@@ -73,7 +67,7 @@ export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
     const valid = revalidatedEntry(entry, signer, replica.ownNodeId);
     if (valid === entry) continue;
     if (valid !== undefined) replica.replaceEntry(env, valid);
-    else if (entry.type === 'state') replica.dropRow(env, row, owners.nameOf(entry.owner));
+    else if (entry.type === 'state') replica.dropRow(env, row);
     else {
       if (entry.value !== undefined) removed++;
       const isRevoked = signer.authorOf(entry.proof!.certificate) === 'revoked';
@@ -82,11 +76,11 @@ export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
       replica.dropRow(env, row);
     }
   }
-  for (const entry of acceptedEntries(env, node, aside)) {
+  for (const entry of acceptedEntries(env, view, replica, aside)) {
     const result = replica.applyEntry(env, entry, { from: env.self, shouldBroadcast: true });
-    if (result !== 'new' && result !== 'old') log.setAside(env, entry, contentIn(aside, entry));
+    if (result !== 'new' && result !== 'old') log.setAside(env, entry, aside.contentOf(entry));
   }
-  replica.values.store.trim();
+  table.contents.trim();
   log.reportUnused(env);
   return removed;
 }
@@ -97,20 +91,21 @@ export function revalidateEntries(env: StateEnv, node: RestoredNode): number {
  */
 function* acceptedEntries(
   env: StateEnv,
-  { replica, view }: RestoredNode,
+  view: FeatureView,
+  replica: StateReplica,
   saved: SavedState,
 ): Generator<MapEntry> {
-  const { log } = replica;
+  const { log, table } = replica;
   const changedKeys = new Set<string>();
   for (const entry of saved.map) {
-    const content = contentIn(saved, entry);
+    const content = saved.contentOf(entry);
     const result = restoredEntry(entry, view);
     if (typeof result === 'object') {
       if (entry.proof && !result.proof) log.unusedProofs.set(result, entry.proof);
       if (result.proof && result.proof.signature !== entry.proof?.signature) {
         changedKeys.add(entry.key);
       }
-      restoreContent(env, replica, content);
+      if (content !== undefined) table.contents.put(content, env.now);
       yield result;
       continue;
     }
@@ -125,13 +120,4 @@ function* acceptedEntries(
     } else if (entry.ageMs <= view.config.tombstoneMs) log.setAside(env, entry, content);
   }
   for (const key of changedKeys) log.saveAgain(env, key);
-}
-
-function contentIn({ contents }: SavedState, entry: Entry): Content | undefined {
-  const reference = referenceOf(entry);
-  return reference && contents.get(contentKey(reference));
-}
-
-function restoreContent(env: StateEnv, replica: StateReplica, content: Content | undefined): void {
-  if (content !== undefined) replica.values.store.put(content, env.now);
 }

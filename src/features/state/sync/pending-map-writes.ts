@@ -8,7 +8,7 @@
 import { coverageMark, UsageError } from '../../../core/index.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import { isInline, type HeldValue } from '../entries/value.ts';
-import { checkLimit, exceededStoreLimit } from '../store/data-limits.ts';
+import { checkLimit } from '../store/admission.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import { type StateEnv, Timer } from '../wire/env.ts';
 import type { AntiEntropy } from './anti-entropy.ts';
@@ -57,8 +57,9 @@ export class PendingMapWrites {
     let queuedBytes = 0;
     for (const [other, queued] of writes)
       if (other !== key && queued && !isInline(queued)) queuedBytes += queued.length;
+    const { admission } = this.#replica;
     if (value && !isInline(value))
-      checkLimit({ type: 'map', key }, exceededStoreLimit(this.#replica, value, -queuedBytes));
+      checkLimit({ type: 'map', key }, admission.exceededStoreLimit(value, -queuedBytes));
     writes.set(key, value);
     if (state.type === 'behind') this.#requestSync(env, writes, 1);
     return false;

@@ -36,10 +36,9 @@ interface Replica {
   readonly table: EntryTable;
   readonly ownNodeId: NodeId;
   readonly version: number;
-  readonly owners: { nameOf(owner: NodeId): string | undefined };
   readonly departed: { includes(entry: Entry): boolean };
   writeState(env: StateEnv, key: string, value: undefined): void;
-  dropRow(env: StateEnv, row: EntryRow, name?: string): void;
+  dropRow(env: StateEnv, row: EntryRow): void;
 }
 
 export class DeletionMarks {
@@ -93,7 +92,7 @@ export class DeletionMarks {
     for (const owner of this.#unchecked) {
       const rows = this.#obsoleteRows(owner);
       const values = rows.filter(({ entry }) => entry.value !== undefined);
-      this.#drop(env, owner, values);
+      for (const row of values) this.#replica.dropRow(env, row);
       if (rows.length === values.length) this.#waiting.delete(owner);
       else this.#waiting.set(owner, rows.length - values.length);
     }
@@ -102,7 +101,8 @@ export class DeletionMarks {
     this.#announce(env);
     if (!this.#haveAllMarks) return;
     coverageMark('deletions-shrunk');
-    for (const owner of this.#waiting.keys()) this.#drop(env, owner, this.#obsoleteRows(owner));
+    for (const owner of this.#waiting.keys())
+      for (const row of this.#obsoleteRows(owner)) this.#replica.dropRow(env, row);
     this.#waiting.clear();
   }
 
@@ -148,11 +148,6 @@ export class DeletionMarks {
     const mark = this.#markOf(owner);
     if (mark === undefined || owner === ownNodeId || !departed.includes(mark.row.entry)) return [];
     return [...table.stateOf(owner)!.rows.values()].filter(({ entry }) => this.#isObsolete(entry));
-  }
-
-  #drop(env: StateEnv, owner: NodeId, rows: readonly EntryRow[]): void {
-    const name = this.#replica.owners.nameOf(owner);
-    for (const row of rows) this.#replica.dropRow(env, row, name);
   }
 
   /** Takes the mark to which a key belongs, if it is the newest, complete and well-formed. */

@@ -6,6 +6,8 @@
  * others have been replaced since.
  */
 import { contentKey, type Content, type ContentReference } from '../entries/content.ts';
+import { referenceOf, type Entry } from '../entries/entry.ts';
+import { isInline, type HeldValue } from '../entries/value.ts';
 
 interface StoredContent {
   readonly content: Content;
@@ -30,6 +32,20 @@ export class ContentStore {
 
   get(reference: ContentReference): Content | undefined {
     return this.#contents.get(contentKey(reference))?.content;
+  }
+
+  /** The large value of an entry. */
+  contentOf(entry: Entry): Content | undefined {
+    const reference = referenceOf(entry);
+    return reference && this.get(reference);
+  }
+
+  /** The value of an entry with its bytes. Undefined for a tombstone. */
+  valueOf(entry: Entry | undefined): HeldValue | undefined {
+    const value = entry?.value;
+    if (value === undefined || isInline(value)) return value;
+    const content = this.get(value);
+    return content && { kind: value.kind, length: value.length, hash: value.hash, content };
   }
 
   /** Like `get`, but a value that a member is fetching is deleted last. */
