@@ -60,7 +60,7 @@ export type CallNotice =
   | { readonly type: 'end' }
   | { readonly type: 'failed'; readonly error: ErrorFields };
 
-/** An entry in the state or the map. The value is absent if it's large and hasn't arrived yet. */
+/** An entry in the state or the map. */
 export interface ListedEntry extends JsonContent {
   readonly key: string;
 }

@@ -12,10 +12,7 @@ export type StateChange = {
   readonly name: string;
   /** The key that has changed. */
   readonly key: string;
-  /**
-   * The new value. Undefined if the key was deleted, the member restarted or was forgotten, or a
-   * large value hasn't arrived yet.
-   */
+  /** The new value. Undefined if the key was deleted, or the member restarted or was forgotten. */
   readonly value: Content | undefined;
   /** The previous value; undefined if there was none. */
   readonly before: Content | undefined;

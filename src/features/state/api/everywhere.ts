@@ -1,23 +1,17 @@
 import { tagsBytes } from '../../../membership/wire/tags.ts';
 import { compareValues, isInline, lengthOf, type HeldValue } from '../entries/value.ts';
-import { checkCount, checkFunction, checkOptionNames, checkText } from '../../../core/arguments.ts';
+import { checkFunction, checkText } from '../../../core/arguments.ts';
 import { limitArguments } from '../../../membership/api/limit-arguments.ts';
 import { type Content } from '../../kit/content.ts';
 import { literalPrefix } from '../../kit/redis-habits.ts';
 import { EventStream, streamOptions } from '../../kit/event-stream.ts';
-import {
-  CHANGES_MAX,
-  WATCH_OPTIONS,
-  type WatchOptions,
-  type StateHandle,
-} from './key-value-view.ts';
+import { watchSettings, type StateHandle, type WatchOptions } from './key-value-view.ts';
 import type { LiveMembers } from '../../../membership/api/live-members.ts';
 import { isLive, type Member } from '../../../membership/api/member.ts';
 import { notRunningError } from '../../../core/index.ts';
 import { MEMBER_EVENTS, type InstanceHandle } from '../../../membership/api/node-handle.ts';
 import type { StateFeature } from '../protocol.ts';
 import { fromHeld } from './changes.ts';
-import { signalOf } from '../../../membership/api/subscription.ts';
 
 /** A key's value in one member's state. */
 export interface MemberValue<T = Content> {
@@ -174,11 +168,7 @@ export class Everywhere {
    * @throws HearsayError NOT_RUNNING, KEY_UNUSABLE, BAD_OPTION
    */
   watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<EverywhereChange<T>> {
-    checkOptionNames('everywhere.watch', options, WATCH_OPTIONS);
-    const signal = signalOf('everywhere.watch', options);
-    const { bufferMax = CHANGES_MAX, present = false } = options;
-    checkText('everywhere.watch: prefix', prefix);
-    checkCount('bufferMax', bufferMax, 1);
+    const { bufferMax, present, signal } = watchSettings('everywhere.watch', prefix, options);
     const { events, isRunning, node } = this.#handle;
     if (!isRunning) throw notRunningError('everywhere.watch');
     const start = literalPrefix(node, 'everywhere', prefix);

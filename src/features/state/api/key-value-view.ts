@@ -35,9 +35,7 @@ export interface KeyValueSource<C extends KeyValueChange, E extends KeyValueEntr
   readonly type: C['type'];
   value(key: string): HeldValue | undefined;
   size(): number;
-  entries(prefix: string): Iterable<E>;
-  /** Like `entries`, if that can throw because they are incomplete. */
-  entriesSoFar?(prefix: string): Iterable<E>;
+  entries(prefix: string, extent: Extent): Iterable<E>;
   /** Returns the change event for an existing entry. It decodes its value at each read. */
   readonly toChange: (entry: E) => C;
   /** True if the change belongs to this source. */
@@ -138,14 +136,10 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
    */
   watch<T = Content>(prefix = '', options: WatchOptions = {}): EventStream<ChangeTo<C, T>> {
     const { label, type, toChange, includesChange } = this.#source;
-    const { bufferMax = CHANGES_MAX, present = false } = options;
     const { node } = this.#handle;
     if (typeof options === 'function')
       throw badArgument(`${label}.watch`, 'takes no listener: iterate over it with `for await`');
-    checkOptionNames(`${label}.watch`, options, WATCH_OPTIONS);
-    const signal = signalOf(`${label}.watch`, options);
-    checkText(`${label}.watch: prefix`, prefix);
-    checkCount('bufferMax', bufferMax, 1);
+    const { bufferMax, present, signal } = watchSettings(`${label}.watch`, prefix, options);
     const start = literalPrefix(node, label, prefix);
     const existing = present ? [...this.#entries(prefix, 'so-far')] : [];
     const isChange = (event: { readonly type: string }): event is C => event.type === type;
@@ -173,10 +167,7 @@ export class KeyValueView<C extends KeyValueChange, E extends KeyValueEntry> {
 
   #entries(prefix: string, extent: Extent = 'whole'): Iterable<E> {
     const source = this.#source;
-    const start = literalPrefix(this.#handle.node, source.label, prefix);
-    return (
-      (extent === 'so-far' ? source.entriesSoFar?.(start) : undefined) ?? source.entries(start)
-    );
+    return source.entries(literalPrefix(this.#handle.node, source.label, prefix), extent);
   }
 }
 
@@ -205,5 +196,14 @@ export function checkDeletedKey(
     throw patternError(what, 'iterate over `keys(prefix)`, and delete each key');
 }
 
-export const WATCH_OPTIONS = ['present', 'bufferMax', 'signal'];
-export const CHANGES_MAX = 4096;
+/** @throws HearsayError KEY_UNUSABLE, BAD_OPTION */
+export function watchSettings(what: string, prefix: string, options: WatchOptions) {
+  checkOptionNames(what, options, ['present', 'bufferMax', 'signal']);
+  const { bufferMax = CHANGES_MAX, present = false } = options;
+  const signal = signalOf(what, options);
+  checkText(`${what}: prefix`, prefix);
+  checkCount('bufferMax', bufferMax, 1);
+  return { bufferMax, present, signal };
+}
+
+const CHANGES_MAX = 4096;

@@ -77,7 +77,7 @@ export function contentHash(length: number, list: Uint8Array, crypto: Crypto): s
     left = Math.floor(left / 256);
   }
   input.set(list, LENGTH_BYTES);
-  return hexOf(crypto.sha256(input));
+  return crypto.sha256(input).toHex();
 }
 
 /** True if the chunk has the hash at this index of the list. */
@@ -123,17 +123,5 @@ export function writeHash(hash: string, to: Writer): void {
 }
 
 export function readHash(from: Reader): string {
-  return hexOf(from.bytes(HASH_BYTES));
+  return from.bytes(HASH_BYTES).toHex();
 }
-
-/** Makes the string in one step, because each `+=` would leave an object. */
-function hexOf(hash: Uint8Array): string {
-  for (let i = 0; i < HASH_BYTES; i++) {
-    digits[2 * i] = DIGITS[hash[i]! >> 4]!;
-    digits[2 * i + 1] = DIGITS[hash[i]! & 15]!;
-  }
-  return String.fromCharCode(...digits);
-}
-
-const DIGITS = Uint8Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
-const digits: number[] = [];

@@ -24,8 +24,8 @@ export function compareStamps(a: Stamp, b: Stamp): number {
   return a.by < b.by ? -1 : a.by > b.by ? 1 : 0;
 }
 
-export const STAMP_WALL_MS_MAX = 2 ** 48 - 1;
-export const STAMP_COUNT_MAX = 2 ** 16 - 1;
+const STAMP_WALL_MS_MAX = 2 ** 48 - 1;
+const STAMP_COUNT_MAX = 2 ** 16 - 1;
 
 export class HybridClock {
   #wallMs = 0;

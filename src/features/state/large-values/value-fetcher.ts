@@ -4,8 +4,8 @@
  * It asks the member that offered the entry. That one may have ended since, so later attempts also
  * ask the author and random members. An entry that nobody delivers is dropped with a warning.
  */
-import { Alarm, ReportLimit, type Content, type ContentReference } from '../../../core/index.ts';
-import type { Peer, ResourceUsage } from '../../../core/index.ts';
+import { Alarm, ReportLimit } from '../../../core/index.ts';
+import type { Content, Peer, ResourceUsage } from '../../../core/index.ts';
 import { authorOf, compareEntries, type Entry } from '../entries/entry.ts';
 import type { OwnerNames } from '../entries/owner-names.ts';
 import { servesData } from '../entries/serves-data.ts';
@@ -58,8 +58,8 @@ export class ValueFetcher {
     this.#batches = new Batches(transferParts);
   }
 
-  add(env: StateEnv, entry: Entry, reference: ContentReference, origin: Origin): void {
-    this.waiting.add(env.now, entry, reference, origin);
+  add(env: StateEnv, entry: Entry, origin: Origin): void {
+    this.waiting.add(env.now, entry, origin);
     this.#ticks.set(env, this.#batches.isAsking(origin.from) ? TICK_MS : 0);
   }
 

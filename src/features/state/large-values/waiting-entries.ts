@@ -7,7 +7,7 @@
  * must not hide an older one that can.
  */
 import type { ContentReference, Peer } from '../../../core/index.ts';
-import { compareEntries, keyIdOf, type Entry } from '../entries/entry.ts';
+import { compareEntries, keyIdOf, referenceOf, type Entry } from '../entries/entry.ts';
 
 /** How an entry has reached this node. */
 export interface Origin {
@@ -63,7 +63,7 @@ export class WaitingEntries {
   }
 
   /** Without room, it's ignored. A sync offers it again. */
-  add(now: number, entry: Entry, reference: ContentReference, origin: Origin): void {
+  add(now: number, entry: Entry, origin: Origin): void {
     const id = keyIdOf(entry);
     if (this.size >= WAITING_KEYS_MAX && !this.#keys.has(id)) return;
     const key = this.#keys.getOrInsert(id, { id, sinceMs: now, offers: [], busyUntilMs: now });
@@ -72,7 +72,7 @@ export class WaitingEntries {
     if (order < 0 || (order === 0 && !isGivenUp(last!))) return;
     const sinceMs = order === 0 ? last!.sinceMs : now;
     const attempts = { failures: 0, isDisowned: false, dueMs: now };
-    const offer = { key, entry, reference, origin, sinceMs, ...attempts };
+    const offer = { key, entry, reference: referenceOf(entry)!, origin, sinceMs, ...attempts };
     const others = key.offers.filter((other) => other !== last);
     // Among equals the latest comes first, because the first members to offer are the busiest.
     key.offers = [offer, ...others].sort(byPromise).slice(0, OFFERS_PER_KEY_MAX);

@@ -6,38 +6,27 @@
  * too: to members in other zones, and around blocked TCP and broken links. Large clusters only
  * gossip. A burst also does without gossip while a channel is being opened, because that member
  * is probably starting, and must not read many copies of each entry.
- *
- * If a writer fails or loses a channel, a member may lack its last mail. Then the receivers gossip
- * that mail after all, and sync.
  */
-import {
-  isLive,
-  Alarm,
-  coverageMark,
-  type NodeId,
-  type Peer,
-  type ResourceUsage,
-} from '../../../core/index.ts';
+import { isLive, Alarm, type Peer, type ResourceUsage } from '../../../core/index.ts';
 import type { Member } from '../../../membership/contract/events.ts';
 import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Channels } from '../../channel/protocol.ts';
 import { BURST_MS, Turn } from '../../channel/turn.ts';
 import { RELAY_MS } from '../../channel/way.ts';
-import type { Entry } from '../entries/entry.ts';
 import { entryWithAge, type EntryRow } from '../table/entry-table.ts';
 import { type StateEnv, Timer } from '../wire/env.ts';
 import type { StateReplica } from '../store/state-replica.ts';
 import type { AntiEntropy } from '../sync/anti-entropy.ts';
-import { lengthOf, MAILED_BYTES_MAX, mailedLengthOf } from '../entries/value.ts';
+import { mailedLengthOf } from '../entries/value.ts';
 import { wholeOf } from '../entries/content.ts';
-import type { MailMessage, ParcelItem, StateParcel } from '../wire/mail-messages.ts';
+import type { ParcelItem, StateParcel } from '../wire/mail-messages.ts';
 import { mailBytesOf, Outbox, OUTBOX_ITEMS_MAX, PAGE_BYTES_MAX } from './outbox.ts';
-import type { OutboxItem, Request } from './outbox.ts';
+import type { OutboxItem, Page, Request } from './outbox.ts';
 import { LOOP_WRITES_MIN, WriteLoop } from './write-loop.ts';
 import { DETECTION_MS, RECENT_ROWS_MAX, RecentMail } from './recent-mail.ts';
 
-/** `new`: the channel is expected to open. `none`: gossip is needed, until that happens. */
-type Trust = 'open' | 'new' | 'none';
+/** `unavailable`: gossip is needed, until the channel opens. */
+type ChannelState = 'open' | 'opening' | 'unavailable';
 
 interface Receiver {
   readonly peer: Peer;
@@ -45,38 +34,28 @@ interface Receiver {
   readonly isNear: boolean;
   /** For each outbox, the position of the next write to send. */
   readonly positions: number[];
-  trust: Trust;
-  /** Checks for which it stays `new`. Time would also count the pauses of this node. */
+  channel: ChannelState;
+  /** Checks for which it stays `opening`. Time would also count the pauses of this node. */
   checksLeft: number;
   /** True from the report that it has missed mail until it has caught up. */
   isReported: boolean;
 }
 
-/** The items of one message, and the position in the outbox after them. */
-interface Page {
-  readonly items: readonly OutboxItem[];
-  readonly end: number;
-  /** The groups of members that its items ask to confirm. */
-  readonly groups: readonly (readonly Peer[])[];
-  /** Receivers in the same groups share a parcel. */
-  readonly parcels: Map<string, StateParcel | undefined>;
-}
-
 export class EntryMail {
   /** Number of times that a member has not read its mail in time. */
   droppedCount = 0;
+  readonly recent: RecentMail;
   readonly #view: FeatureView;
   readonly #channels: Channels;
   readonly #replica: StateReplica;
   readonly #antiEntropy: AntiEntropy;
   /** Own state, then the map: a flood of writes to the map must not delay state. */
   readonly #outboxes = [new Outbox(), new Outbox()] as const;
-  readonly #recent = new RecentMail();
   /** The other live members, from the first write on. */
   #receivers = new Map<Peer, Receiver>();
   #hasMembersChanged = true;
-  /** The least trust in a receiver at the last flush. */
-  #trust: Trust = 'none';
+  /** The worst state of a channel at the last flush. */
+  #worst: ChannelState = 'unavailable';
   /** When receivers last got mail that they have not gossiped. */
   #sentForAllMs = -Infinity;
   /** The request that travels with the write that is being made. */
@@ -101,6 +80,7 @@ export class EntryMail {
     this.#channels = channels;
     this.#replica = replica;
     this.#antiEntropy = antiEntropy;
+    this.recent = new RecentMail(view, replica, antiEntropy);
   }
 
   resourceUsage(): ResourceUsage {
@@ -118,7 +98,7 @@ export class EntryMail {
     if (request !== undefined) this.#next = undefined;
     this.#add(env, row, request);
     if (!this.#isEnoughFor(++this.#turnWrites) || this.#hasMembersChanged) return false;
-    this.#noteMailed(env, this.#replica.ownNodeId, row);
+    this.recent.add(this.#replica.ownNodeId, row, env.now);
     return true;
   }
 
@@ -131,7 +111,7 @@ export class EntryMail {
     asked: readonly Peer[],
     write: () => boolean,
   ): readonly Peer[] | undefined {
-    const isOpen = (peer: Peer): boolean => this.#receivers.get(peer)?.trust === 'open';
+    const isOpen = (peer: Peer): boolean => this.#receivers.get(peer)?.channel === 'open';
     const peers = asked.every(isOpen) ? asked : asked.filter(isOpen);
     const hasRoom = this.#outboxes.every(({ size }) => size < OUTBOX_ITEMS_MAX);
     this.#next = peers.length > 0 && hasRoom ? { waitId, key, peers } : undefined;
@@ -157,35 +137,17 @@ export class EntryMail {
     this.#flushedMs = env.now;
     if (this.#hasMembersChanged) this.#listReceivers(env);
     if (!this.#hasWrites) return;
-    this.#trust = 'open';
+    this.#worst = 'open';
     for (const receiver of this.#receivers.values()) {
       this.#checkChannel(env, receiver);
-      if (this.#trust === 'open' || receiver.trust === 'none') this.#trust = receiver.trust;
+      if (this.#worst === 'open' || receiver.channel === 'unavailable')
+        this.#worst = receiver.channel;
     }
     this.#outboxes.forEach((outbox, index) => {
       if (outbox.size > 0 || outbox.lostEnd > 0) this.#sendPages(env, index, urgent);
     });
     if (urgent !== undefined) this.#rest.set(env, BURST_MS);
     this.removeExpired(env);
-  }
-
-  handleMessage(env: StateEnv, from: Peer, message: MailMessage): void {
-    const { roster } = this.#view;
-    const slot = roster.slotOfPeer(from);
-    const writer = roster.info(slot)?.nodeId;
-    if (writer === undefined) return;
-    if (message.type === 'data-missed') return this.#gossipRecent(env, writer);
-    const needsGossip = !message.isForAll || roster.status(slot) !== 'alive';
-    const apply = (entry: Entry, bytes: Uint8Array | undefined): void => {
-      // Nobody knows whether the others can fetch a value that isn't in the parcel.
-      const shouldBroadcast = needsGossip || lengthOf(entry.value) > MAILED_BYTES_MAX;
-      const result = this.#replica.applyEntry(env, entry, { from, shouldBroadcast }, bytes);
-      this.#antiEntropy.handleNews(env, result);
-      if (result !== 'new' || needsGossip) return;
-      const row = this.#replica.table.rowOf(entry);
-      if (row !== undefined) this.#noteMailed(env, writer, row);
-    };
-    for (const { entry, bytes } of message.items) apply(entry, bytes);
   }
 
   handleTimer(env: StateEnv, timer: number): void {
@@ -202,18 +164,15 @@ export class EntryMail {
     const receiver = this.#receivers.get(peer);
     if (receiver === undefined) return;
     const isOpen = this.#channels.statusOf(peer).isOpen;
-    if (this.#isBehind(receiver) || isOpen !== (receiver.trust === 'open')) this.flush(env);
+    if (this.#isBehind(receiver) || isOpen !== (receiver.channel === 'open')) this.flush(env);
   }
 
   handleMemberChange(env: StateEnv, before: Member | undefined, after: Member | undefined): void {
-    const isSame = before?.nodeId === after?.nodeId;
-    if (before !== undefined && (!isSame || after?.status !== 'alive')) {
-      // A member that leaves has asked for gossip itself, if that was needed.
-      if (!isSame || after?.status !== 'left') this.#gossipRecent(env, before.nodeId);
-      else if (this.#recent.take(before.nodeId, env.now).length > 0) this.#antiEntropy.syncNow(env);
+    if (before !== undefined) {
+      this.recent.handleMemberChange(env, before, after);
+      const isSame = after?.nodeId === before.nodeId && after.peer === before.peer;
+      if (!isSame || !isLive(after.status)) this.#receivers.delete(before.peer);
     }
-    const hasEnded = !isSame || after?.peer !== before?.peer || !isLive(after!.status);
-    if (before !== undefined && hasEnded) this.#receivers.delete(before.peer);
     this.#hasMembersChanged = true;
     // A new member may have synced before the last writes of this node reached its partner.
     if (this.#hasWrites) this.#turnEnd.set(env, 0);
@@ -252,7 +211,7 @@ export class EntryMail {
 
   /** True if no gossip is needed: all channels are open, or a burst awaits those that open. */
   #isEnoughFor(writes: number): boolean {
-    return this.#trust === 'open' || (this.#trust === 'new' && writes > LOOP_WRITES_MIN);
+    return this.#worst === 'open' || (this.#worst === 'opening' && writes > LOOP_WRITES_MIN);
   }
 
   #clear(): void {
@@ -260,13 +219,9 @@ export class EntryMail {
     for (const outbox of this.#outboxes) outbox.dropBefore(Infinity);
   }
 
-  #outboxOf({ entry }: EntryRow): Outbox {
-    return this.#outboxes[entry.type === 'map' ? 1 : 0];
-  }
-
   #add(env: StateEnv, row: EntryRow, request: Request | undefined): void {
     const bytes = mailBytesOf(row);
-    this.#outboxOf(row).add(row, request);
+    this.#outboxes[row.entry.type === 'map' ? 1 : 0].add(row, request);
     this.#unsentBytes += bytes;
     const isFirst = this.#turn.add(env);
     this.#loop.add(env.now, request?.peers);
@@ -307,7 +262,7 @@ export class EntryMail {
       this.#receivers.set(peer, {
         peer,
         positions,
-        trust: 'new',
+        channel: 'opening',
         checksLeft: RELAY_MS / CHECK_MS,
         isReported: false,
         ...before.get(peer),
@@ -316,17 +271,17 @@ export class EntryMail {
     }
   }
 
-  /** Opens the channel if there is mail for it, and updates the trust. */
+  /** Opens the channel if there is mail for it, and updates its state. */
   #checkChannel(env: StateEnv, receiver: Receiver): void {
     const { peer, isNear, checksLeft } = receiver;
     const { isOpen } = this.#channels.statusOf(peer);
     if (isNear && !isOpen && this.#isBehind(receiver)) this.#channels.open(env, peer);
     if (isNear && isOpen) {
-      receiver.trust = 'open';
-    } else if (receiver.trust === 'new' && isNear && checksLeft > 0) {
+      receiver.channel = 'open';
+    } else if (receiver.channel === 'opening' && isNear && checksLeft > 0) {
       this.#checks.set(env, CHECK_MS);
-    } else if (receiver.trust !== 'none') {
-      receiver.trust = 'none';
+    } else if (receiver.channel !== 'unavailable') {
+      receiver.channel = 'unavailable';
       this.#requestGossip(env);
     }
   }
@@ -338,43 +293,35 @@ export class EntryMail {
       while (positions[index]! < outbox.end && this.#channels.statusOf(peer).hasRoom) {
         const position = positions[index]!;
         if (position < outbox.lostEnd) this.#antiEntropy.syncWith(env, peer, false);
-        if (!pages.has(position)) pages.set(position, pageAt(outbox, position));
-        const { end, groups, items, parcels } = pages.get(position)!;
-        const variant = groups.map((peers) => Number(peers.includes(peer))).join('');
-        if (!parcels.has(variant)) parcels.set(variant, this.#parcelFor(env, peer, items));
-        const mail = parcels.get(variant);
-        positions[index] = end;
-        if (mail?.isForAll === true) this.#sentForAllMs = env.now;
-        if (mail === undefined) continue;
+        const page = pages.getOrInsertComputed(position, () => outbox.pageAt(position));
+        positions[index] = page.end;
+        if (page.items.length === 0) continue;
+        const mail = this.#parcelFor(env, peer, page);
+        if (mail.isForAll) this.#sentForAllMs = env.now;
         if (peer === (urgent ?? peer)) this.#channels.send(env, peer, mail);
         else this.#channels.queue(env, peer, mail);
       }
     }
   }
 
-  #parcelFor({ now }: StateEnv, peer: Peer, page: readonly OutboxItem[]): StateParcel | undefined {
-    if (page.length === 0) return undefined;
-    const items = page.map((item) => {
-      const waitId = item.request?.peers.includes(peer) === true ? item.request.waitId : 0;
-      return this.#parcelItemOf(item, waitId, now);
-    });
-    return { type: 'data-parcel', isForAll: this.#isEnoughFor(items.length), items };
-  }
-
-  #parcelItemOf({ row }: OutboxItem, waitId: number, now: number): ParcelItem {
-    const entry = entryWithAge(row, now);
-    const isCarried = mailedLengthOf(entry.value) > 0;
-    const content = isCarried ? this.#replica.table.contents.contentOf(entry) : undefined;
-    return { entry, waitId, bytes: content && wholeOf(content) };
+  #parcelFor({ now }: StateEnv, peer: Peer, { groups, items, parcels }: Page): StateParcel {
+    const { contents } = this.#replica.table;
+    const toItem = ({ request, row }: OutboxItem): ParcelItem => {
+      const waitId = request?.peers.includes(peer) === true ? request.waitId : 0;
+      const entry = entryWithAge(row, now);
+      const content = mailedLengthOf(entry.value) > 0 ? contents.contentOf(entry) : undefined;
+      return { entry, waitId, bytes: content && wholeOf(content) };
+    };
+    const variant = groups.map((peers) => Number(peers.includes(peer))).join('');
+    return parcels.getOrInsertComputed(variant, () => ({
+      type: 'data-parcel',
+      isForAll: this.#isEnoughFor(items.length),
+      items: items.map(toItem),
+    }));
   }
 
   #isBehind({ positions }: Receiver): boolean {
     return positions[0]! < this.#outboxes[0].end || positions[1]! < this.#outboxes[1].end;
-  }
-
-  #noteMailed(env: StateEnv, writer: NodeId, row: EntryRow): void {
-    this.#recent.add(writer, row, env.now);
-    this.#antiEntropy.noteMail();
   }
 
   #reportIfDropped(env: StateEnv, receiver: Receiver): void {
@@ -391,7 +338,7 @@ export class EntryMail {
 
   /** Asks for gossip, because a member may lack mail of this node. */
   #requestGossip(env: StateEnv): void {
-    this.#gossipRecent(env, this.#replica.ownNodeId);
+    this.recent.gossip(env, this.#replica.ownNodeId);
     // Receivers have dropped older mail, so asking would only reopen idle connections.
     if (env.now > this.#sentForAllMs + DETECTION_MS) return;
     this.#sentForAllMs = -Infinity;
@@ -400,21 +347,6 @@ export class EntryMail {
         this.#channels.post(env, peer, { type: 'data-missed' }, 'frequent');
     }
   }
-
-  #gossipRecent(env: StateEnv, writer: NodeId): void {
-    const rows = this.#recent.take(writer, env.now);
-    if (rows.length === 0) return;
-    coverageMark('mail-gossiped');
-    for (const row of rows) this.#replica.broadcast.enqueue(env, row);
-    this.#antiEntropy.syncNow(env);
-  }
-}
-
-function pageAt(outbox: Outbox, position: number): Page {
-  const { end, items } = outbox.pageAt(position);
-  const groups = new Set<readonly Peer[]>();
-  for (const { request } of items) if (request !== undefined) groups.add(request.peers);
-  return { end, items, groups: [...groups], parcels: new Map() };
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Peer } from '../../../core/index.ts';
 import { Fifo } from '../../../core/limits/fifo.ts';
 import type { EntryRow } from '../table/entry-table.ts';
 import { mailedLengthOf } from '../entries/value.ts';
+import type { StateParcel } from '../wire/mail-messages.ts';
 
 export interface OutboxItem {
   readonly row: EntryRow;
@@ -18,6 +19,16 @@ export interface OutboxItem {
 export interface Request {
   readonly waitId: number;
   readonly peers: readonly Peer[];
+}
+
+/** The items of one message, and the position in the outbox after them. */
+export interface Page {
+  readonly items: readonly OutboxItem[];
+  readonly end: number;
+  /** The groups of members that its items ask to confirm. */
+  readonly groups: readonly (readonly Peer[])[];
+  /** Receivers in the same groups share a parcel. */
+  readonly parcels: Map<string, StateParcel>;
 }
 
 export class Outbox {
@@ -44,9 +55,9 @@ export class Outbox {
     return Math.max(this.#start, this.end - count);
   }
 
-  /** Returns the items of one message, and the position after them. */
-  pageAt(position: number): { readonly items: readonly OutboxItem[]; readonly end: number } {
+  pageAt(position: number): Page {
     const items: OutboxItem[] = [];
+    const groups = new Set<readonly Peer[]>();
     let bytes = 0;
     let index = Math.max(position - this.#start, 0);
     for (const { size } = this; index < size; index++) {
@@ -55,8 +66,9 @@ export class Outbox {
       bytes += mailBytesOf(item.row);
       if (bytes > PAGE_BYTES_MAX && items.length > 0) break;
       items.push(item);
+      if (item.request !== undefined) groups.add(item.request.peers);
     }
-    return { items, end: this.#start + index };
+    return { items, end: this.#start + index, groups: [...groups], parcels: new Map() };
   }
 
   /** Drops the oldest items if they are replaced, too many, or from before `timeMs`. */

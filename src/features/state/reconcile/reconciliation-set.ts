@@ -51,7 +51,7 @@ export class ReconciliationSet<T = unknown> {
     assert(digest.length === DIGEST_BYTES, 'a digest has 16 bytes');
     const slot = this.#freeSlots.pop() ?? this.#entries.length;
     this.#entries[slot] = entry;
-    this.#growWords();
+    this.#words = withRoom(this.#words, this.#entries.length * DIGEST_WORDS);
     for (let word = 0, at = 0; word < DIGEST_WORDS; word++, at += 4) {
       this.#words[slot * DIGEST_WORDS + word] =
         (digest[at]! << 24) | (digest[at + 1]! << 16) | (digest[at + 2]! << 8) | digest[at + 3]!;
@@ -78,13 +78,6 @@ export class ReconciliationSet<T = unknown> {
     }
   }
 
-  #growWords(): void {
-    if (this.#entries.length * DIGEST_WORDS <= this.#words.length) return;
-    const words = new Int32Array(this.#words.length * 2);
-    words.set(this.#words);
-    this.#words = words;
-  }
-
   #addToChecksum(slot: number, sign: 1 | -1): void {
     const at = slot * DIGEST_WORDS;
     const low = this.#low + sign * (this.#words[at + 1]! >>> 0);
@@ -95,6 +88,14 @@ export class ReconciliationSet<T = unknown> {
 }
 
 const INITIAL_SLOTS = 16;
+
+/** Returns the array if it has room for `length` words, and otherwise a larger copy. */
+export function withRoom(words: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
+  if (length <= words.length) return words;
+  const grown = new Int32Array(Math.max(length, 2 * words.length));
+  grown.set(words);
+  return grown;
+}
 
 export function isEmptySet({ high, low }: SetChecksum): boolean {
   return high === 0 && low === 0;

@@ -9,7 +9,7 @@
  * was found in. Both end the session as `invalid`, so the work is bounded by the number of symbols.
  */
 import { coverageMark } from '../../../core/index.ts';
-import type { ReconciliationSet } from './reconciliation-set.ts';
+import { withRoom, type ReconciliationSet } from './reconciliation-set.ts';
 import { SALTED_WORDS, type SaltKey } from './salt.ts';
 import { SYMBOLS_MAX, SymbolEncoder } from './symbol-encoder.ts';
 import { COUNT_WORD, addToSymbols, SYMBOL_WORDS } from './symbol-positions.ts';
@@ -115,11 +115,7 @@ export class SymbolDecoder {
 
   #subtractOwn({ from, words }: Symbols, start: number, end: number): void {
     const own = this.#encoder.symbols(start, end).words;
-    if (end * SYMBOL_WORDS > this.#remaining.length) {
-      const grown = new Int32Array(Math.max(end, 2 * start) * SYMBOL_WORDS);
-      grown.set(this.#remaining);
-      this.#remaining = grown;
-    }
+    this.#remaining = withRoom(this.#remaining, end * SYMBOL_WORDS);
     const remaining = this.#remaining;
     const offset = (start - from) * SYMBOL_WORDS;
     for (let at = 0; at < own.length; at += SYMBOL_WORDS) {

@@ -4,7 +4,7 @@
  * It uses a copy of the set, so later changes of the set have no effect. Each call looks at every
  * entry once and adds it to its new symbols: O(entries · log symbols) in total.
  */
-import type { ReconciliationSet } from './reconciliation-set.ts';
+import { withRoom, type ReconciliationSet } from './reconciliation-set.ts';
 import { Salt, SALTED_WORDS, type SaltKey } from './salt.ts';
 import type { Symbols } from './symbols.ts';
 import { SYMBOLS_FIRST } from './symbol-plan.ts';
@@ -68,31 +68,25 @@ export class SymbolEncoder {
   /** Slots of the entries with these ids, in any order. See `SetDifference.onlyThereIds`. */
   slotsOf(ids: readonly number[]): number[] {
     const wanted = new Set(ids.map((id) => id | 0));
-    const found: number[] = [];
-    this.#slots.forEach((slot, row) => {
-      if (wanted.has(this.#salted[row * SALTED_WORDS]!)) found.push(slot);
-    });
-    return found;
+    return this.#slotsWhere((at) => wanted.has(this.#salted[at]!));
   }
 
   /** Slots of the entries with these salted digests, in any order. */
   findSlots(digests: readonly Int32Array[]): number[] {
     const byId = new Map(digests.map((words) => [words[0]!, words]));
-    const found: number[] = [];
-    this.#slots.forEach((slot, row) => {
-      const at = row * SALTED_WORDS;
-      const words = byId.get(this.#salted[at]!);
-      if (words?.every((word, i) => word === this.#salted[at + i]) === true) found.push(slot);
-    });
-    return found;
+    return this.#slotsWhere((at) =>
+      byId.get(this.#salted[at]!)?.every((word, i) => word === this.#salted[at + i]),
+    );
+  }
+
+  /** @param matches gets the index of an entry's words in `#salted` */
+  #slotsWhere(matches: (at: number) => boolean | undefined): number[] {
+    const found = this.#slots.filter((_, row) => matches(row * SALTED_WORDS));
+    return [...found];
   }
 
   #extend(to: number): void {
-    if (to * SYMBOL_WORDS > this.#words.length) {
-      const grown = new Int32Array(Math.max(to, 2 * this.#made) * SYMBOL_WORDS);
-      grown.set(this.#words);
-      this.#words = grown;
-    }
+    this.#words = withRoom(this.#words, to * SYMBOL_WORDS);
     const { setSize } = this;
     const next = this.#next;
     for (let row = 0; row < setSize; row++) {

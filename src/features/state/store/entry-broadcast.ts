@@ -26,7 +26,7 @@ export class EntryBroadcast {
   readonly #completeness: MapCompleteness;
   readonly #stateQueue = new TransmitQueue<EntryRow>();
   readonly #mapQueue = new TransmitQueue<EntryRow>();
-  readonly #fairShare = new FairShare([1, 1]);
+  readonly #fairShare = new FairShare();
   readonly #round = new Alarm(Timer.StateGossip);
   #nextRoundMs = 0;
   readonly #volume = new LeakyBucket(VOLUME_MS);

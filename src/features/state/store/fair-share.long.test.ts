@@ -22,24 +22,23 @@ function sum(sizes: readonly number[]): number {
 
 test('while all fits, all goes, in order within each class', () => {
   const queues = [[100], [600, 500]];
-  expect(pack(new FairShare([1, 1]), queues)).toEqual([[100], [600, 500]]);
+  expect(pack(new FairShare(), queues)).toEqual([[100], [600, 500]]);
 });
 
-test('a flood of one class leaves the others their share of each packet', () => {
-  const share = new FairShare([2, 1, 1]);
+test('a flood of one class leaves the other its share of each packet', () => {
+  const share = new FairShare();
   const user = Array.from({ length: 100 }, () => 100);
-  const queues = [Array.from({ length: 10 }, () => 60), [300], user];
-  expect(pack(share, queues).map(({ length }) => length)).toEqual([10, 1, 4]);
+  const queues = [Array.from({ length: 10 }, () => 60), user];
+  expect(pack(share, queues).map(({ length }) => length)).toEqual([10, 7]);
   // The flood may use the whole packet if nothing else waits.
-  expect(pack(share, queues).map(({ length }) => length)).toEqual([0, 0, 13]);
+  expect(pack(share, queues).map(({ length }) => length)).toEqual([0, 13]);
 });
 
-test('in a flood each class has its weight of the bytes, whatever its items', async () => {
+test('in a flood each class has half of the bytes, whatever its items', async () => {
   const items = fc.array(fc.integer({ min: 1, max: PACKET }), { minLength: 1, maxLength: 5 });
-  const kinds = fc.array(fc.tuple(fc.constantFrom(1, 2, 5), items), { minLength: 2, maxLength: 4 });
   await fc.assert(
-    fc.property(kinds, (classes) => {
-      const share = new FairShare(classes.map(([weight]) => weight));
+    fc.property(fc.tuple(items, items), (classes) => {
+      const share = new FairShare();
       const sent = classes.map(() => 0);
       const next = classes.map(() => 0);
       const packets = 400;
@@ -50,7 +49,7 @@ test('in a flood each class has its weight of the bytes, whatever its items', as
           PACKET,
           classes.map(() => 1e9),
           (kind, room) => {
-            const sizes = classes[kind]![1];
+            const sizes = classes[kind]!;
             const nextBytes = (): number => sizes[next[kind]! % sizes.length]!;
             let used = 0;
             for (; used + nextBytes() <= room; next[kind]!++) used += nextBytes();
@@ -63,17 +62,14 @@ test('in a flood each class has its weight of the bytes, whatever its items', as
         expect(left).toBeLessThan(PACKET); // At least one class sends.
         total += PACKET - left;
       }
-      const weights = classes.reduce((all, [weight]) => all + weight, 0);
-      for (const [kind, [weight]] of classes.entries()) {
-        expect(sent[kind]! / total).toBeGreaterThan((weight / weights) * 0.9);
-      }
+      for (const bytes of sent) expect(bytes / total).toBeGreaterThan(0.45);
     }),
     { numRuns: 40 },
   );
 });
 
 test('an item as large as a packet is sent soon beside many small ones', () => {
-  const share = new FairShare([1, 1]);
+  const share = new FairShare();
   const [large, small]: [number[], number[]] = [[PACKET], []];
   let packets = 0;
   for (; large.length > 0; packets++) {

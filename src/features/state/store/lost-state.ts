@@ -3,7 +3,7 @@
  * a while after the restart, so this node fetches them and writes them again.
  */
 import { coverageMark, type Content, type Peer } from '../../../core/index.ts';
-import { referenceOf, type StateEntry } from '../entries/entry.ts';
+import type { StateEntry } from '../entries/entry.ts';
 import type { HeldValue } from '../entries/value.ts';
 import type { ValueFetcher } from '../large-values/value-fetcher.ts';
 import type { EntryTable } from '../table/entry-table.ts';
@@ -31,7 +31,7 @@ export class LostState {
   /** Call it when a member has answered a sync. */
   fetch(env: StateEnv, from: Peer): void {
     for (const entry of this.#hasAsked ? [] : this.entries.values())
-      this.#replica.fetcher.add(env, entry, referenceOf(entry)!, { from, shouldBroadcast: true });
+      this.#replica.fetcher.add(env, entry, { from, shouldBroadcast: true });
     this.#hasAsked = true;
   }
 

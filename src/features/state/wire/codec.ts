@@ -13,11 +13,9 @@
 import { CONTENT_BYTES_MAX, HASH_BYTES, readHash, writeHash } from '../entries/content.ts';
 import { INLINE_BYTES_MAX, isInline, type Value, type ValueKind } from '../entries/value.ts';
 import { KEY_BYTES_MAX, VERSION_MAX, type Entry } from '../entries/entry.ts';
-import { STAMP_COUNT_MAX, type Stamp } from '../entries/hybrid-clock.ts';
 import { AGE_MS_MAX } from '../../../membership/members/member-info.ts';
 import { readSymbols, sizeOfSymbols, symbolCount, writeSymbols } from '../reconcile/symbols.ts';
 import { SALT_BYTES, type SaltKey } from '../reconcile/salt.ts';
-import type { SetChecksum } from '../reconcile/reconciliation-set.ts';
 import {
   readList,
   ANYONE,
@@ -130,8 +128,10 @@ function read(type: StateMessage['type'], from: Reader): StateMessage | undefine
     case 'data-gossip':
       return { type, entries: readEntries(from) };
     case 'data-compare':
-    case 'data-agree':
-      return { type, mapStatus: readMapStatus(from.u8(), from), checksum: readChecksum(from) };
+    case 'data-agree': {
+      const mapStatus = readMapStatus(from.u8(), from);
+      return { type, mapStatus, checksum: { high: from.u32(), low: from.u32() } };
+    }
     case 'data-page': {
       const bits = from.u8();
       const mapStatus = readMapStatus(bits >> 2, from);
@@ -165,10 +165,6 @@ function readMapStatus(number: number, from: Reader): MapStatus {
   const status = MAP_STATUSES[number];
   if (status === undefined) from.fail();
   return status ?? 'fresh';
-}
-
-function readChecksum(from: Reader): SetChecksum {
-  return { high: from.u32(), low: from.u32() };
 }
 
 function readCount(from: Reader): number {
@@ -224,20 +220,14 @@ export function readEntry(from: Reader): Entry {
   const key = from.text(KEY_BYTES_MAX);
   if (key === '') from.fail();
   if (flags & IS_MAP) {
-    const stamp = readStamp(from);
+    const stamp = { wallMs: from.u48(), count: from.u16(), by: readWriter(from) };
     return { type: 'map', key, stamp, value: readValue(flags, from), ageMs: readAge(flags, from) };
   }
   const owner = readWriter(from);
   const version = from.varint();
-  if (owner === ANYONE || version < 1 || version > VERSION_MAX) from.fail();
+  if (version < 1 || version > VERSION_MAX) from.fail();
   const value = readValue(flags, from);
   return { type: 'state', owner, key, version, value, ageMs: readAge(flags, from) };
-}
-
-function readStamp(from: Reader): Stamp {
-  const stamp = { wallMs: from.u48(), count: from.u16(), by: readWriter(from) };
-  if (stamp.by === ANYONE || stamp.count > STAMP_COUNT_MAX) from.fail();
-  return stamp;
 }
 
 /** Entries in a row mostly have one writer. They share its nodeId, which saves time and memory. */
@@ -247,6 +237,7 @@ function readWriter(from: Reader): NodeId {
   if (high !== lastWriter.high || low !== lastWriter.low) {
     lastWriter = { high, low, id: nodeId(high, low) };
   }
+  if (lastWriter.id === ANYONE) from.fail();
   return lastWriter.id;
 }
 
