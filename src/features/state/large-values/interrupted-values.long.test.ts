@@ -169,6 +169,24 @@ test('a key that changes faster than it is fetched advances, within the memory l
   expect(versionAt(nodes.b)).toBe(160);
 });
 
+test('a 16 MB value that keeps being replaced stays readable, in bounded memory', async () => {
+  const { nodes, settle, world } = await worldCluster(['a', 'b'], {}, { network });
+  await settle(nodes.a.map.set('k', version(1, 16e6)));
+  let confirmed = 1;
+  for (let i = 2; i <= 14; i++) {
+    nodes.a.map.set('k', version(i, 16e6)).then(
+      () => (confirmed = Math.max(confirmed, i)),
+      () => {},
+    );
+    await world.run(3000); // A transfer takes twice as long.
+    expect(versionAt(nodes.b)).toBeGreaterThanOrEqual(confirmed);
+    for (const { load } of Object.values(nodes))
+      expect(load.parts['bytes of large values']).toBeLessThanOrEqual(4 * 16e6);
+  }
+  expect(versionAt(nodes.b)).toBeGreaterThan(5);
+  expect(warningsOf(world, /map key k changes faster/)).toHaveLength(1);
+});
+
 test('a full member keeps the previous value, and gets the new one once it has room', async () => {
   const tuning = { valuesBytesMax: 300_000 };
   const { nodes, settle, world } = await worldCluster(['a', 'b', 'c'], { tuning });
@@ -179,6 +197,7 @@ test('a full member keeps the previous value, and gets the new one once it has r
   world.heal();
   await world.run(30_000);
   expect(versionAt(nodes.c)).toBe(1);
+  expect(nodes.c.load.parts['bytes of large values']).toBeLessThanOrEqual(tuning.valuesBytesMax);
   expect(warningsOf(world, /cannot store map key k /)).toHaveLength(1);
   nodes.c.state.delete('ballast');
   await world.run(60_000);
