@@ -13,7 +13,7 @@ const RECIPES = ['tRPC', 'GraphQL'];
 beforeAll(async () => {
   await installProject('test/recipes/subscriptions', folder);
   addHearsay(folder);
-  const page = readFileSync('docs/reference/topics.md', 'utf8');
+  const page = readFileSync('docs/guide/topics.md', 'utf8');
   for (const name of RECIPES) {
     const [, code] = page.split(`### ${name}\n`)[1]!.split(/```\w*\n/);
     writeFileSync(join(folder, `${name}.ts`), code!);
