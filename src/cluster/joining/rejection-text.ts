@@ -13,7 +13,7 @@ const INVALID = 'not a valid packet or frame';
 const LATER_RELEASE = 'an unknown kind of input, perhaps from a later release';
 const INVALID_START = 'an invalid handshake';
 
-/** `docs/reference/security.md` has the same reasons. */
+/** `docs/guide/security.md` has the same reasons. */
 const REASONS: Readonly<Record<string, string>> = {
   plain: 'not encrypted, but this node has a key',
   key: 'encrypted with a key that this node does not have',

@@ -68,7 +68,7 @@ export const NETWORK_METRICS = metrics<HostCounters>({
     ],
   },
   hearsay_input_rejected_total: {
-    help: 'Rejected packets, frames and connections, by reason (see docs/reference/security.md).',
+    help: 'Rejected packets, frames and connections, by reason (see docs/guide/security.md).',
     labels: ['reason'],
     read: ({ rejected }) => samplesOf({ ...NOTHING_REJECTED, ...rejected }),
   },

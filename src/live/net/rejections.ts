@@ -21,7 +21,7 @@ export type ReportRejections = (
 
 /**
  * Counts rejected inputs and reports them at a limited rate, so that invalid packets cannot fill a
- * log. `docs/reference/security.md` explains the reasons.
+ * log. `docs/guide/security.md` explains the reasons.
  *
  * The first rejection with a reason and source is reported at once, later ones at most every ten
  * seconds. If the table is full, new sources share one entry.

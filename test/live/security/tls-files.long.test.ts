@@ -61,7 +61,7 @@ test('intermediates work beside the certificate, and beside the authority', asyn
 });
 
 test('the recipe of the manual works, and so does one self-signed certificate', async () => {
-  const manual = readFileSync(join(root, 'docs/reference/security.md'), 'utf8');
+  const manual = readFileSync(join(root, 'docs/guide/security.md'), 'utf8');
   execSync(/```sh\n(openssl .*?)```/s.exec(manual)![1]!, { cwd: nodes.folder, stdio: 'pipe' });
   const file = (name: string): string => join(nodes.folder, `${name}.pem`);
   for (const [cert, key] of [
