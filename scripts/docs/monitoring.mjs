@@ -1,4 +1,4 @@
-// The table of metrics in docs/reference/monitoring.md.
+// The table of metrics in docs/guide/monitoring.md.
 import { compiled } from './files.mjs';
 import { table } from './table.mjs';
 

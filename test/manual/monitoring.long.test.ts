@@ -31,7 +31,8 @@ describePage(GUIDE, {
     expect(await statusOf(`${url}/v1/health/ready`)).toBe(200);
     for (const path of ['/v1/members', '/metrics']) expect(await statusOf(url + path)).toBe(404);
     const metrics = await textOf(`http://127.0.0.1:${port}/metrics`);
-    for (const series of readFileSync(GUIDE, 'utf8').match(/hearsay_[^`]+/g)!) {
+    const [toWatch] = /^## Watch the metrics[^#]*/m.exec(readFileSync(GUIDE, 'utf8'))!;
+    for (const series of toWatch.match(/hearsay_[^`]+/g)!) {
       expect(metrics).toContain(`\n${series} `);
     }
     await fetch(`${url}/leave`);
@@ -45,6 +46,10 @@ describePage(GUIDE, {
     expect(await statusOf(`${url}/healthz`)).toBe(200);
     await fetch(`${url}/leave`);
     expect(await statusOf(`${url}/healthz`)).toBe(503);
+  },
+  tracingChannel: async (sample) => {
+    const after = `await cluster.send(cluster.self, 'unknown', 1).catch(() => {});`;
+    await sample.start({ after }).line(/NO_HANDLER/);
   },
   logger: async (sample) => {
     const app = sample.start();
