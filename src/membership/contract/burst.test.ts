@@ -32,3 +32,12 @@ test.for([
   for (let ms = 0; ms <= 5000; ms += 100) burst.add(ms, row.share);
   expect(burst.pauseMs(5000)).toBe(row.pauseMs);
 });
+
+test('a burst goes on when an overload slows the node down', () => {
+  const condition = { lagFactor: 1 };
+  const burst = new Burst({ config, roster: { live: 100 }, condition }, 1);
+  burst.add(0, 1.5);
+  condition.lagFactor = 20;
+  burst.add(1, 0.1);
+  expect(burst.holdsGossip(1)).toBe(true);
+});

@@ -35,8 +35,9 @@ export class Burst {
   add(now: number, share: number): void {
     if (!maySlowDown(this.#node.config, this.#node.roster.live)) return;
     // Short of CPU, news comes in slower and gossip costs more, so the bucket drains slower too.
-    this.#bucket.sizeMs = BUCKET_PERIODS * this.steadyPauseMs;
-    this.#bucket.add(now, share * this.#bucket.sizeMs);
+    const sizeMs = BUCKET_PERIODS * this.steadyPauseMs;
+    this.#bucket.resize(now, sizeMs);
+    this.#bucket.add(now, share * sizeMs);
     if (this.holdsGossip(now)) this.extend(now);
   }
 

@@ -18,7 +18,10 @@ export class Congestion {
   }
 
   noteRoundTrip(ms: number | undefined): void {
-    if (ms !== undefined) this.#roundTripsMs = [this.#roundTripsMs[1], ms];
+    if (ms === undefined) return;
+    // A wait for this node's own CPU says nothing about its link, and the burst slows down for it.
+    const linkMs = this.#view.condition.ownLagFactor > 1 ? 0 : ms;
+    this.#roundTripsMs = [this.#roundTripsMs[1], linkMs];
   }
 
   /** A node that isn't behind has nothing to fetch twice. */
