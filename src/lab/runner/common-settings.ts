@@ -11,7 +11,7 @@ import { choice, fanouts, LOSS, refuse, sizes, time, whole } from '../basics/par
 import type { Parameter } from '../basics/parameter.ts';
 import { DESIGN_OPTIONS } from '../designs/design-options.ts';
 import { systemKey } from '../designs/system-names.ts';
-import { QUOTA_MIN } from '../../sim/cpu/cpu-model.ts';
+import { isQuota, QUOTA_TEXT } from '../../sim/cpu/cpu-model.ts';
 import { NODES_MAX } from '../../sim/scenario/scenario-format.ts';
 
 /** Times are in milliseconds. */
@@ -63,11 +63,11 @@ const UNTIL_MS_MAX = 7 * 86_400_000;
 export const CPU: Parameter<number> = {
   help: 'CPU quota per node, such as 0.1 or 10% of a core (default: computing is free)',
   placeholder: 'quota',
-  advice: `Expected a share of a core from ${QUOTA_MIN} to 1, such as 0.1 or 10%.`,
+  advice: `Expected ${QUOTA_TEXT}, such as 0.1 or 10%.`,
   step: 0.1,
   read(text) {
     const quota = parseShare(text) ?? Number.NaN;
-    return quota >= QUOTA_MIN && quota <= 1 ? quota : undefined;
+    return isQuota(quota) ? quota : undefined;
   },
 };
 

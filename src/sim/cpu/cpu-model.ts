@@ -37,6 +37,8 @@ export type Work = keyof typeof COSTS_MS;
 
 /** With less, a node couldn't answer the pings of an idle cluster. */
 export const QUOTA_MIN = 0.001;
+/** What `isQuota` accepts, for error messages. */
+export const QUOTA_TEXT = `a share of a core from ${QUOTA_MIN} to 1`;
 
 /** @throws UsageError BAD_OPTION */
 export function checkCpuModel(model: CpuModel): void {
@@ -52,10 +54,13 @@ export function checkCpuModel(model: CpuModel): void {
   }
 }
 
+export function isQuota(value: number): boolean {
+  return isAmount(value) && value <= 1;
+}
+
 /** @throws UsageError BAD_OPTION */
 export function checkQuota(field: string, quota: number): void {
-  const isShare = (value: number): boolean => isAmount(value) && value <= 1;
-  check(field, quota, isShare, `a share of a core from ${QUOTA_MIN} to 1`);
+  check(field, quota, isQuota, QUOTA_TEXT);
 }
 
 function check(field: string, value: number, is: (value: number) => boolean, what: string): void {

@@ -1,7 +1,7 @@
 /** The zod schemas that scenario files are made of, and their error messages. */
 import { z } from 'zod';
 import { nearestName, parseDuration, parseNumber, parseShare } from '../../core/setting-text.ts';
-import { QUOTA_MIN } from '../cpu/cpu-model.ts';
+import { isQuota, QUOTA_MIN, QUOTA_TEXT } from '../cpu/cpu-model.ts';
 import { expectedText, FieldError, valueText, type FieldPath } from './field-error.ts';
 
 /** A trailing `?` marks an optional field, for which `null` counts as not set. */
@@ -70,12 +70,11 @@ export const fraction = alsoAsText(
   z.number(expected('a number from 0 to 1, such as 0.05 or 5%')).min(0).max(1),
 ).meta(NUMBER_OR_TEXT);
 
+const NOT_A_QUOTA = expected(`${QUOTA_TEXT}, such as 0.1 or 10%`);
+
 export const quota = alsoAsText(
   parseShare,
-  z
-    .number(expected(`a share of a core from ${QUOTA_MIN} to 1, such as 0.1 or 10%`))
-    .min(QUOTA_MIN)
-    .max(1),
+  z.number(NOT_A_QUOTA).refine(isQuota, NOT_A_QUOTA).meta({ minimum: QUOTA_MIN, maximum: 1 }),
 ).meta(NUMBER_OR_TEXT);
 
 export function duration(min = 0): z.ZodType {
