@@ -1,5 +1,6 @@
 export * from './bytes/bytes.ts';
 export * from './contract/alarm.ts';
+export * from './contract/block-detector.ts';
 export * from './contract/design.ts';
 export * from './contract/env.ts';
 export * from './errors.ts';

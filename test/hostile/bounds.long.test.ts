@@ -44,9 +44,9 @@ test('forgets old connections for indirect pings', () => {
 
 const ID = '00000000000000bb';
 
-test('limits open and queued join requests', () => {
+test('limits the open and queued requests of 10,000 joins', () => {
   const world = among('b');
-  for (const i of range(1500 + QUEUED_JOINS_MAX)) {
+  for (const i of range(10_000)) {
     const peer = world.book.peer(`10.9.${i >> 8}.${i & 255}:1`, ID);
     const info = world.info('new', { peer });
     world.command((node, env) =>
@@ -54,7 +54,7 @@ test('limits open and queued join requests', () => {
     );
   }
   const { joinRequests, turnedAway } = world.node.load;
-  expect([joinRequests, turnedAway.joinRequests]).toEqual([1024, 476]);
+  expect([joinRequests, turnedAway.joinRequests]).toEqual([1024, 8976 - QUEUED_JOINS_MAX]);
   world.run(5000);
   expect(world.node.load.joinRequests).toBe(0);
 });

@@ -75,9 +75,7 @@ export class LiveInstance<P extends Protocol<M, E>, M, E> {
     const { nodeId, random } = randomness;
     this.nodeId = nodeId;
     this.protocol = options.create();
-    const onBlocked = (forMs: number, count: number): void =>
-      onHostEvent({ type: 'loop-blocked', forMs, count });
-    this.#timers = new Timers({ now, counters, onBlocked, unref: options.unref });
+    this.#timers = new Timers({ now, counters, onBlocked: onHostEvent, unref: options.unref });
     this.#retainedRoutes = new RetainedRoutes(book);
     this.#context = {
       ...options,

@@ -7,7 +7,7 @@ function setUp() {
   const counters = new Counters();
   const clock = { now: 1000 };
   const blocks: number[] = [];
-  const onBlocked = (forMs: number) => blocks.push(forMs);
+  const onBlocked = ({ forMs }: { forMs: number }) => blocks.push(forMs);
   const timers = new Timers({ now: () => clock.now, counters, onBlocked });
   return { counters, clock, timers, blocks };
 }

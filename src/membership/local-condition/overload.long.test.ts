@@ -1,6 +1,7 @@
 /** Clusters that are short of CPU time. "Work" is the time that the simulator charges for. */
 import { expect, onTestFinished, test } from 'vitest';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { SILENT } from '../../core/logger.ts';
 import type { CpuModel } from '../../sim/cpu/cpu-model.ts';
 import { World } from '../../sim/testing/world.ts';
 
@@ -14,6 +15,8 @@ function fleet(size: number, cpu: CpuModel, { spreadMs = 0, seed = 1 } = {}) {
   onTestFinished(() => world.close());
   const clusters: Cluster[] = [];
   const failed: string[] = [];
+  /** The member that has logged each warning about its CPU. */
+  const warned: string[] = [];
   const sent = new Map<string, number>();
   world.counts.observeMessages({
     handleSend: ({ type }) => void sent.set(type, (sent.get(type) ?? 0) + 1),
@@ -24,7 +27,9 @@ function fleet(size: number, cpu: CpuModel, { spreadMs = 0, seed = 1 } = {}) {
       await io.sleep(i && 200 + (i * spreadMs) / size);
       const seeds = i === 0 ? [] : ['m0'];
       const options = { name: `m${i}`, seeds, retry: true, tags: { text: 'x'.repeat(200) } };
-      clusters[i] = await io.joinCluster({ ...options, bind: '0.0.0.0:7946', insecure: true });
+      const warn = (text: string) => /short of CPU/.test(text) && warned.push(`m${i}`);
+      const local = { bind: '0.0.0.0:7946', insecure: true, logger: { ...SILENT, warn } };
+      clusters[i] = await io.joinCluster({ ...options, ...local });
       clusters[i]!.on('member-failed', ({ member }) => failed.push(member.name));
     });
   }
@@ -40,7 +45,7 @@ function fleet(size: number, cpu: CpuModel, { spreadMs = 0, seed = 1 } = {}) {
   }
   const countListing = (count: number) => clusters.filter((one) => one.members.size === count);
   const start = () => phase(() => countListing(size).length === size);
-  return { world, clusters, failed, sent, phase, start, countListing };
+  return { world, clusters, failed, warned, sent, phase, start, countListing };
 }
 
 test('a start on crowded cores takes no more work than one on fast cores', async () => {
@@ -49,6 +54,20 @@ test('a start on crowded cores takes no more work than one on fast cores', async
   expect(ratio).toBeLessThan(1.3);
   expect(slow!.failed).toEqual([]);
   expect(slow!.sent.get('admit')).toBeLessThan(105);
+});
+
+test('offers on crowded cores take little more work than on fast cores', async () => {
+  const workOf = async (cpu: CpuModel, seed: number): Promise<number> => {
+    const { world, clusters, phase, start } = fleet(100, cpu, { spreadMs: 2500, seed });
+    await start();
+    await world.run(35_000);
+    for (const { services } of clusters) services.offer('search', { port: 8080 });
+    const knowsAll = ({ services }: Cluster): boolean => services.list('search').length === 100;
+    return (await phase(() => clusters.every(knowsAll))).work;
+  };
+  let work = 0;
+  for (const seed of [1, 2, 3]) work += await workOf(CROWDED, seed);
+  expect(work / 3 / (await workOf(FAST, 1))).toBeLessThan(1.3);
 });
 
 test('a throttled seed at most doubles the work of a start', async () => {
@@ -101,6 +120,41 @@ test('a member whose acks are late gets few pings by stream, and stays a member'
   await world.run(120_000);
   expect(failed).toEqual([]);
   expect(sent.get('probe')).toBeLessThan(150); // Otherwise about 600.
+});
+
+test('a member that delays all its replies does not slow the detection of another', async () => {
+  const foundMs = async (delayMs: number): Promise<number> => {
+    let sumMs = 0;
+    for (let seed = 1; seed <= 20; seed++) {
+      const { world, clusters, phase, start } = fleet(10, {}, { seed });
+      await start();
+      world.slow('m8', delayMs);
+      await world.run(30_000);
+      world.powerOff('m9');
+      const others = clusters.slice(0, 8);
+      sumMs += (
+        await phase(() => others.every(({ members }) => members.get('m9')!.status === 'dead'))
+      ).ms;
+    }
+    return sumMs;
+  };
+  expect((await foundMs(1500)) / (await foundMs(0))).toBeLessThan(1.3);
+});
+
+test('in an overload that never ends, members warn once a minute and find a loss', async () => {
+  const { world, clusters, failed, warned, phase, start, countListing } = fleet(40, {});
+  await start();
+  for (const { name } of world.processes) if (name !== 'm0') world.throttle(name, 0.001);
+  for (let version = 0; version < 60; version++) {
+    for (const cluster of clusters) cluster.setTags({ version: `${version}` });
+    await world.run(5000);
+  }
+  const counts = Map.groupBy(warned, (name) => name);
+  expect([counts.has('m0'), counts.size]).toEqual([false, 39]);
+  expect(Math.max(...counts.values().map(({ length }) => length))).toBeLessThanOrEqual(5);
+  expect(failed).toEqual([]);
+  world.powerOff('m39');
+  await phase(() => countListing(39).length === 39);
 });
 
 test('members with 0.5 % of a core each keep counting under a lock', async () => {

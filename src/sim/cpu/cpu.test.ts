@@ -61,6 +61,19 @@ test('a late timer lets the waiting input go first', () => {
   expect(b.protocol.calls.slice(-2).map(({ text }) => text)).toEqual(['reply', '1']);
 });
 
+test('timers that wait together report one block, and only on their own node', () => {
+  const { simulation, a, b } = nodes({});
+  const blocks: [string, number | undefined][] = [];
+  simulation.on(({ name }, event) => {
+    if (event.type === 'loop-blocked') blocks.push([name, event.count]);
+  });
+  simulation.apply({ type: 'throttle', node: 'n1', quota: 0.01 });
+  for (let i = 0; i < 1000; i++) send(a, b.self, '');
+  for (const host of [a, b]) for (const ms of [10, 20, 30]) host.call((_, env) => env.after(ms, 1));
+  simulation.run(60_000);
+  expect(blocks).toEqual([['n1', 1]]);
+});
+
 test('a stream keeps its order through a pause of a busy node', () => {
   const { simulation, a, b } = nodes({ quota: 0.01 });
   const texts = Array.from({ length: 200 }, (_, i) => `${i}`);
@@ -99,3 +112,9 @@ test.for([{ quota: 0 }, { quota: 2 }, { cores: NaN }, { processes: 1.5 }, { core
     expect(() => nodes(cpu as CpuModel)).toThrow(withCode('BAD_OPTION'));
   },
 );
+
+test.for([0, -1, 2, NaN])('refuses to throttle a node to %d', (quota) => {
+  const { simulation } = nodes({});
+  const throttle = () => simulation.apply({ type: 'throttle', node: 'n1', quota });
+  expect(throttle).toThrow(withCode('BAD_OPTION'));
+});

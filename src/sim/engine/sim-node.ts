@@ -1,5 +1,12 @@
 import { ANYONE, NOBODY, Xoshiro128 } from '../../core/index.ts';
-import type { Address, HostEvent, LogRecord, NodeId, Peer } from '../../core/index.ts';
+import type {
+  Address,
+  BlockDetector,
+  HostEvent,
+  LogRecord,
+  NodeId,
+  Peer,
+} from '../../core/index.ts';
 import type { NodeIdDiscovery } from '../../core/transport/node-id-discovery.ts';
 import type { DriftingClock } from './drifting-clock.ts';
 import type { NodeSession } from '../transport/node-session.ts';
@@ -53,6 +60,8 @@ export class SimNode<P, E> {
   readonly networkRandom: Xoshiro128;
   /** Overdue timers, in order, while the node is paused. */
   overdueTimers: (() => void)[] | undefined = undefined;
+  /** Used only if computing takes time. */
+  blocks: BlockDetector | undefined = undefined;
   listeners: ((event: E | HostEvent) => void)[] = NO_LISTENERS;
   nodeId: NodeId = ANYONE;
   address: Address;
