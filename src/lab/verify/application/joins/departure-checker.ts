@@ -44,10 +44,12 @@ export class DepartureChecker {
     const unjoined = runs.filter(({ cluster }) => cluster === undefined);
     const [gone] = unjoined;
     if (gone === undefined || unjoined.some(({ rejectedMs }) => rejectedMs > now)) return;
+    const seed = this.#admittedBy.get(nodeId) ?? by;
     const isCutOff =
       this.#disturbances.isolate(gone, gone.startMs, now) ||
       this.#disturbances.isolate(by, gone.startMs, now) ||
-      !this.#disturbances.spare(this.#admittedBy.get(nodeId) ?? by, gone.startMs, now);
+      this.#disturbances.throttle(seed, gone.startMs, now) ||
+      !this.#disturbances.spare(seed, gone.startMs, now);
     if (isCutOff) return this.#run.mark('rejected join declared dead after a fault');
     const how = gone.isCancelled ? 'was cancelled' : 'failed with an error';
     this.#run.report('abandoned-join', by, `reported ${name} as failed, whose join ${how}`);

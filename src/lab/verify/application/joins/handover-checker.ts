@@ -131,7 +131,7 @@ export class HandoverChecker {
   #evidence(at: Joiner): string | undefined {
     // A seed that is ready without the data looks like any other. It may answer first, and may
     // have picked up some keys by then.
-    const unfilled = this.#seedsOf(at).filter(
+    const unfilled = [...this.#seedsOf(at), ...this.#savedFounders(at)].filter(
       (seed) => seed.cluster && this.#holderSinceMs(seed) > Math.max(seed.joinedMs, at.startMs),
     );
     const listing = this.#listing(at, Math.min(...unfilled.map(({ joinedMs }) => joinedMs)));
@@ -173,6 +173,12 @@ export class HandoverChecker {
     return this.#joiners.filter(
       (one) => one !== at && one.stopMs > at.startMs && at.seeds.includes(one.name),
     );
+  }
+
+  /** A restarted process also joins through saved addresses, where a new cluster may have begun. */
+  #savedFounders(at: Joiner): Joiner[] {
+    const isRestart = this.#joiners.some((one) => one !== at && one.name === at.name);
+    return this.#joiners.filter((one) => isRestart && one !== at && one.acceptsEmptyMap);
   }
 
   #holderSinceMs(member: Joiner): number {

@@ -116,6 +116,7 @@ export class JoinProgram {
 
   #watchMembers(self: Joiner, cluster: Cluster): void {
     const noteListed = ({ nodeId }: { readonly nodeId: NodeId }): void => {
+      self.met.add(nodeId);
       this.#handover.noteListed(self, nodeId);
       this.#departures.noteListed(self, nodeId);
     };

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../../../cluster/cluster.ts';
+import type { NodeId } from '../../../../core/index.ts';
 
 /** What the checkers know about one run of a process. Times are the world's. */
 export class Joiner {
@@ -15,6 +16,8 @@ export class Joiner {
   /** When it was told to stop, exited or was killed. */
   stopMs = Infinity;
   isCancelled = false;
+  /** The instances that it has listed as live. */
+  readonly met = new Set<NodeId>();
   /** True if it has `startAloneAfterMs`, or its source has shown no other process. */
   acceptsEmptyMap = false;
   /** Until then, its source is slow, empty or failing. */

@@ -35,7 +35,7 @@ export class MapChecker {
       if (canReadMap(one.cluster!))
         return this.#holdsMap(one) === false && seeds.some((seed) => this.#holdsMap(seed));
       const isOff = (seed: string): boolean =>
-        this.#disturbances.staysOff(seed) || this.#hasLeftUnseen(seed);
+        this.#disturbances.staysOff(seed) || this.#hasLeftUnseen(seed, one);
       const hasSeed = seeds.length > 0 || one.seeds.includes(one.name);
       return (hasSeed && !one.seeds.some(isOff)) || seeds.some((seed) => canReadMap(seed.cluster!));
     });
@@ -72,14 +72,10 @@ export class MapChecker {
     return this.#members.filter((one) => this.#holdsMap(one));
   }
 
-  /** A seed that exits before any member has listed it looks like one that has crashed. */
-  #hasLeftUnseen(seed: string): boolean {
+  /** To a process that never saw it alive, a seed that has left looks like a crashed one. */
+  #hasLeftUnseen(seed: string, by: Joiner): boolean {
     const last = this.#joiners.findLast(({ name }) => name === seed);
-    if (last?.cluster === undefined || last.isRunning) return false;
-    const { nodeId } = last.cluster.self;
-    return !this.#members.some(({ cluster }) =>
-      cluster!.members.all().some((member) => member.nodeId === nodeId),
-    );
+    return last?.cluster !== undefined && !last.isRunning && !by.met.has(last.cluster.self.nodeId);
   }
 
   /** A firewall that rejects looks like a machine without a process. */
