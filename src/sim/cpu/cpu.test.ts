@@ -65,7 +65,8 @@ test('timers that wait together report one block, and only on their own node', (
   const { simulation, a, b } = nodes({});
   const blocks: [string, number | undefined][] = [];
   simulation.on(({ name }, event) => {
-    if (event.type === 'loop-blocked') blocks.push([name, event.count]);
+    if (typeof event !== 'string' && event.type === 'loop-blocked')
+      blocks.push([name, event.count]);
   });
   simulation.apply({ type: 'throttle', node: 'n1', quota: 0.01 });
   for (let i = 0; i < 1000; i++) send(a, b.self, '');
