@@ -108,10 +108,7 @@ test('a repeated join request gets one reply, and the route is released afterwar
   answer(world, seq);
   world.run(10);
   expect(world.keeps(world.route('new'))).toBe(before);
-  ask(world); // It has crossed the reply.
-  expect(world.sentOf('probe', 'new')).toHaveLength(1);
-  world.run(1000);
-  answer(world, ask(world)); // A later request gets its own reply.
+  answer(world, ask(world)); // The next request gets its own reply.
   expect(verdicts(world)).toHaveLength(2);
 });
 

@@ -102,12 +102,11 @@ export class EntryBroadcast {
   }
 
   sendRound(env: StateEnv): void {
-    const { condition, config, selfSlot } = this.#view;
+    const { config, selfSlot } = this.#view;
     this.#round.handleTimer(env.now);
     if (this.#queued === 0 || selfSlot < 0) return;
-    const pauseMs = condition.stretch(config.gossipIntervalMs);
-    this.#nextRoundMs = env.now + pauseMs;
-    this.#round.set(env, pauseMs);
+    this.#nextRoundMs = env.now + config.gossipIntervalMs;
+    this.#round.set(env, config.gossipIntervalMs);
     for (let packet = 0; packet < PACKETS_MAX && this.#queued > 0; packet++) this.#sendPacket(env);
     if (!this.burst.holdsGossip(env.now)) return;
     this.#stateQueue.clear();
