@@ -13,6 +13,7 @@ import { cpuModel } from './fleet/cpu-model.ts';
 import { fleetEvents } from './fleet/events.ts';
 import { fleet, packedFleet, packedFleet1000, packedFleet400 } from './fleet/fleet.ts';
 import { lostMachinesReal } from './fleet/lost-machines.ts';
+import { overloads } from './fleet/overloads.ts';
 import { flagship } from './lab/flagship.ts';
 import { reality } from './lab/reality.ts';
 import { crashes } from './live/crash.ts';
@@ -77,6 +78,7 @@ export const PUBLISHED: Groups = {
   starve: starvation,
   bursts,
   joins,
+  overloads,
   growth,
   offers,
   agents,
