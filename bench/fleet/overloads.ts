@@ -106,7 +106,7 @@ function lineOf(
   return {
     what,
     on: `${runs.length} seeds`,
-    measured: `median: ${text(middle)}; worst: ${text(worst)}; false failures: ${count(falseFailures)}`,
+    measured: `median: ${text(middle)}; worst: ${text(worst)}; false failures: ${falseFailures}`,
     target: `≤ ${format(target)}, no false failure`,
     met: middle <= target && falseFailures === 0,
   };
