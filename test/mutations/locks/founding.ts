@@ -15,7 +15,7 @@ export const FOUNDING_MUTATIONS: readonly Mutation[] = [
     what: 'a node that holds a lock agrees to a founding',
     kind: 'one-machine',
     file: 'features/locks/voters/voters.ts',
-    text: '|| this.#client.calls.holds(env.now)',
+    text: '|| this.#client.calls.mayBeWorking(env.now)',
     instead: '',
   },
   {

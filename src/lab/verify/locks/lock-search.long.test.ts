@@ -142,3 +142,19 @@ test('the lease of a dead holder is not counted anew by each leader', () => {
   expect(gaps.withoutHolderMs).toBeLessThan(14_000);
   expect(gaps.jobsSkipped).toBe(0);
 });
+
+test.each([1, 2, 3, 4])('a clock jump leaves a holder its time to stop, seed %i', (seed) => {
+  const world = new LockWorld({ seed, source: 'one-machine' });
+  world.stopMs = 900;
+  world.start();
+  world.runFor(1000);
+  world.startSome(2);
+  world.runFor(1000);
+  world.placeHolder(false);
+  const holder = world.holder!;
+  world.kill(world.leader!, 'refuses');
+  world.runFor(3000);
+  world.stepClock(holder, 3_600_000, 60_000);
+  world.runFor(5000);
+  expect([world.violation, world.lostLeases, world.counts.foundings]).toEqual([undefined, 1, 2]);
+});
