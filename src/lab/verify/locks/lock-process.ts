@@ -47,6 +47,8 @@ export class LockProcess implements Party {
   isCatchingUp = false;
   /** True while those wait for a CPU. */
   #isBehind = false;
+  /** Lead of the protocol's steady clock over `now`. */
+  #clockLeadMs = 0;
   readonly #timers: Timers;
   /** Overdue tasks, while it is paused. */
   readonly #overdue: (() => void)[] = [];
@@ -69,6 +71,10 @@ export class LockProcess implements Party {
     return this.machine.process === this && this.machine.host.isRunning && !this.#isBehind;
   }
 
+  get isThrottled(): boolean {
+    return this.machine.stretchMs > 0;
+  }
+
   /** For reading, to aim a fault. */
   get locks(): LockFeature {
     return this.machine.host.protocol.locks;
@@ -85,7 +91,25 @@ export class LockProcess implements Party {
 
   /** Runs a command, unless the process has just ended. */
   call(command: (locks: LockFeature, env: LockEnv) => void): void {
-    if (this.isUp) this.machine.host.call(({ locks }, env) => command(locks, env));
+    if (!this.isUp) return;
+    this.machine.host.call(({ locks }, env) => {
+      this.#clockLeadMs = env.now - this.now;
+      command(locks, env);
+    });
+  }
+
+  /** Time until the lease of a call ends, by this process's own count. */
+  leaseLeftMs(id: number): number {
+    return this.locks.calls.endMsOf(id) - this.now - this.#clockLeadMs;
+  }
+
+  /**
+   * True if a CPU quota has paused it: the lease has ended, and its locks haven't run once since the
+   * time for the signal. The first input or timer that they get must end that.
+   */
+  isStalled(id: number): boolean {
+    const { calls, nowMs } = this.locks;
+    return this.isThrottled && nowMs < calls.abortMsOf(id) && this.leaseLeftMs(id) <= 0;
   }
 
   handleReferee(outcome: RefereeOutcome): void {

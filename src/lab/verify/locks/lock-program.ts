@@ -110,14 +110,18 @@ export class LockProgram {
     if (event.type === 'lock-granted') {
       const call = this.#calls.get(event.id)!;
       log?.(`${process.name} holds "${call.names.join()}" with token ${event.token}`);
-      call.holdings = call.names.map((name) => history.addGrant(process, name, event.token));
+      const isStalled = (): boolean => process.isStalled(event.id);
+      call.holdings = call.names.map((name) =>
+        history.addGrant(process, name, event.token, isStalled),
+      );
       call.onGrant(() => this.#end(event.id));
     } else if (event.type === 'lock-lost') {
       const { names = [], leaseMs = LEASE_MS, ignoresLoss } = this.#calls.get(event.id) ?? {};
       log?.(`${process.name} is told that its lease on "${names.join()}" is ending`);
       if (ignoresLoss) return;
-      if (process.isCatchingUp) this.#end(event.id);
-      else process.after(Math.min(stopMs, abortMarginOf(leaseMs)), () => this.#end(event.id));
+      const leftMs = process.isThrottled ? process.leaseLeftMs(event.id) : abortMarginOf(leaseMs);
+      if (process.isCatchingUp || leftMs <= 0) this.#end(event.id);
+      else process.after(Math.min(stopMs, leftMs), () => this.#end(event.id));
     } else if (event.type === 'lock-refused') {
       this.#end(event.id);
     } else if (event.type === 'lock-job-decided') {

@@ -14,6 +14,8 @@ export interface Holding {
   readonly party: Party;
   readonly name: string;
   readonly token: number;
+  /** True while a CPU quota has kept its process from running since the signal was due. */
+  readonly isStalled?: (() => boolean) | undefined;
 }
 
 export class LockHistory {
@@ -37,8 +39,8 @@ export class LockHistory {
     return this.#runs.has(key);
   }
 
-  addGrant(party: Party, name: string, token: number): Holding {
-    const holding = { party, name, token };
+  addGrant(party: Party, name: string, token: number, isStalled?: () => boolean): Holding {
+    const holding = { party, name, token, isStalled };
     const before = this.#latest.get(name);
     this.#latest.set(name, holding);
     this.#open.add(holding);
@@ -58,7 +60,7 @@ export class LockHistory {
   /** Call when a process has caught up after a pause: it must know of each loss by now. */
   checkResumed(party: Party): void {
     for (const holding of this.#open) {
-      if (holding.party !== party || !party.isRunning) continue;
+      if (holding.party !== party || !this.#isHeld(holding)) continue;
       const latest = this.#latest.get(holding.name)!;
       if (latest !== holding) this.#reportHolders(holding, latest);
     }
@@ -76,7 +78,7 @@ export class LockHistory {
   }
 
   #isHeld(holding: Holding): boolean {
-    return holding.party.isRunning && this.#open.has(holding);
+    return holding.party.isRunning && this.#open.has(holding) && holding.isStalled?.() !== true;
   }
 
   #reportHolders(old: Holding, { name, party }: Holding): void {
