@@ -14,7 +14,8 @@ import { Relays } from './relays.ts';
 import { OUTAGE_MS, type Remote } from './remote.ts';
 import type { Remotes } from './remotes.ts';
 import { Delivery } from './waiting.ts';
-import { ACK_MS, ANSWER_MS, ASK_MS, CHECK_MS, RELAY_MS, REOPEN_MS, STALL_MS } from './way.ts';
+import { ACK_MS, ANSWER_MS, ASK_MS, BUSY_MS, CHECK_MS } from './way.ts';
+import { RELAY_MS, REOPEN_MS, STALL_MS } from './way.ts';
 
 export class Sender {
   readonly relays: Relays;
@@ -244,7 +245,8 @@ export class Sender {
     if (!waiting.isEmpty) this.reach(env, remote, ASK_MS);
     const askMs = Math.min(ANSWER_MS, Math.max(ASK_MS, silentMs / 8, channel.lagMs(env.now)));
     const isOverdue = silentMs >= remote.patienceMs(env.now) * backoff;
-    if (isOverdue && env.now >= remote.askedMs + askMs * backoff) this.#ask(env, remote);
+    const pauseMs = Math.max(askMs * backoff, env.now < remote.busyUntilMs ? BUSY_MS : 0);
+    if (isOverdue && env.now >= remote.askedMs + pauseMs) this.#ask(env, remote);
     else this.flush(env, remote);
     way.isStalled = silentMs >= STALL_MS;
     const closes = way.isDirect && way.isStalled;

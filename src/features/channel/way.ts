@@ -124,6 +124,8 @@ export const RELAY_MS = 1000;
 export const STALL_MS = RELAY_MS + ANSWER_MS;
 /** Pause between two searches, which limits the packets to a member that cannot be reached. */
 export const REOPEN_MS = 2000;
+/** Longer than the pause between two late replies that keep a member busy. */
+export const BUSY_MS = 5000;
 /** An acknowledgement waits this long for a message to travel with, because it costs as much. */
 export const ACK_MS = 250;
 /** The same for messages that allow it. Among 32 members, those in return are further apart. */

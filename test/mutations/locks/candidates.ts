@@ -80,7 +80,7 @@ export const CANDIDATE_MUTATIONS: readonly Mutation[] = [
     kind: 'voters-dwindle',
     checker: 'recovery',
     file: 'features/locks/voters/voters.ts',
-    text: 'now - this.#syncedMs < SPARE_SYNC_MS',
+    text: 'sinceMs < SPARE_SYNC_MS',
     instead: 'true',
   },
 ];

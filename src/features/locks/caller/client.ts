@@ -58,7 +58,9 @@ export class Client {
   /** Time until which this node has a leader, unless it hears more. That leader must also write. */
   get servedUntilMs(): number {
     const { repliedMs = -Infinity, coveredMs = -Infinity } = this.session ?? {};
-    return Math.min(repliedMs + 1.25 * TICK_MS, coveredMs + STARVED_MS);
+    const { lag } = this.#node;
+    const lateMs = lag.restMs(repliedMs) + lag.ms(repliedMs);
+    return Math.min(repliedMs + 1.25 * TICK_MS, coveredMs + STARVED_MS) + lateMs;
   }
 
   isServed(now: number): boolean {
@@ -138,6 +140,9 @@ export class Client {
     const { session } = this;
     if (session?.terms.number !== reply.session || session.terms.leader.nodeId !== from.nodeId)
       return;
+    const node = this.#node;
+    if (session.takeRenewal(reply))
+      node.noteLag(env, from, node.lag.latenessOf(from.nodeId, env.now - reply.sentMs));
     const locks = session.handleReply(env, reply);
     if (locks !== undefined) {
       this.wantsList = false;

@@ -4,6 +4,8 @@
 export const TICK_MS = 500;
 /** Four ticks. Then a leader, a voter or a caller counts as silent. */
 export const SILENCE_MS = 2000;
+/** The same in the worst overload. It leaves a new leader some of the default lease. */
+export const SILENCE_MS_MAX = 6000;
 /** Default lease. It outlasts a change of leader, so that a holder survives that. */
 export const LEASE_MS = 10_000;
 /** Four renewals fit into the shortest lease. */

@@ -9,7 +9,6 @@
  * - Nothing is saved to disk, because a restarted node has a new voter ID.
  */
 import { ANYONE, type NodeId } from '../../../core/index.ts';
-import { SILENCE_MS } from '../contract/limits.ts';
 import type { Mandate, Route } from '../contract/messages.ts';
 import { isNewer, NO_RECORD, type LockRecord } from '../contract/voter-record.ts';
 import type { Leader } from '../leader/leader.ts';
@@ -121,10 +120,6 @@ export class Leadership {
   /** The leader is known to have stepped down. */
   forgetLeader(): void {
     this.#leader = undefined;
-  }
-
-  hasLeader(now: number): boolean {
-    return this.#leader !== undefined && now - this.#heardMs < SILENCE_MS;
   }
 
   get term(): number {

@@ -114,7 +114,7 @@ export class Forwards {
       const transferMs = (referenceOf(write.entry)?.length ?? 0) / BYTES_PER_MS_MIN;
       return {
         lateMs: env.now + lateMsOf(view) + transferMs,
-        retries: new Retries(view),
+        retries: new Retries(this.#parts),
       };
     });
     if (!retries.take(env.now)) return;

@@ -1,6 +1,5 @@
 /** A *pull* syncs with one member until this node has all that the member had at its start. */
 import type { Peer } from '../../../core/index.ts';
-import type { FeatureView } from '../../../membership/list/feature-view.ts';
 import type { Route } from '../../kit/copy-record.ts';
 import type { Entry } from '../entries/entry.ts';
 import type { ApplyResult, StateReplica } from '../store/state-replica.ts';
@@ -8,10 +7,9 @@ import type { AntiEntropy } from '../sync/anti-entropy.ts';
 import { CopyProgress } from '../sync/copy-progress.ts';
 import type { SyncOutcome } from '../sync/sync-initiator.ts';
 import type { StateEnv } from '../wire/env.ts';
-import { Retries } from './retries.ts';
+import { Retries, type Paced } from './retries.ts';
 
-interface PullParts {
-  readonly view: FeatureView;
+interface PullParts extends Paced {
   readonly replica: StateReplica;
   readonly antiEntropy: AntiEntropy;
   /** The pulls that wait for the end of a sync. */
@@ -22,8 +20,8 @@ interface PullParts {
 export class Pulls {
   readonly #parts: PullParts;
 
-  constructor(view: FeatureView, replica: StateReplica, antiEntropy: AntiEntropy) {
-    this.#parts = { view, replica, antiEntropy, syncing: new Set() };
+  constructor(parts: Omit<PullParts, 'syncing'>) {
+    this.#parts = { ...parts, syncing: new Set() };
   }
 
   /** Call its `cancel` when it's no longer needed. */
@@ -76,7 +74,7 @@ export class Pull {
   constructor(parts: PullParts, from: Route) {
     this.#parts = parts;
     this.from = from;
-    this.#retries = new Retries(parts.view);
+    this.#retries = new Retries(parts);
     this.#step = from.nodeId === parts.view.self.info.nodeId ? 'done' : 'new';
   }
 

@@ -29,7 +29,7 @@ export class Recovery {
     this.#parts = parts;
     this.#record = record;
     this.#invitations = invitations;
-    this.#retries = new Retries(parts.view);
+    this.#retries = new Retries(parts);
     this.#sealed.set(parts.view.self.info.nodeId, parts.disk.info);
   }
 

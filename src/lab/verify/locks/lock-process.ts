@@ -104,8 +104,8 @@ export class LockProcess implements Party {
   }
 
   /**
-   * True if a CPU quota has paused it: the lease has ended, and its locks haven't run once since the
-   * time for the signal. The first input or timer that they get must end that.
+   * True if a CPU quota has paused it: the lease has ended, and its locks haven't run since the
+   * signal was due. The first input or timer that they get must end that.
    */
   isStalled(id: number): boolean {
     const { calls, nowMs } = this.locks;

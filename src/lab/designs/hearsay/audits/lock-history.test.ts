@@ -35,6 +35,16 @@ test.each([
   expect(broken).toEqual(expected);
 });
 
+test.each([
+  [true, []],
+  [false, ['two-holders']],
+])('a throttled holder is only excused while it is stalled (stalled: %s)', (stalls, expected) => {
+  const { broken, history, a, b } = setUp();
+  history.addGrant(a, 'x', 1, () => stalls);
+  history.addGrant(b, 'x', 2);
+  expect(broken).toEqual(expected);
+});
+
 test('a job runs once', () => {
   const { broken, history, a } = setUp();
   for (const key of ['x', 'y', 'x']) history.addRun(a, key);
