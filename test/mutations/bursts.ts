@@ -17,20 +17,6 @@ export const BURST_MUTATIONS: readonly Mutation[] = [
     instead: '{}',
   },
   {
-    id: 'burst-ends-early',
-    what: 'a burst gets a single round of push-pull',
-    file: 'membership/dissemination/push-pull-scheduler.ts',
-    text: 'const pauseMs = this.#pauseMs(plan, env.now);',
-    instead: "const pauseMs = plan.cause === 'burst' ? undefined : this.#pauseMs(plan, env.now);",
-  },
-  {
-    id: 'merge-ignores-real-deaths',
-    what: 'deaths are ignored whoever reports them',
-    file: 'membership/mass-failure/merge.ts',
-    text: 'return wasCutOff;',
-    instead: 'return true;',
-  },
-  {
     id: 'short-verdict-stored',
     what: 'a verdict without tags replaces an older version of the member',
     file: 'membership/swim/incoming-update.ts',

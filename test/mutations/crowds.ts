@@ -18,6 +18,30 @@ const MINORITY_TESTS = 'mass-failure/minority.long.test.ts';
 const RETURNS = 'only a returning minority refutes, and the dead stay dead';
 
 export const CROWD_BUGS: readonly Complaint[] = [
+  ...bugsIn('dissemination/push-pull-scheduler.ts', 'dissemination/push-pull.test.ts', [
+    'burst-ends-early',
+    'const pauseMs = this.#pauseMs(plan, env.now);',
+    "const pauseMs = plan.cause === 'burst' ? undefined : this.#pauseMs(plan, env.now);",
+    'if too many members join for gossip, push-pulls find them',
+  ]),
+  ...bugsIn('dissemination/push-pull-scheduler.ts', BURST_TESTS, [
+    'suspect-misses-outage',
+    'if (this.#plan !== undefined) return;',
+    'return;',
+    'a refutation is followed by one push-pull',
+  ]),
+  ...bugsIn('mass-failure/merge.ts', BURST_TESTS, [
+    'merge-ignores-real-deaths',
+    'return wasCutOff;',
+    'return true;',
+    'deaths from across a healed partition are briefly ignored, except for crashes',
+  ]),
+  ...bugsIn('dispatch.ts', BURST_TESTS, [
+    'eviction-missed-in-outage',
+    'parts.massFailure.takeEndedOutage()',
+    'false',
+    'a push-pull follows an outage, but not one failure',
+  ]),
   ...bugsIn('dispatch.ts', BURST_TESTS, [
     'burst-watchers-not-told',
     'parts.watchedMembers.informWatchers(env);',
@@ -93,7 +117,7 @@ export const CROWD_BUGS: readonly Complaint[] = [
     ],
     [
       'walk-trusts-old-acks',
-      'suspicions.size >= PARTITION_MIN',
+      'suspicions.size >= OUTAGE_MIN',
       'false',
       'in an outage, an ack counts for two periods only',
     ],

@@ -61,22 +61,18 @@ export const LOST_MACHINE_BUGS: readonly Complaint[] = [
     '< Infinity',
     'is checked again from the start after an observer was paused',
   ]),
-  ...bugsIn(
-    'lost-machines/observers.ts',
-    TESTS,
-    [
-      'blocked-port-counts-as-silence',
-      "info.streams === 'yes'",
-      'true',
-      'survives a pause if its TCP port has always been blocked',
-    ],
-    [
-      'lone-observer-decides',
-      'wanted < OBSERVERS_MIN',
-      'false',
-      'gets no early verdict from the only other member',
-    ],
-  ),
+  ...bugsIn('list/member-list.ts', TESTS, [
+    'blocked-port-counts-as-silence',
+    "info.streams === 'yes'",
+    'true',
+    'survives a pause if its TCP port has always been blocked',
+  ]),
+  ...bugsIn('lost-machines/observers.ts', TESTS, [
+    'lone-observer-decides',
+    'wanted < OBSERVERS_MIN',
+    'false',
+    'gets no early verdict from the only other member',
+  ]),
   ...bugsIn(
     'lost-machines/verdict.ts',
     TESTS,

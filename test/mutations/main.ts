@@ -4,6 +4,7 @@ import { root } from '../support/ensure-built.ts';
 import { COMPLAINTS } from './complaints.ts';
 import { CROWD_BUGS } from './crowds.ts';
 import { LOST_MACHINE_BUGS } from './lost-machines.ts';
+import { CENSUS_BUGS } from './census.ts';
 import type { Mutation } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 import { searchFor, whyStale, type Search } from './searches.ts';
@@ -11,14 +12,14 @@ import { TestRunner } from './test-runner.ts';
 
 const PROGRESS_MS = 5000;
 const RECORDED = [...MUTATIONS, ...REGRESSIONS];
-const TESTED = [...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS];
+const TESTED = [...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS, ...CENSUS_BUGS];
 const BUGS = [...RECORDED, ...TESTED];
 
 const command: Command = new Command('npm run mutations --')
   .argument(
     '[ids...]',
-    'bug ids, folders like features/topics/, regressions, complaints, crowds or lost-machines ' +
-      '(default: all)',
+    'bug ids, folders like features/topics/, regressions, complaints, crowds, census or ' +
+      'lost-machines (default: all)',
   )
   .option('--check', 'only name the stale recordings')
   .option('--seconds <n>', 'time after which no further run is tried for a bug', Number, 300)
@@ -59,6 +60,7 @@ if (unsettled.size > 0) {
 function named(word: string): Mutation[] {
   if (word === 'regressions') return [...REGRESSIONS];
   if (word === 'complaints') return [...COMPLAINTS];
+  if (word === 'census') return [...CENSUS_BUGS];
   if (word === 'crowds') return [...CROWD_BUGS];
   if (word === 'lost-machines') return [...LOST_MACHINE_BUGS];
   const found = BUGS.filter(

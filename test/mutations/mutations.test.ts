@@ -8,10 +8,11 @@ import { COPY_BUGS } from './copies.ts';
 import { CALL_BUGS, COUNTER_BUGS, JOIN_BUGS, SERVICE_BUGS } from './controls.ts';
 import { CROWD_BUGS } from './crowds.ts';
 import { LOST_MACHINE_BUGS } from './lost-machines.ts';
+import { CENSUS_BUGS } from './census.ts';
 import { occurrences } from './mutate.ts';
 import { MUTATIONS, REGRESSIONS } from './mutations.ts';
 
-const TESTED = [...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS];
+const TESTED = [...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS, ...CENSUS_BUGS];
 const CONTROLS = [
   ...Object.values(CALL_BUGS),
   ...JOIN_BUGS,

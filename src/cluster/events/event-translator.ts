@@ -56,7 +56,7 @@ export class EventTranslator {
         return { ...event, member: publicMember(event.member) };
       case 'member-refuted':
         this.#accusers.delete(event.member.name);
-        return { type: event.type, ...memberAndBefore(event), afterMs: event.afterMs };
+        return { ...event, ...memberAndBefore(event) };
       case 'member-rejoined': {
         this.#accusers.delete(event.member.name);
         const why = event.before.nodeId === event.member.nodeId ? 'returned' : 'restarted';

@@ -27,14 +27,16 @@ export type ClusterEvent =
       /** Name of the latest member to suspect it. `accusers` lists them all, with their reasons. */
       readonly accuser: string;
       /**
-       * The members whose probes failed, and how. Empty while this node verifies a failure reported
-       * by another member.
+       * The members whose probes failed, and how. Empty in an outage, and while this node verifies
+       * a failure reported by another member.
        */
       readonly accusers: readonly Accusation[];
       /** This node's failed probe; undefined if another member reported the suspicion. */
       readonly path: ProbePath | undefined;
       /** True if the member was already suspected. */
       readonly again: boolean;
+      /** Set in an outage: the number of members that no survivor has reached so far. */
+      readonly outage?: number;
     }
   /** A suspected member has refuted the suspicion, so it's alive. */
   | {
@@ -45,6 +47,8 @@ export type ClusterEvent =
       readonly before: Member;
       /** How long this node suspected the member, in ms. */
       readonly afterMs: number;
+      /** True if it was only suspected as part of an outage, and this node has dropped that. */
+      readonly withdrawn?: boolean;
     }
   /** A member's address, TCP reachability or tags have changed. */
   | {

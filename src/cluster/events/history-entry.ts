@@ -26,7 +26,7 @@ export type HistoryEvent =
       readonly why: ClusterEventOf<'member-rejoined'>['why'];
       readonly before: { readonly status: string; readonly life: NodeId };
     }
-  | (EventFields<'member-suspected', 'accuser' | 'accusers' | 'path' | 'again'> & {
+  | (EventFields<'member-suspected', 'accuser' | 'accusers' | 'path' | 'again' | 'outage'> & {
       readonly type: 'suspected';
       /** Number of suspected members at the time, including this one. */
       readonly suspects: number;
@@ -46,8 +46,8 @@ export type HistoryEvent =
       /** Set if the member's identity had expired by then. */
       readonly expired?: Expiry;
     })
-  | (EventFields<'member-refuted', 'afterMs'> & { readonly type: 'refuted' })
-  | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs' | 'lost'> & {
+  | (EventFields<'member-refuted', 'afterMs' | 'withdrawn'> & { readonly type: 'refuted' })
+  | (EventFields<'member-failed', 'accusers' | 'own' | 'afterMs' | 'lost' | 'outage'> & {
       readonly type: 'failed';
       /**
        * True if the recording node had just rejected the member's packets for using the wrong key.

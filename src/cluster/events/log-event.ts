@@ -53,13 +53,16 @@ function memberEventText(
         ? `${memberText(event.member)} is alive again: it ${event.why} at ${event.member.address}`
         : `${memberText(event.member)} ${event.why} at ${event.member.address}`;
     case 'member-suspected': {
+      if (event.outage !== undefined)
+        return `${memberText(event.member)} is suspected: ${outageText(event.outage)}`;
       const path = event.path === undefined ? '' : `; ${probeText(event.path)}`;
       const reasons = accusersText(event.accusers);
       return `${event.accuser} suspects ${memberText(event.member)}: ${reasons}${path}`;
     }
     case 'member-refuted': {
       const after = secondsText(event.afterMs);
-      return `${memberText(event.member)} refuted the suspicion after ${after}`;
+      const how = event.withdrawn ? 'is no longer suspected' : 'refuted the suspicion';
+      return `${memberText(event.member)} ${how} after ${after}`;
     }
     case 'member-failed':
       return `${memberText(event.member)} failed: ${failureText(event)}`;
@@ -153,12 +156,18 @@ function memberText({ name, nodeId }: Member): string {
 export function failureText({
   accusers,
   lost,
+  outage,
 }: {
   readonly accusers: readonly Accusation[];
   readonly lost?: boolean;
+  readonly outage?: number;
 }): string {
-  const text = accusersText(accusers);
+  const text = outage === undefined ? accusersText(accusers) : outageText(outage);
   return lost === true ? `${text}; its machine was silent for tuning.lostAfterMs` : text;
+}
+
+export function outageText(count: number): string {
+  return `no survivor can reach it, in an outage of ${count} member${count === 1 ? '' : 's'}`;
 }
 
 /** Example: `no reply to a, b; refused a connection from c`. */

@@ -18,6 +18,7 @@ import { identityCodec } from '../../membership/wire/identity-codec.ts';
 import type { Message } from '../../membership/wire/messages.ts';
 import type { ProcessSharedData } from '../../membership/contract/process-shared-data.ts';
 import { digestCodec } from '../../membership/wire/digest-codec.ts';
+import { censusCodec } from '../../membership/wire/census-codec.ts';
 import { waveCodec } from '../../membership/wire/wave-codec.ts';
 import type { FeatureCodec } from '../../membership/wire/feature-codec.ts';
 import { channelCodec, FEATURES, type HearsayMessage } from './features.ts';
@@ -70,6 +71,7 @@ export const EXTENDED_TYPE = 24;
 const CODECS: readonly FeatureCodec<Message>[] = [
   digestCodec,
   waveCodec,
+  censusCodec,
   identityCodec,
   channelCodec,
   ...FEATURES.flatMap(({ codecs }) => codecs),

@@ -30,19 +30,14 @@ export class TransmitQueue<T, K = number> {
     return this.#size > 0 && this.#items.has(key);
   }
 
-  /**
-   * Queues an item. Replaces the one with the same key.
-   *
-   * @param skipped transmissions to leave out, unless the replaced item still needed them
-   */
-  push(key: K, content: T, bytes: number, skipped = 0): void {
-    const sent = skipped && Math.min(skipped, this.#items.get(key)?.sent ?? skipped);
+  /** Queues an item. Replaces the one with the same key. */
+  push(key: K, content: T, bytes: number): void {
     this.delete(key);
-    const item: TransmitItem<T, K> = { key, content, bytes, sent, stale: false };
+    const item: TransmitItem<T, K> = { key, content, bytes, sent: 0, stale: false };
     this.#items.set(key, item);
     this.#size++;
     this.#bytes += bytes;
-    if (this.#bySent !== undefined) level(this.#bySent, sent).push(item);
+    if (this.#bySent !== undefined) level(this.#bySent, 0).push(item);
   }
 
   delete(key: K): void {

@@ -79,6 +79,11 @@ export type CommonEvent<M> =
       readonly afterMs: number;
       /** True if it was declared dead early: its machine was silent for `tuning.lostAfterMs`. */
       readonly lost?: boolean;
+      /**
+       * Set in an outage: the number of members that no survivor could reach. Each survivor
+       * declares them dead by itself, so `accusers` only names this node.
+       */
+      readonly outage?: number;
     }
   /** A member has left with `leave()`. */
   | { readonly type: 'member-left'; readonly member: M }
@@ -136,6 +141,8 @@ export type MembershipEvent =
       readonly path: ProbePath | undefined;
       /** True if the member was already suspected, and this only adds accusers. */
       readonly again: boolean;
+      /** Set if a census suspects it: the number of absent members. */
+      readonly outage?: number;
     }
   /** A suspected member has refuted the suspicion. */
   | {
@@ -144,6 +151,8 @@ export type MembershipEvent =
       readonly before: Member;
       /** How long this node suspected the member. */
       readonly afterMs: number;
+      /** True if a census has dropped its suspicion. */
+      readonly withdrawn?: boolean;
     }
   /** Tags, address or `streams` changed. */
   | { readonly type: 'member-updated'; readonly member: Member; readonly before: Member }

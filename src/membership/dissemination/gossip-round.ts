@@ -26,17 +26,17 @@ export function sendGossip(
 }
 
 function sendPacket(env: MembershipEnv, view: MembershipView, extra: readonly Peer[] = []): void {
-  const slots = view.pickNear(view.config.gossipFanout, env.random);
+  const slots = view
+    .pickNear(view.config.gossipFanout, env.random)
+    .map((slot) => view.massFailure.census.substitute(slot, env.random));
   // If most members have crashed, random ones would rarely include another survivor.
   if (slots.every((slot) => view.roster.status(slot) === 'suspect')) {
     view.includeLastSender(slots);
   }
   const updates = view.takeBroadcasts('gossip', Math.max(1, slots.length));
-  // Copies that a partition would drop still count, so this side doesn't get twice as many.
-  const reachable = slots.filter((slot) => !view.massFailure.isPartitioned(slot));
   if (updates.length === 0) return;
   const message = { type: 'gossip', updates } as const;
-  view.gossipTo(env, reachable, message);
+  view.gossipTo(env, slots, message);
   for (const peer of extra) env.send(peer, message);
 }
 

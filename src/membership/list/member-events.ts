@@ -18,10 +18,12 @@ interface MemberChange {
   readonly afterMs: number;
   /** True if its machine was found to be lost. */
   readonly isLost?: boolean | undefined;
+  readonly outage?: number | undefined;
 }
 
 export function eventsForChange(change: MemberChange): MembershipEvent[] {
   const { before, after, accusers, path, own, afterMs } = change;
+  const census = change.outage !== undefined && { outage: change.outage };
   if (isLive(after.status)) {
     const events = eventsForLiveMember(before, after, afterMs);
     const { quality } = after;
@@ -29,14 +31,28 @@ export function eventsForChange(change: MemberChange): MembershipEvent[] {
       events.push({ type: `member-${quality}`, member: after });
     }
     if (after.status === 'suspect') {
-      events.push({ type: 'member-suspected', member: after, accusers, path, again: false });
+      events.push({
+        type: 'member-suspected',
+        member: after,
+        accusers,
+        path,
+        again: false,
+        ...census,
+      });
     }
     return events;
   }
   if (before === undefined) return []; // The application never saw it alive.
   if (after.status === 'dead') {
     if (!isLive(before.status)) return [];
-    const failed = { type: 'member-failed', member: after, accusers, own, afterMs } as const;
+    const failed = {
+      type: 'member-failed',
+      member: after,
+      accusers,
+      own,
+      afterMs,
+      ...census,
+    } as const;
     if (change.isLost === true) return [{ ...failed, lost: true }];
     if (before.status === 'suspect' || !isCrash({ status: 'dead', accusers })) return [failed];
     // The death has overtaken its suspicion.
@@ -58,7 +74,14 @@ function eventsForLiveMember(
   }
   const events: MembershipEvent[] = [];
   if (before.status === 'suspect' && after.status === 'alive') {
-    events.push({ type: 'member-refuted', member: after, before, afterMs });
+    const isWithdrawn = before.counter === after.counter && before.start === after.start;
+    events.push({
+      type: 'member-refuted',
+      member: after,
+      before,
+      afterMs,
+      ...(isWithdrawn && { withdrawn: true }),
+    });
   }
   const same =
     before.peer === after.peer &&

@@ -79,7 +79,7 @@ export class LostMachineDetector implements SilenceReports {
   }
 
   #report(env: MembershipEnv, slot: number): void {
-    if (this.#view.massFailure.isPartitioned(slot)) return;
+    if (this.#view.massFailure.census.isAbsent(slot)) return;
     const notice = noticeAbout(this.#view, env.now, slot, SILENCE_REPORT_SEQ);
     sendToObservers(env, this.#view, observersOf(this.#view, slot), notice);
     this.checks.handleReport(env, env.self, slot, false);

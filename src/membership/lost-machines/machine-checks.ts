@@ -82,12 +82,12 @@ export class MachineChecks {
   }
 
   #weighSilence(env: MembershipEnv, slot: number, check: MachineCheck): void {
-    const { config, roster, selfSlot } = this.#view;
+    const { config, massFailure, roster, selfSlot } = this.#view;
     const observers = observersOf(this.#view, slot);
     const others = observers.flatMap((one) => (one === selfSlot ? [] : roster.info(one)!.peer));
     const isUnanimous =
       observers.includes(selfSlot) && others.every((one) => check.isInTouch(env.now, one));
-    if (!isUnanimous || check.probe?.state === 'acked') {
+    if (!isUnanimous || check.probe?.state === 'acked' || massFailure.census.isAbsent(slot)) {
       check.state = 'stopped';
       return;
     }
@@ -115,10 +115,10 @@ export class MachineChecks {
 
   /** True if a member that others can still reach has had time to refute. */
   #isSuspicionRipe(now: number, slot: number): boolean {
-    const { config, massFailure, suspicions } = this.#view;
+    const { config, suspicions } = this.#view;
     const suspicion = suspicions.get(slot);
     if (suspicion === undefined || suspicions.lacksAccusers(suspicion)) return false;
-    return now - suspicion.sinceMs >= config.probeTimeoutMs && !massFailure.isPartitioned(slot);
+    return now - suspicion.sinceMs >= config.probeTimeoutMs;
   }
 }
 

@@ -17,7 +17,7 @@ import { Timer } from '../contract/timers.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import type { PingSender } from '../swim/ping-sender.ts';
 import type { BaseMessage } from '../wire/messages.ts';
-import { PARTITION_MIN } from './merge.ts';
+import { OUTAGE_MIN } from './merge.ts';
 
 /** The pings to the members that are presumed dead. */
 interface Check {
@@ -61,7 +61,7 @@ export class LastSurvivor {
     if (this.#check !== undefined) {
       // Any other message may have waited in a queue since before the member stopped.
       const isAnswer = message.type === 'ack' && message.seq === this.#check.seq;
-      if (isPresumed && isAnswer) this.#view.dropPresumedDeath(env, slot);
+      if (isPresumed && isAnswer) this.#view.withdrawVerdict(env, slot);
     } else if (isPresumed || liveWithoutGuests > 1) {
       this.#check = { seq: this.#view.nextSeq(), passes: 0, queue: [], messagesSeen: 0 };
       this.handleTimer(env);
@@ -101,7 +101,7 @@ export class LastSurvivor {
 
   #checkIfOutnumbered(env: MembershipEnv, from: Peer): void {
     const { broadcasts, config, roster, suspicions, tombstones } = this.#view;
-    if (tombstones.size < PARTITION_MIN || !config.doubt) return;
+    if (tombstones.size < OUTAGE_MIN || !config.doubt) return;
     const sender = roster.slotOfPeer(from);
     const sinceMs = env.now - this.#checkedMs;
     if (roster.status(sender) !== 'dead' || sinceMs < config.probeTimeoutMs) return;
@@ -109,7 +109,7 @@ export class LastSurvivor {
     // The group may have been cut off again during that check, which has left some deaths over.
     const deathsMin =
       sinceMs < this.#maxMs
-        ? PARTITION_MIN
+        ? OUTAGE_MIN
         : Math.max(DEATHS_MIN, OUTNUMBERED * (roster.live - suspicions.size)) - suspicions.size;
     const lostMs = tombstones.get(sender);
     if (tombstones.size < deathsMin || lostMs === undefined) return;

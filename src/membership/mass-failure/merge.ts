@@ -64,7 +64,7 @@ export class Merge implements PartitionMerge {
   /** Many members are about to refute, so pinging them all would only slow down the merge. */
   expectsRefutation(now: number, slot: number, from: Peer): boolean {
     const { config, refutations, roster, suspicions } = this.#view;
-    if (!config.adaptivePace || suspicions.size < PARTITION_MIN) return false;
+    if (!config.adaptivePace || suspicions.size < OUTAGE_MIN) return false;
     if (suspicions.get(slot)?.update.accusers.length !== 0) return false;
     return this.#view.isSuspected(from) || refutations.includes(roster.slotOfPeer(from), now);
   }
@@ -83,6 +83,7 @@ export class Merge implements PartitionMerge {
 
 /** Gossip intervals in which thousands of refutations reach everyone: 6 s by default. */
 const MERGE_INTERVALS = 30;
+/** The lag factor of a delay of 100 ms. */
 const SLOW_FACTOR = 10;
-/** Number of suspects that can indicate a partition. Fewer are cheap to check. */
-export const PARTITION_MIN = 8;
+/** Number of suspects that can indicate an outage. Fewer are cheap to check. */
+export const OUTAGE_MIN = 8;

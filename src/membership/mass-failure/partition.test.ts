@@ -1,4 +1,4 @@
-/** The work that one node skips when many members time out together. */
+/** What one node does when many members time out together, and there is no census. */
 import { describe, expect, test } from 'vitest';
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { ROLL_CALL_SEQ } from '../wire/sequence-numbers.ts';
@@ -6,8 +6,6 @@ import { ROLL_CALL_SEQ } from '../wire/sequence-numbers.ts';
 const NEAR = Array.from({ length: 50 }, (_, i) => `near${i}`);
 const FAR = Array.from({ length: 50 }, (_, i) => `far${i}`);
 const ACCUSERS = NEAR.slice(0, 4);
-/** With 52 members left, a confirmed suspicion lasts 6.9 s. */
-const AFTER_MIN_MS = 8100;
 
 function suspecting(suspects = FAR, accusers = ACCUSERS, config = {}) {
   const world = new IsolatedNode(config).startAmong(...NEAR, ...FAR);
@@ -31,49 +29,8 @@ function refute(world: IsolatedNode, name: string) {
   world.gossip('near0', world.update(name, 'alive', { incarnation: 1 }));
 }
 
-describe('gossip', () => {
-  test.for([
-    ['half the members timed out', () => suspecting(), false],
-    ['a few timed out', () => suspecting(FAR.slice(0, 14)), true],
-    ['their ports are closed', () => suspecting(FAR, ['near0:refused']), true],
-    ['adaptivePace is off', () => suspecting(FAR, ACCUSERS, { adaptivePace: false }), true],
-  ] as const)('goes to suspects or not when %s', ([, setUp, expected]) => {
-    const world = setUp();
-    world.run(3000);
-    const suspects = FAR.filter((name) => world.status(name) !== 'alive');
-    const isSent = suspects.some((name) => world.sentOf('gossip', name).length > 0);
-    expect(isSent).toBe(expected);
-  });
-
-  test('still repeats a suspicion in full if its confirmation comes first', () => {
-    const world = suspecting(FAR, ['near0']);
-    for (const name of FAR) world.gossip('near0', world.suspicion(name, ['near1']));
-    world.run(5000);
-    expect(FAR.flatMap((name) => world.updatesSent(name)).length / FAR.length).toBeGreaterThan(4);
-  });
-
-  test('repeats a confirmation less often than a suspicion', () => {
-    const world = suspecting(FAR, ['near0']);
-    world.run(5000);
-    world.clearEffects();
-    for (const name of FAR) world.gossip('near0', world.suspicion(name, ['near1']));
-    world.run(3000);
-    const copies = FAR.flatMap((name) => world.updatesSent(name)).length / FAR.length;
-    expect(copies).toBeGreaterThan(0.5);
-    expect(copies).toBeLessThan(3.5);
-  });
-});
-
 describe('probes', () => {
-  test('a confirmed suspect is still pinged with its suspicion, but without helpers', () => {
-    const world = suspecting();
-    world.run(6000);
-    const pings = FAR.flatMap((name) => world.sentOf('ping', name));
-    expect(new Set(pings.map(({ message }) => message.updates.length))).toEqual(new Set([1]));
-    expect([world.sentOf('ping-request'), world.node.health]).toEqual([[], 0]);
-  });
-
-  test('an unconfirmed suspect gets a full probe', () => {
+  test('a suspect gets a full probe', () => {
     const world = suspecting(FAR, ['near0']);
     world.run(6000);
     expect(world.sentOf('ping-request')).not.toEqual([]);
@@ -99,21 +56,6 @@ describe('probes', () => {
     expect(rollCallPings(world)).toBe(100);
   });
 
-  test('a helper only pings, without opening a connection', () => {
-    const world = suspecting();
-    world.receive('near1', {
-      type: 'ping-request',
-      seq: 1,
-      target: world.route('far1'),
-      updates: [],
-    });
-    world.run(450);
-    const types = ['ping', 'probe'] as const;
-    expect(types.map((type) => world.sentOf(type, 'far1').length)).toEqual([1, 0]);
-    expect(world.updatesSent('far2').length).toBeGreaterThan(0);
-    expect(world.sentOf('ping', 'far1')[0]!.message.updates).toHaveLength(1);
-  });
-
   test.for([
     [1, true],
     [2, false],
@@ -131,39 +73,13 @@ describe('probes', () => {
 });
 
 describe('deaths', () => {
-  test('final probes are sent in batches', () => {
-    const world = suspecting([]);
-    for (const name of FAR) {
-      world.responsive.delete(name);
-      world.gossip('near0', world.suspicion(name, ['near0']));
-      world.run(17);
-    }
-    for (const name of FAR) world.gossip('near0', world.suspicion(name, ACCUSERS));
-    world.run(15_000);
-    const times = FAR.map((name) => Math.round(world.sentOf('ping', name).at(-1)!.atMs));
-    expect(new Set(times).size).toBeLessThan(12);
-  });
-
-  test('a node declares its share, and the rest only if nobody else does', () => {
-    const world = suspecting();
-    world.run(AFTER_MIN_MS + 500);
-    expect(dead(world).length).toBeGreaterThan(0);
-    expect(dead(world).length).toBeLessThan(20);
-    world.run(2000);
-    expect(dead(world)).toEqual(FAR);
-  });
-
-  test.for([
-    ['one accuser', ['near0'], 'dead'],
-    ['four accusers', ACCUSERS, 'suspect'],
-  ] as const)('a report after a member has refuted %s', ([, accusers, status]) => {
-    const world = suspecting();
-    world.gossip('near0', world.suspicion('near9', accusers));
-    refute(world, 'near9');
-    world.gossip('near0', world.suspicion('near8', accusers));
-    world.run(5000);
-    world.gossip('near0', { ...world.suspicion('far1', ACCUSERS), status: 'dead' });
-    expect(world.status('far1')).toBe(status);
+  test('many suspects get half a second more to refute', () => {
+    const [plain, adaptive] = [false, true].map((adaptivePace) => {
+      const world = suspecting(FAR, ACCUSERS, { adaptivePace });
+      world.run(7100);
+      return dead(world).length;
+    });
+    expect([plain! > 0, adaptive]).toEqual([true, 0]);
   });
 
   test.for([

@@ -11,7 +11,7 @@ import type { MembershipEnv } from '../contract/env.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import type { Probe } from '../swim/probe.ts';
 import type { Prober } from '../swim/prober.ts';
-import { PARTITION_MIN } from './merge.ts';
+import { OUTAGE_MIN } from './merge.ts';
 
 export class RingWalk {
   readonly #view: MembershipView;
@@ -50,12 +50,13 @@ export class RingWalk {
     }
   }
 
-  /** Skips unsound members, whose timeouts are normal and would keep the walk going. */
+  /** Skips unsound members, whose timeouts would keep the walk going, and those of a census. */
   *#successors(): Generator<number> {
-    const { roster, zones } = this.#view;
+    const { massFailure, roster, zones } = this.#view;
     const isInScope = zones?.probeScope();
     for (const slot of this.#view.ringNeighbors(1)) {
-      if (isInScope?.(slot) !== false && !roster.isUnsound(slot)) yield slot;
+      const isSkipped = massFailure.census.isAbsent(slot) || roster.isUnsound(slot);
+      if (!isSkipped && isInScope?.(slot) !== false) yield slot;
     }
   }
 
@@ -67,7 +68,7 @@ export class RingWalk {
 
   #forgetOldProbes(now: number): void {
     const { config, suspicions } = this.#view;
-    const isOutage = suspicions.size >= PARTITION_MIN;
+    const isOutage = suspicions.size >= OUTAGE_MIN;
     for (const [slot, { sentAtMs, state }] of this.#probes) {
       const periods = isOutage && state === 'acked' ? OUTAGE_REPEAT_PERIODS : REPEAT_PERIODS;
       if (now - sentAtMs >= periods * config.probeIntervalMs) this.#probes.delete(slot);

@@ -19,14 +19,10 @@ export class FinalProbe {
    * a single ping would sometimes be lost.
    */
   handleTimer(env: MembershipEnv, slot: number): void {
-    const { config, massFailure, refutations, suspicions } = this.#view;
+    const { config, refutations, suspicions } = this.#view;
     const suspicion = suspicions.get(slot);
     const dueMs = suspicion === undefined ? -Infinity : this.#nextPingMs(suspicion);
     if (!suspicions.finalProbes.isDue(env, slot, dueMs) || suspicion === undefined) return;
-    if (suspicion.state === 'open' && !suspicion.isReportedDead) {
-      const delayMs = massFailure.finalProbeDelayMs(env, slot);
-      if (delayMs > 0) return suspicions.defer(env, slot, suspicion, delayMs);
-    }
     const isSlow = this.#pingSender.isSlow(env.now, suspicion.update.info.peer);
     const repeats = config.doubt && !isSlow && refutations.castDoubt(env.now) ? REPEATED_PINGS : 0;
     if (suspicion.state !== 'probed') this.send(env, suspicion);

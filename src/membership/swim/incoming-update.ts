@@ -38,6 +38,8 @@ export interface UpdateSource {
   readonly verifyDeaths?: boolean;
   /** True for a death that needs no verification, because its machine is known to be lost. */
   readonly isLost?: boolean;
+  /** For the findings of a census: the number of members that it hasn't found. */
+  readonly outage?: number;
 }
 
 /** True for a short verdict about a newer version than the known one, whose tags may differ. */
@@ -61,7 +63,7 @@ export function lacksTagsFor(
  *   are broadcast to all members;
  * - all accusers had timeouts and the reporter is unsound, because it may have missed a refutation;
  * - all accusers had timeouts and other suspicions have lately proved false, because this node may
- *   have missed a refutation, too. A partition is exempt, because it causes too many deaths.
+ *   have missed a refutation, too.
  */
 export function verifyDeath(
   env: MembershipEnv,
@@ -70,7 +72,7 @@ export function verifyDeath(
   source: UpdateSource,
   list: View,
 ): MemberUpdate {
-  const { massFailure, refutations, roster, suspicions } = list;
+  const { refutations, roster, suspicions } = list;
   const { from, verifyDeaths = false } = source;
   if (!roster.isLive(slot)) return update;
   const isReporterSuspected = list.isSuspected(from);
@@ -82,9 +84,7 @@ export function verifyDeath(
     isReporterSuspected ||
     refutations.includes(reporterSlot, env.now) ||
     (hasOnlyTimeouts(update.accusers) &&
-      (isPremature ||
-        roster.isUnsound(reporterSlot) ||
-        (refutations.castDoubt(env.now) && !massFailure.isPartitioned(slot))));
+      (isPremature || roster.isUnsound(reporterSlot) || refutations.castDoubt(env.now)));
   if (!verifyDeaths && !(list.config.doubt && isUnreliable)) return update;
   // A suspicion would bring back another instance of this name, in conflict with the live one.
   if (roster.info(slot)?.nodeId !== update.info.nodeId) return update;

@@ -28,7 +28,7 @@ export class MemberTimers {
     const pending = this.#pending?.get(slot);
     if (pending !== undefined && pending <= env.now + ROUNDING_MS) this.#pending?.delete(slot);
     if (env.now >= atMs - ROUNDING_MS) return true;
-    this.set(env, slot, atMs);
+    if (atMs < Infinity) this.set(env, slot, atMs);
     return false;
   }
 }

@@ -9,7 +9,7 @@ import type { Address, NodeId, Peer } from '../../core/index.ts';
 import { isRenewal, changedUpdate, equalTags, NO_ACCUSERS } from '../members/member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from '../members/member-info.ts';
 import { compareUpdates, isSameVersion } from '../members/merge-order.ts';
-import { mergeAccusations, type Accusation } from '../members/accusation.ts';
+import { hasOnlyTimeouts, mergeAccusations, type Accusation } from '../members/accusation.ts';
 import type { MembershipEnv } from '../contract/env.ts';
 import { isShortVerdict } from '../broadcasts/short-verdicts.ts';
 import { repeatDeparture, spread } from '../broadcasts/spread.ts';
@@ -53,10 +53,10 @@ export class MembershipView extends MemberList implements FeatureView {
     this.massFailure = massFailure;
   }
 
-  isPartitioned(peer: Peer): boolean {
-    return (
-      this.mayBeSuspected(peer) && this.massFailure.isPartitioned(this.roster.slotOfPeer(peer))
-    );
+  /** True for an accusation that needs no gossip, because a census is deciding it everywhere. */
+  isHeldBack(slot: number, { accusers, status }: MemberUpdate): boolean {
+    if (status !== 'suspect' && status !== 'dead') return false;
+    return this.massFailure.census.isAbsent(slot) && hasOnlyTimeouts(accusers);
   }
 
   syncWithNewRelay(env: MembershipEnv): void {
@@ -212,10 +212,11 @@ export class MembershipView extends MemberList implements FeatureView {
     this.applyUpdate(env, update, source);
   }
 
-  /** Lists a member as alive again without a refutation, because only this node had it as dead. */
-  dropPresumedDeath(env: MembershipEnv, slot: number): void {
-    coverageMark('presumed-death-dropped');
-    this.expiredTombstones++;
+  /** Lists a member as alive again without a refutation, because this node has told nobody. */
+  withdrawVerdict(env: MembershipEnv, slot: number): void {
+    const wasDead = this.tombstones.has(slot);
+    coverageMark(wasDead ? 'presumed-death-dropped' : 'census-suspicion-dropped');
+    if (wasDead) this.expiredTombstones++;
     const info = this.roster.info(slot)!;
     const update: MemberUpdate = { info, status: 'alive', accusers: NO_ACCUSERS, ageMs: 0 };
     this.#recentUpdates[info.slot & RECENT_MASK] = undefined; // The tombstone may have absorbed it.
@@ -290,13 +291,16 @@ export class MembershipView extends MemberList implements FeatureView {
     const suspectedAt = this.suspicions.get(slot)?.sinceMs;
     const wasAccused = before?.nodeId === info.nodeId && before.status !== 'alive';
     this.refutations.handleChange(env.now, slot, update, wasAccused);
-    this.suspicions.end(env.now, slot, wasAccused && status === 'alive');
+    const isArrival = known?.nodeId !== info.nodeId || (wasAccused && status === 'alive');
+    if (isArrival) this.massFailure.census.noteArrival(slot);
+    this.suspicions.delete(slot);
     if (status === 'suspect') this.suspicions.start(env, slot, update);
     this.tombstones.delete(slot);
     if (!isLive(status)) this.tombstones.set(slot, env.now - update.ageMs);
     if (status !== 'alive') this.noteSuspectedRoute(info.peer);
     else if (before !== undefined && before.status !== 'alive') this.rebuildSuspectedRoutes();
-    if (source.broadcast) spread(env, this, slot, update, before?.status);
+    if (source.broadcast && !this.isHeldBack(slot, update))
+      spread(env, this, slot, update, before?.status);
     else this.broadcasts.delete(slot);
     const hasReturned = wasAccused && before.status === 'dead' && isLive(status);
     if (hasReturned && source.broadcast) this.massFailure.merge.noteReturn(env, slot);
@@ -311,11 +315,12 @@ export class MembershipView extends MemberList implements FeatureView {
     }
     this.candidates?.handleMemberChange(env, before, after, isCrash(update));
     this.features?.handleMemberChange(env, before, after, isCrash(update));
-    const { from, isLost, path } = source;
+    const { from, isLost, outage, path } = source;
     const afterMs = suspectedAt === undefined ? 0 : env.now - suspectedAt;
     const own = from === env.self;
     if (!own) this.counters.updatesApplied++;
-    for (const event of eventsForChange({ before, after, accusers, path, own, afterMs, isLost })) {
+    const change = { before, after, accusers, path, own, afterMs, isLost, outage };
+    for (const event of eventsForChange(change)) {
       countEvent(this.counters, event);
       env.emit(event);
     }
@@ -391,9 +396,7 @@ export class MembershipView extends MemberList implements FeatureView {
     if (update === undefined) return;
     this.counters.suspicions.confirmed++;
     if (path === undefined) this.counters.updatesApplied++;
-    // A confirmation only has to reach some members, because they broadcast the death.
-    if (!this.massFailure.isPartitioned(slot)) this.broadcasts.push(env, slot, update);
-    else this.broadcasts.pushToMost(env, slot, update, this.roster.live, this.suspicions.live);
+    if (!this.isHeldBack(slot, update)) this.broadcasts.push(env, slot, update);
     const member = this.snapshot(update.info, 'suspect');
     const { accusers } = update;
     env.emit({ type: 'member-suspected', member, accusers, path, again: true });

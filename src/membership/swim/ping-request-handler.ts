@@ -74,8 +74,7 @@ export class PingRequestHandler {
     if (indirectPing === undefined) return;
     const { config } = this.#view;
     const { target } = indirectPing;
-    const isUseless = this.#view.isPartitioned(target) || this.#pingSender.isSlow(env.now, target);
-    if (config.streamProbe && config.refusal && !isUseless)
+    if (config.streamProbe && config.refusal && !this.#pingSender.isSlow(env.now, target))
       this.#pingSender.sendStreamPing(env, target, seq);
     env.after(config.probeTimeoutMs * (NACK_AFTER - STREAM_AFTER), Timer.Nack, seq);
   }

@@ -28,7 +28,10 @@ export class PingSender {
   }
 
   sendPing(env: MembershipEnv, to: Peer, seq: number): void {
-    if (this.#view.isPartitioned(to)) return this.repeatPing(env, to, seq);
+    const { massFailure, roster } = this.#view;
+    // The pings of an outage would use up the copies of each broadcast.
+    if (this.#view.mayBeSuspected(to) && massFailure.isOneOfMany(roster.slotOfPeer(to)))
+      return this.repeatPing(env, to, seq);
     env.send(to, {
       type: 'ping',
       seq,

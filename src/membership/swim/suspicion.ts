@@ -1,11 +1,11 @@
 /**
  * One suspicion, and how long it lasts.
  *
- * | state      | when                                     | what this node does                   |
- * | ---------- | ---------------------------------------- | ------------------------------------- |
- * | `open`     | the member was listed as suspect         | lets confirmations move the deadline  |
- * | `deferred` | its final probe came due in a partition  | waits once for another node's verdict |
- * | `probed`   | the final probe was sent                 | declares it dead at the deadline      |
+ * | state    | when                               | what this node does                  |
+ * | -------- | ---------------------------------- | ------------------------------------ |
+ * | `held`   | only a census has found it absent  | sets no timer, and lets that decide  |
+ * | `open`   | the member was listed as suspect   | lets confirmations move the deadline |
+ * | `probed` | the final probe was sent           | declares it dead at the deadline     |
  *
  * A refutation ends it in any state. An evident crash reopens it with a very short deadline.
  */
@@ -15,7 +15,7 @@ import type { Quality } from '../members/quality.ts';
 import type { MemberUpdate } from '../members/member-info.ts';
 
 export class Suspicion {
-  state: 'open' | 'deferred' | 'probed' = 'open';
+  state: 'held' | 'open' | 'probed' = 'open';
   /** The suspect and its accusers. */
   update: MemberUpdate;
   readonly sinceMs: number;
@@ -25,8 +25,6 @@ export class Suspicion {
   /** The timeout for this `update`, as last computed, and the cluster size that it holds for. */
   timeoutMs = Infinity;
   timeoutLive = -1;
-  /** Time added to the deadline by deferring. */
-  deferredMs = 0;
   /** Number of times that the final probe's ping was repeated. */
   repeatedPings = 0;
   /** True if another member reported the death, and this node is verifying it. */

@@ -46,7 +46,9 @@ export class Suspicions extends Map<number, Suspicion> {
   start(env: MembershipEnv, slot: number, update: MemberUpdate): void {
     const suspicion = new Suspicion(update, env.now, this.#view.receivedCount);
     this.set(slot, suspicion);
-    this.#view.massFailure.noteSuspicion(env.now);
+    const { massFailure } = this.#view;
+    massFailure.noteSuspicion();
+    if (update.accusers.length === 0 && massFailure.census.isAbsent(slot)) suspicion.state = 'held';
     if (qualityOf(update.info) === 'sound') this.latestMs = env.now;
     this.advanceDeadline(env, slot, suspicion);
   }
@@ -65,16 +67,10 @@ export class Suspicions extends Map<number, Suspicion> {
       ? update
       : this.#view.interner.internUpdate(changedUpdate(before, { accusers }));
     suspicion.timeoutLive = -1;
+    if (suspicion.state === 'held') suspicion.state = 'open';
     const isSooner = this.advanceDeadline(env, slot, suspicion);
     // Replacing one accuser by another of equal weight is not worth a broadcast.
     return isSooner || accusers.length > before.accusers.length ? suspicion.update : undefined;
-  }
-
-  /** Any newer update about the member ends its suspicion. */
-  end(now: number, slot: number, isRefuted: boolean): void {
-    const wasGivenUp = !this.has(slot) || this.isConfirmed(slot);
-    if (isRefuted && wasGivenUp) this.#view.massFailure.noteComeback(now);
-    this.delete(slot);
   }
 
   /** Declares the member dead at the deadline, unless there is a reason to wait. */
@@ -97,16 +93,17 @@ export class Suspicions extends Map<number, Suspicion> {
     const { config, crashes, massFailure } = this.#view;
     const { accusers } = suspicion.update;
     if (accusers.length > this.#accusersMax) invariantBroken('more accusers than are kept');
-    if (suspicion.state === 'probed') return false; // It has time to answer.
+    if (suspicion.state !== 'open') return false; // A probed member has time to answer.
     crashes.noteAccusers(env.now, slot, accusers);
     const { lastQuestion: hasFinalProbe, probeIntervalMs, probeTimeoutMs } = config;
     const soonestMs = env.now + (hasFinalProbe ? probeTimeoutMs : 0);
+    // If many members have only stalled, all their refutations have to spread at once.
+    const graceMs = massFailure.isOneOfMany(slot) ? probeTimeoutMs : 0;
     const durationMs = Math.min(
-      this.#durationMs(env.now, suspicion) + suspicion.deferredMs,
+      this.#durationMs(env.now, suspicion) + graceMs,
       suspicion.isReportedDead ? probeIntervalMs : Infinity,
     );
-    const endMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);
-    const deadlineMs = massFailure.alignDeadline(slot, endMs);
+    const deadlineMs = Math.max(soonestMs, suspicion.sinceMs + durationMs);
     if (deadlineMs >= suspicion.deadlineMs) return false;
     this.#setDeadline(env, slot, suspicion, deadlineMs);
     if (hasFinalProbe) this.finalProbes.set(env, slot, deadlineMs - probeTimeoutMs);
@@ -118,15 +115,7 @@ export class Suspicions extends Map<number, Suspicion> {
     const suspicion = this.get(slot);
     if (suspicion === undefined || suspicion.isReportedDead) return;
     suspicion.isReportedDead = true;
-    this.advanceDeadline(env, slot, suspicion);
-  }
-
-  /** Delays the final probe and the deadline. A reported death still ends the suspicion. */
-  defer(env: MembershipEnv, slot: number, suspicion: Suspicion, delayMs: number): void {
-    coverageMark('final-probe-deferred');
-    suspicion.state = 'deferred';
-    suspicion.deferredMs = Math.max(0, env.now - this.expiryMs(env.now, suspicion)) + delayMs;
-    suspicion.deadlineMs = Infinity;
+    if (suspicion.state === 'held') suspicion.state = 'open';
     this.advanceDeadline(env, slot, suspicion);
   }
 
@@ -153,6 +142,11 @@ export class Suspicions extends Map<number, Suspicion> {
   /** When the suspicion times out, given its accusers and the current cluster size. */
   expiryMs(now: number, suspicion: Suspicion): number {
     return suspicion.sinceMs + this.#durationMs(now, suspicion);
+  }
+
+  /** True if a member's probe has failed, and not only a list or a census says so. */
+  isAccused(slot: number): boolean {
+    return (this.get(slot)?.update.accusers.length ?? 0) > 0;
   }
 
   /** True if more accusers wouldn't shorten the suspicion. */

@@ -4,6 +4,7 @@ import { root } from '../../support/ensure-built.ts';
 import { COMPLAINTS } from '../complaints.ts';
 import { CROWD_BUGS } from '../crowds.ts';
 import { LOST_MACHINE_BUGS } from '../lost-machines.ts';
+import { CENSUS_BUGS } from '../census.ts';
 import { TestRunner } from '../test-runner.ts';
 
 let runner: TestRunner;
@@ -13,7 +14,7 @@ beforeAll(async () => {
   return async () => runner.close();
 });
 
-test.for([...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS])(
+test.for([...COMPLAINTS, ...CROWD_BUGS, ...LOST_MACHINE_BUGS, ...CENSUS_BUGS])(
   '$id is caught by its test',
   async (bug, { skip }) => {
     const skipReason = await runner.verify(bug);

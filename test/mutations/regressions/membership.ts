@@ -3,14 +3,6 @@ import type { Mutation } from '../mutate.ts';
 
 export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
   {
-    id: 'suspect-misses-outage',
-    what: 'a member that was paused and suspected during an outage does not catch up',
-    checker: 'convergence',
-    file: 'membership/dissemination/push-pull-scheduler.ts',
-    text: 'if (this.#plan !== undefined) return;',
-    instead: 'return;',
-  },
-  {
     id: 'presumed-death-dropped-by-old-gossip',
     what: 'gossip that waited during starvation brings back a member that has stopped since',
     checker: 'no-resurrection',
@@ -224,14 +216,6 @@ export const MEMBERSHIP_REGRESSIONS: readonly Mutation[] = [
     checker: 'accuracy',
     file: 'membership/swim/ping-sender.ts',
     text: "suspicions.get(slot)?.state === 'probed'",
-    instead: 'false',
-  },
-  {
-    id: 'eviction-missed-in-outage',
-    what: 'no push-pull follows an outage, in which much of the gossip goes to failed members',
-    checker: 'convergence',
-    file: 'membership/dispatch.ts',
-    text: 'parts.massFailure.takeEndedOutage()',
     instead: 'false',
   },
 ];
