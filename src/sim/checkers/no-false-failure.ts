@@ -11,19 +11,24 @@ interface Node {
 interface Event {
   readonly type: string;
   readonly member: { readonly peer: Peer };
+  /** Set for the verdict of a census. */
+  readonly outage?: number;
 }
 
 /**
  * No node emits `member-failed` about an instance that is running or has left cleanly. It reads
  * events, so it also sees a death that is refuted immediately.
  *
- * A pair of nodes is exempt from the time that a fault disturbs or separates them.
+ * A pair of nodes is exempt from the time that a fault disturbs or separates them. A slow process
+ * doesn't excuse the verdict of a census, because its kernel still answers.
  */
 export class NoFalseFailure implements Checker {
   readonly name = 'no-false-failure';
   readonly #nodes: readonly Node[];
   readonly #faults: Fault[] = [];
   readonly #departed = new Map<Peer, Node>();
+  /** Instances whose leave has reached another node. */
+  readonly #seenLeaving = new Set<Peer>();
   readonly #violations: Parameters<Report>[] = [];
 
   constructor(nodes: readonly Node[]) {
@@ -35,12 +40,19 @@ export class NoFalseFailure implements Checker {
   }
 
   handleEvent(viewer: Node, event: unknown): void {
-    const { member, type } = event as Event;
+    const { member, outage, type } = event as Event;
     if (type === 'departed') this.#departed.set(viewer.self, viewer);
+    if (type === 'member-left') this.#seenLeaving.add(member.peer);
     if (type !== 'member-failed') return;
     const departed = this.#departed.get(member.peer);
+    // In an outage, every notice of a leave may have gone to a lost member.
+    const isOutage = this.#faults.some(
+      (one) => one.type === 'power-off' || one.type === 'partition',
+    );
+    if (departed && isOutage && !this.#seenLeaving.has(member.peer)) return;
     const node = departed ?? this.#nodes.find(({ isUp, self }) => isUp && self === member.peer);
-    if (!node || this.#faults.some((fault) => disturbs(fault, [viewer.name, node.name]))) return;
+    const excuses = this.#faults.filter((fault) => outage === undefined || !SLOW.has(fault.type));
+    if (!node || excuses.some((fault) => disturbs(fault, [viewer.name, node.name]))) return;
     const text = `${node.name} is reported as failed, but it ${departed ? 'left' : 'is running'}`;
     this.#violations.push([viewer.name, text]);
   }
@@ -59,3 +71,4 @@ function disturbs(fault: Fault, pair: readonly [string, string]): boolean {
 
 /** These end an instance or a fault, and don't affect the instances that run afterwards. */
 const HARMLESS: ReadonlySet<Fault['type']> = new Set(['crash', 'power-off', 'restart', 'heal']);
+const SLOW: ReadonlySet<Fault['type']> = new Set(['pause', 'resume', 'throttle']);

@@ -46,6 +46,7 @@ Examples:
   hearsay sim search --from 194 --seeds 1 --json
   hearsay sim search --faults half-broken --seeds 1000
   hearsay sim search --faults bursts --seeds 200
+  hearsay sim search --faults outages --seeds 200
   hearsay sim search --faults application --seeds 2000
   hearsay sim search --faults joins --seeds 200
   hearsay sim search --faults counters --seeds 200
@@ -75,6 +76,7 @@ export function registerSearch(sim: Command): void {
         '--faults <set>',
         'half-broken: faults hit only a minority; cache: short cache-only runs; ' +
           'bursts: many simultaneous changes in a cluster of 36 to 170; ' +
+          'outages: many members lost at once, and further faults; ' +
           'aged: a cluster that remembers thousands of departed members; ' +
           'application: deploys of a program that uses discovery; ' +
           'joins: faults during a mass start; ' +

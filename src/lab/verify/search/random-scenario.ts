@@ -21,6 +21,7 @@ import { forgottenFlows } from './network-faults.ts';
 import { forgedData } from './forged-data.ts';
 import { aged } from './aged.ts';
 import { largeWrites } from './large-writes.ts';
+import { outagePlace, outages } from './outages.ts';
 import { overloadsOf, type OverloadOptions, type OverloadPlace } from './overloads.ts';
 import { packetFaults } from './packet-faults.ts';
 import { queryAsks } from './query-asks.ts';
@@ -32,7 +33,7 @@ import { minorityFaults } from './minority-faults.ts';
 import { newcomers, START_MS as NEWCOMERS_START_MS } from './newcomers.ts';
 import { Choices, ScenarioChoices, type FaultGenerator } from '../../basics/scenario-choices.ts';
 
-export const FAULT_SETS = ['all', 'half-broken', 'cache', 'bursts', 'aged'] as const;
+export const FAULT_SETS = ['all', 'half-broken', 'cache', 'bursts', 'outages', 'aged'] as const;
 export type FaultSet = (typeof FAULT_SETS)[number];
 
 export interface RandomScenarioOptions extends OverloadOptions {
@@ -47,6 +48,7 @@ export interface RandomScenarioOptions extends OverloadOptions {
    * the rest.
    * `cache`: short runs of nodes that use only a cache, with all kinds of faults.
    * `bursts`: many of 36 to 170 members change at once, and must converge within seconds.
+   * `outages`: many of 36 to 72 members are lost at once, and more faults follow.
    * `aged`: like `all`, in a cluster that remembers thousands of departed members.
    * Default: `all`, in which some scenarios have a broken minority, and some a cache.
    */
@@ -58,7 +60,8 @@ export function randomScenario(options: RandomScenarioOptions): Scenario {
   if (options.faults === 'aged')
     return aged(randomScenario({ ...options, faults: 'all', hasOverloads: false }));
   if (options.faults === 'cache') return cacheScenario(options, target);
-  if (options.faults === 'bursts') return burstScenario(options, target);
+  if (options.faults === 'bursts' || options.faults === 'outages')
+    return fleetScenario(options, target);
   if (hasBrokenMinority(options)) return minorityScenario(options, target);
   if (hasNewcomers(options)) return newcomerScenario(options, target);
   return generalScenario(options, target);
@@ -241,19 +244,21 @@ function cacheScenario(options: RandomScenarioOptions, target: SearchTarget): Sc
   };
 }
 
-function burstScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
-  const { seed, design, build, nodes } = options;
+function fleetScenario(options: RandomScenarioOptions, target: SearchTarget): Scenario {
+  const { seed, design, build, faults, nodes } = options;
   if (design !== 'hearsay' || (nodes ?? Infinity) < BURST_NODES_MIN) {
-    const text = `bursts requires the hearsay design and at least ${BURST_NODES_MIN} nodes`;
+    const text = `${faults} requires the hearsay design and at least ${BURST_NODES_MIN} nodes`;
     throw new UsageError('BAD_OPTION', `faults: ${text}`);
   }
-  const { checks, ...scenario } = bursts(seed, nodes);
+  const { checks, ...rest } = faults === 'bursts' ? bursts(seed, nodes) : outages(seed, nodes);
   // These runs end before the usual time bounds, so they bring their own.
   const untimed = [...CHECKS, ...target.checks].filter(
     (check) =>
       !('boundMs' in check || 'graceMs' in check || checks.some(({ type }) => type === check.type)),
   );
-  return { version: 1, build, seed, design, ...scenario, checks: [...checks, ...untimed] };
+  const all = [...checks, ...untimed];
+  const scenario: Scenario = { version: 1, build, seed, design, ...rest, checks: all };
+  return faults === 'bursts' ? scenario : overloaded(options, scenario, outagePlace(scenario));
 }
 
 function hasNewcomers({ design, nodes, seed }: RandomScenarioOptions): boolean {
