@@ -1,7 +1,12 @@
 import type { HistoryEntry } from '../../cluster/events/history-entry.ts';
 import type { MemberDetails } from '../../agent/client/messages.ts';
 import { shownSince, shownStatus } from '../../agent/client/shown-status.ts';
-import { accusersText, failureText, probeText } from '../../cluster/events/log-event.ts';
+import {
+  accusersText,
+  failureText,
+  outageText,
+  probeText,
+} from '../../cluster/events/log-event.ts';
 import type { ProbeRecord } from '../../membership/swim/probe-records.ts';
 import { durationText } from '../../core/quantity-text.ts';
 import { span, type StyledLine } from './paint.ts';
@@ -77,8 +82,10 @@ function historyText(entry: HistoryEntry): string {
       return `${entry.why} at ${entry.address}; previously ${entry.before.status}`;
     case 'suspected':
       return suspicionText(entry);
-    case 'refuted':
-      return `refuted the suspicion after ${durationText(entry.afterMs)}`;
+    case 'refuted': {
+      const how = entry.withdrawn ? 'no longer suspected' : 'refuted the suspicion';
+      return `${how} after ${durationText(entry.afterMs)}`;
+    }
     case 'failed': {
       const by = entry.own ? 'this node' : 'another member';
       return `declared dead by ${by}: ${failureText(entry)}`;
@@ -106,8 +113,10 @@ function suspicionText({
   accuser,
   accusers,
   again,
+  outage,
   path,
 }: Extract<HistoryEntry, { readonly type: 'suspected' }>): string {
+  if (outage !== undefined) return `suspected: ${outageText(outage)}`;
   const text = `${again ? 'also ' : ''}suspected by ${accuser}: ${accusersText(accusers)}`;
   return again || path === undefined
     ? text

@@ -9,6 +9,7 @@ const RESULTS: ProbeResultTexts = {
 };
 const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>
   accusersText(accusers, RESULTS, '；') || '有成员曾将它列为死亡';
+const inOutage = (count: number): string => `${count} 个成员同时失联，其余成员都无法连上它`;
 
 export const chinese: EventTexts = {
   'member-joined': ({ address, runningSince }) =>
@@ -19,12 +20,15 @@ export const chinese: EventTexts = {
     why === 'restarted'
       ? '已重新启动：新的实例'
       : `又回来了，仍是同一个实例：此前的状态是${STATUSES[before.status] ?? before.status}`,
-  'member-suspected': ({ accuser, accusers, path }) =>
-    `被 ${accuser} 怀疑：${reasons(withHelpers(accusers, path))}`,
-  'member-refuted': ({ afterMs }) => `${durationText(afterMs)}后反驳了怀疑`,
-  'member-failed': ({ accusers, own, afterMs }) =>
+  'member-suspected': ({ accuser, accusers, outage, path }) =>
+    outage === undefined
+      ? `被 ${accuser} 怀疑：${reasons(withHelpers(accusers, path))}`
+      : `被怀疑：${inOutage(outage)}`,
+  'member-refuted': ({ afterMs, withdrawn }) =>
+    `${durationText(afterMs)}后${withdrawn ? '不再被怀疑' : '反驳了怀疑'}`,
+  'member-failed': ({ accusers, own, afterMs, outage }) =>
     `被怀疑 ${durationText(afterMs)}后，由${own ? '本节点' : '其他成员'}宣布死亡：` +
-    reasons(accusers),
+    (outage === undefined ? reasons(accusers) : inOutage(outage)),
   'member-left': () => '离开了集群',
   'member-evicted': () => '被管理员移除',
   'member-updated': ({ changed }) => `更改了${changed.map((what) => CHANGED[what]).join('、')}`,

@@ -9,6 +9,8 @@ const RESULTS: ProbeResultTexts = {
 };
 const reasons = (accusers: Parameters<typeof accusersText>[0]): string =>
   accusersText(accusers, RESULTS, '; ') || 'a member had marked it dead';
+const inOutage = (count: number): string =>
+  `no survivor can reach it, in an outage of ${count} member${count === 1 ? '' : 's'}`;
 
 export const english: EventTexts = {
   'member-joined': ({ address, runningSince }) =>
@@ -19,12 +21,15 @@ export const english: EventTexts = {
     why === 'restarted'
       ? 'restarted as a new instance'
       : `is back without restarting, after being reported as ${before.status}`,
-  'member-suspected': ({ accuser, accusers, path }) =>
-    `suspected by ${accuser}: ${reasons(withHelpers(accusers, path))}`,
-  'member-refuted': ({ afterMs }) => `refuted the suspicion after ${durationText(afterMs)}`,
-  'member-failed': ({ accusers, own, afterMs }) =>
+  'member-suspected': ({ accuser, accusers, outage, path }) =>
+    outage === undefined
+      ? `suspected by ${accuser}: ${reasons(withHelpers(accusers, path))}`
+      : `suspected: ${inOutage(outage)}`,
+  'member-refuted': ({ afterMs, withdrawn }) =>
+    `${withdrawn ? 'no longer suspected' : 'refuted the suspicion'} after ${durationText(afterMs)}`,
+  'member-failed': ({ accusers, own, afterMs, outage }) =>
     `declared dead by ${own ? 'this node' : 'another member'}, ${durationText(afterMs)} after ` +
-    `the suspicion: ${reasons(accusers)}`,
+    `the suspicion: ${outage === undefined ? reasons(accusers) : inOutage(outage)}`,
   'member-left': () => 'left the cluster',
   'member-evicted': () => 'evicted by an operator',
   'member-updated': ({ changed }) =>

@@ -17,9 +17,12 @@ interface TextFields {
   readonly 'member-rejoined': Pick<EventOf<'member-rejoined'>, 'why'> & {
     readonly before: { readonly status: string };
   };
-  readonly 'member-suspected': Pick<Suspicion, 'accuser' | 'accusers' | 'path'>;
-  readonly 'member-refuted': Pick<EventOf<'member-refuted'>, 'afterMs'>;
-  readonly 'member-failed': Pick<EventOf<'member-failed'>, 'accusers' | 'own' | 'afterMs'>;
+  readonly 'member-suspected': Pick<Suspicion, 'accuser' | 'accusers' | 'path' | 'outage'>;
+  readonly 'member-refuted': Pick<EventOf<'member-refuted'>, 'afterMs' | 'withdrawn'>;
+  readonly 'member-failed': Pick<
+    EventOf<'member-failed'>,
+    'accusers' | 'own' | 'afterMs' | 'outage'
+  >;
   readonly 'member-updated': Pick<EventOf<'member-updated'>, 'changed'>;
   readonly slept: Pick<EventOf<'slept'>, 'forMs'>;
 }

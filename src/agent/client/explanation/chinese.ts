@@ -1,8 +1,10 @@
 import { chineseUnits, secondsText, wholeDurationText } from '../../../core/quantity-text.ts';
 import type { ExplanationTexts, SuspicionStart } from './english.ts';
 
-const start = ({ time, name, by }: SuspicionStart): string =>
-  `${time}，${name} ${by === undefined ? '因有成员报告它死亡而被' : `被 ${by} `}怀疑`;
+const start = ({ time, name, by, isOutage }: SuspicionStart): string => {
+  const how = by === undefined ? '因有成员报告它死亡而被' : `被 ${by} `;
+  return `${time}，${name} ${isOutage ? '在一次大范围失联中被' : how}怀疑`;
+};
 const troubles = {
   tls: '它的 TLS 证书或签发机构不在有效期内，请续期或校正时钟',
   identity: '它的身份证书不在有效期内，请续期或校正时钟',
@@ -49,6 +51,7 @@ export const chinese: ExplanationTexts = {
   outcome: {
     open: (suspicion) => `${start(suspicion)}，至今仍可疑。`,
     refuted: (suspicion, after) => `${start(suspicion)}；${after}后它反驳了怀疑。`,
+    withdrawn: (suspicion, after) => `${start(suspicion)}；${after}后本节点撤销了怀疑。`,
     failed: (suspicion, after, isOwn, rejoined) => {
       const by = isOwn ? '本节点' : '另一个成员';
       const instance = rejoined?.isRestarted === true ? '新的实例' : '同一个实例';
@@ -126,6 +129,11 @@ export const chinese: ExplanationTexts = {
     lostAndBack:
       '它并未故障，但它的机器在 `tuning.lostAfterMs` 内没有回应 ping 和 TCP 连接：网络中断过，或虚拟机被冻结过。' +
       '如果这种情况很常见，请调大 `tuning.lostAfterMs`。',
+    outage: (count) =>
+      `包括它在内，有 ${count} 个成员的机器对其余成员的 UDP 和 TCP 都没有回应：它们已宕机，或在网络分区的另一侧。` +
+      '请查找它们的共同点，例如所在的可用区。',
+    outageEnded: (count) =>
+      `包括它在内，曾有 ${count} 个成员同时失联。请检查它们与其余成员之间是否出现过网络分区。`,
     hangs: (name, answered) =>
       `${name} 在任何路径上都没有回应，而 ${answered} 有回应。它的进程挂起了，` +
       '或者它的机器或网络停止了工作。',

@@ -8,11 +8,13 @@ export interface SuspicionStart {
   readonly name: string;
   /** Names of the accusers. Undefined if there are none. */
   readonly by: string | undefined;
+  /** True if a census has suspected it. */
+  readonly isOutage: boolean;
 }
 
-const start = ({ time, name, by }: SuspicionStart): string =>
+const start = ({ time, name, by, isOutage }: SuspicionStart): string =>
   `At ${time} ${name} was suspected ` +
-  (by === undefined ? 'after being reported dead' : `by ${by}`);
+  (isOutage ? 'in an outage' : by === undefined ? 'after being reported dead' : `by ${by}`);
 const departure = { left: 'left', evicted: 'was evicted' };
 
 export const english = {
@@ -70,6 +72,8 @@ export const english = {
     open: (suspicion: SuspicionStart) => `${start(suspicion)}, and is still suspect.`,
     refuted: (suspicion: SuspicionStart, after: string) =>
       `${start(suspicion)}; ${after} later it refuted the suspicion.`,
+    withdrawn: (suspicion: SuspicionStart, after: string) =>
+      `${start(suspicion)}; ${after} later this node dropped the suspicion.`,
     /** `rejoined` is missing if the member has not returned. */
     failed: (
       suspicion: SuspicionStart,
@@ -162,6 +166,12 @@ export const english = {
       'It had not failed, but its machine answered neither pings nor TCP connection attempts for ' +
       '`tuning.lostAfterMs`. Its network was down or its VM was frozen. If that is normal here, ' +
       'raise `tuning.lostAfterMs`.',
+    outage: (count: number) =>
+      `It is one of ${count} members whose machines answered no other member, by UDP or TCP. ` +
+      'They are down, or beyond a network partition. Look for what they share, such as a zone.',
+    outageEnded: (count: number) =>
+      `It was one of ${count} members that were unreachable together. Look for a network ` +
+      'partition between them and the others.',
     hangs: (name: string, answered: string) =>
       `${name} did not reply to any probe, while ${answered} replied. Its process is hung, or ` +
       'its machine or network is down.',

@@ -29,6 +29,8 @@ interface Episode {
   readonly first: HistoryEntryOf<'suspected'>;
   /** The latest list. Empty if the suspicion only checks a reported death. */
   readonly accusers: readonly Accusation[];
+  /** Number of absent members, if a census has suspected it or declared it dead. */
+  readonly outage: number | undefined;
   readonly hasOtherKey: boolean;
   readonly expired: Expiry | undefined;
   /** How this agent's own probe failed, if it is one of the accusers. */
@@ -153,7 +155,9 @@ function lastEpisode(member: NamedMember, history: readonly HistoryEntry[]): Epi
   const suspected = [first, ...during.filter((entry) => entry.type === 'suspected')];
   const end = rest[endAt];
   const rejoined = rest.slice(endAt + 1).find((entry) => entry.type === 'rejoined');
-  const finalAccusers = end?.type === 'failed' ? end.accusers : [];
+  const failure = end?.type === 'failed' ? end : undefined;
+  // After a census, this node is named although it may never have probed the member.
+  const finalAccusers = failure && failure.outage === undefined ? failure.accusers : [];
   const last = suspected[suspected.length - 1] as HistoryEntryOf<'suspected'>;
   const joined = history.slice(0, start).findLast((entry) => 'address' in entry) as
     | HistoryEntryOf<'joined'>
@@ -163,6 +167,7 @@ function lastEpisode(member: NamedMember, history: readonly HistoryEntry[]): Epi
     address: joined?.address ?? member.address,
     first,
     accusers: finalAccusers.length > last.accusers.length ? finalAccusers : last.accusers,
+    outage: failure?.outage ?? first.outage,
     hasOtherKey: [...suspected, end].some((entry) => entry && 'otherKey' in entry),
     expired: (end?.type === 'failed' ? end : last).expired,
     path: suspected.find(({ path }) => path !== undefined)?.path,
@@ -179,12 +184,13 @@ function isEnd(entry: HistoryEntry | undefined): entry is NonNullable<Episode['e
 function outcome(episode: Episode, texts: ExplanationTexts): string {
   const { name, first, accusers, end, rejoined: back } = episode;
   const by = accusers.length === 0 ? undefined : texts.nameList(accusers.map((one) => one.by));
-  const start: SuspicionStart = { time: texts.time(first.at), name, by };
+  const isOutage = first.outage !== undefined;
+  const start: SuspicionStart = { time: texts.time(first.at), name, by, isOutage };
   if (end === undefined) return texts.outcome.open(start);
   const after = texts.duration(end.at - first.at);
   switch (end.type) {
     case 'refuted':
-      return texts.outcome.refuted(start, after);
+      return texts.outcome[end.withdrawn ? 'withdrawn' : 'refuted'](start, after);
     case 'failed': {
       const backMs = (back?.at ?? end.at) - end.at;
       const rejoined = back && {
@@ -227,14 +233,16 @@ function probeResults(
 
 /** Names the cause with the strongest evidence, and what to check. */
 function conclusion(episode: Episode, texts: ExplanationTexts): string | undefined {
-  const { accusers, address, end, expired, rejoined: back } = episode;
+  const { accusers, address, end, expired, outage, rejoined: back } = episode;
   const { conclusion: causes } = texts;
   if (expired !== undefined) return causes.expired[expired.by](texts.time(expired.at));
   const gone = accusers.some(({ met }) => met === 'gone') || end?.type === 'rejoined';
-  if (gone || back?.why === 'restarted') return causes.restarted;
+  if (gone || (back?.why === 'restarted' && outage === undefined)) return causes.restarted;
   if (end?.type === 'left' || end?.type === 'evicted') return undefined;
   const isAlive = end?.type === 'refuted' || back !== undefined;
   if (episode.hasOtherKey && !isAlive) return causes.otherKey(address);
+  const hasRun = isAlive && back?.why !== 'restarted';
+  if (outage !== undefined) return causes[hasRun ? 'outageEnded' : 'outage'](outage);
   if (end?.type === 'failed' && end.lost === true)
     return isAlive ? causes.lostAndBack : causes.lost(address);
   if (accusers.length === 0) return isAlive ? causes.reportedDead : undefined;
