@@ -31,6 +31,7 @@ import { growth } from './membership/growth.ts';
 import { identities } from './membership/identities.ts';
 import { joinCosts, joins } from './membership/joins.ts';
 import { lostMachines } from './membership/lost-machines.ts';
+import { outages } from './membership/outages.ts';
 import { restarts } from './membership/mass-restart.ts';
 import { scale } from './membership/scale.ts';
 import { starvation } from './membership/starvation.ts';
@@ -77,6 +78,7 @@ export const PUBLISHED: Groups = {
   quiet: falseAlarms,
   starve: starvation,
   bursts,
+  outages,
   joins,
   overloads,
   growth,

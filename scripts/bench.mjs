@@ -26,6 +26,8 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 // These speed up the compiler, but would also reach the Go programs that we measure.
 delete process.env.GOGC;
 delete process.env.GOMEMLIMIT;
+// When half of 10,000 simulated members are lost, the others hold 25 million suspicions.
+const flags = ['--expose-gc', '--max-old-space-size=12288'];
 process.exitCode =
   (await run(process.execPath, tsc)) ||
-  (await run(process.execPath, ['--expose-gc', main, ...process.argv.slice(2)]));
+  (await run(process.execPath, [...flags, main, ...process.argv.slice(2)]));
