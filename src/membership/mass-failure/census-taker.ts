@@ -18,8 +18,7 @@ import {
   isQuestion,
   numberAfter,
 } from '../wire/census-codec.ts';
-import type { CensusId, CensusMessage, CensusSignal } from '../wire/census-codec.ts';
-import type { Ack, Ping } from '../wire/messages.ts';
+import type { Carrier, CensusId, CensusMessage, CensusSignal } from '../wire/census-codec.ts';
 import { Census } from './census.ts';
 import { OUTAGE_MIN } from './merge.ts';
 import { sizeFor } from './presence-filter.ts';
@@ -83,7 +82,7 @@ export class CensusTaker {
     if (this.#view.roster.status(slot) === 'alive') this.#census?.noteAlive(slot);
   }
 
-  handleSignal(env: MembershipEnv, from: Peer, carrier: Ping | Ack): void {
+  handleSignal(env: MembershipEnv, from: Peer, carrier: Carrier): void {
     const signal = decodeSignal(carrier);
     if (signal !== undefined) this.handleMessage(env, from, signal);
   }

@@ -15,7 +15,6 @@
  * A member that can't take part answers those pings like any other, which counts as `void`.
  */
 import { extendedCodec } from './feature-codec.ts';
-import type { Ack, Ping } from './messages.ts';
 import { CENSUS_SEQ } from './sequence-numbers.ts';
 
 export type CensusMessage = CensusSummary | CensusPage;
@@ -30,6 +29,11 @@ export interface CensusId {
 
 export interface CensusSignal extends CensusId {
   readonly type: Signal;
+}
+
+export interface Carrier {
+  readonly type: 'ping' | 'ack';
+  readonly seq: number;
 }
 
 /** Answered by the pages that differ. */
@@ -47,13 +51,16 @@ export interface CensusPage extends CensusId {
   readonly bits: Uint8Array;
 }
 
-export function encodeSignal({ number, size }: CensusId, signal: Signal): Ping | Ack {
+export function encodeSignal(
+  { number, size }: CensusId,
+  signal: Signal,
+): Carrier & { updates: [] } {
   const seq = CENSUS_SEQ + (SIGNALS.indexOf(signal) * NUMBERS + number) * SIZES + size;
   return { type: isQuestion(signal) ? 'ping' : 'ack', seq, updates: [] };
 }
 
 /** For a message whose purpose is `census`. Undefined if it's invalid. */
-export function decodeSignal({ seq, type }: Ping | Ack): CensusSignal | undefined {
+export function decodeSignal({ seq, type }: Carrier): CensusSignal | undefined {
   const code = seq - CENSUS_SEQ;
   const [number, size] = [Math.floor(code / SIZES) % NUMBERS, code % SIZES];
   const signal = SIGNALS[Math.floor(code / SIZES / NUMBERS)];
