@@ -77,8 +77,11 @@ export class History {
     if (turn.lease === undefined) return [];
     const isRival = (one: Turn): boolean =>
       one !== turn && one.names.some((name) => turn.names.includes(name));
-    const isLate = !this.turns.includes(turn);
-    return this.turns.filter((one) => isRival(one) && (isLate || one.step > turn.step));
+    // A turn that began late may have done so before or after the next one.
+    const [isLate, { token }] = [!this.turns.includes(turn), turn.lease];
+    const isLater = (one: Turn): boolean =>
+      isLate ? (one.lease?.token ?? Infinity) > token : one.step > turn.step;
+    return this.turns.filter((one) => isRival(one) && isLater(one));
   }
 
   /** Returns the write that a process reads. A missing key stands for the last deletion. */
