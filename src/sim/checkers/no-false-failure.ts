@@ -27,8 +27,8 @@ export class NoFalseFailure implements Checker {
   readonly #nodes: readonly Node[];
   readonly #faults: Fault[] = [];
   readonly #departed = new Map<Peer, Node>();
-  /** Instances whose leave has reached another node. */
-  readonly #seenLeaving = new Set<Peer>();
+  /** For each instance, the nodes that its leave has reached. */
+  readonly #witnesses = new Map<Peer, Node[]>();
   readonly #violations: Parameters<Report>[] = [];
 
   constructor(nodes: readonly Node[]) {
@@ -42,14 +42,14 @@ export class NoFalseFailure implements Checker {
   handleEvent(viewer: Node, event: unknown): void {
     const { member, outage, type } = event as Event;
     if (type === 'departed') this.#departed.set(viewer.self, viewer);
-    if (type === 'member-left') this.#seenLeaving.add(member.peer);
+    if (type === 'member-left') this.#witnesses.getOrInsert(member.peer, []).push(viewer);
     if (type !== 'member-failed') return;
     const departed = this.#departed.get(member.peer);
-    // In an outage, every notice of a leave may have gone to a lost member.
+    // In an outage, every notice of a leave may have gone to a member that is lost or leaving.
     const isOutage = this.#faults.some(
       (one) => one.type === 'power-off' || one.type === 'partition',
     );
-    if (departed && isOutage && !this.#seenLeaving.has(member.peer)) return;
+    if (departed && isOutage && !this.#witnesses.get(member.peer)?.some(({ isUp }) => isUp)) return;
     const node = departed ?? this.#nodes.find(({ isUp, self }) => isUp && self === member.peer);
     const excuses = this.#faults.filter((fault) => outage === undefined || !SLOW.has(fault.type));
     if (!node || excuses.some((fault) => disturbs(fault, [viewer.name, node.name]))) return;
