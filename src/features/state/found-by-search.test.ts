@@ -140,6 +140,18 @@ test('a stale map stays stale after a short restart', () => {
   expect(completeness.status).toBe('doubtful');
 });
 
+test('a fetch sends nothing to a source that has restarted, whose route is released', () => {
+  const world = new IsolatedNode().startAmong('b');
+  const entry = mapEntry('k', { kind: 'bytes', length: 300_000, hash: 'ab'.repeat(32) });
+  world.receive('b', { type: 'data-gossip', entries: [entry] });
+  world.run(100);
+  expect(world.sentOf('want', 'b')).toHaveLength(1);
+  const peer = world.book.peer(world.address('b'), '00000000000000ff');
+  world.gossip('c', world.update('b', 'alive', { peer, generation: 1_700_000_000_000 }));
+  world.run(10_000);
+  expect([world.keeps(world.route('b')), world.sentOf('want', 'b').length]).toEqual([0, 1]);
+});
+
 test('a fetch ends once a large write has taken its room', () => {
   const world = new IsolatedNode({ valuesBytesMax: 400_000 }).startAmong('b');
   const entry = mapEntry('theirs', { kind: 'bytes', length: 300_000, hash: 'ab'.repeat(32) });

@@ -47,6 +47,7 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
 
   constructor(parts: DesignParts<C, M, E, S, P>, scenario: Scenario, observe?: RunObserver) {
     const { seed, network, snapshotEveryMs, security = false, wire = false } = scenario;
+    const checksInvariants = scenario.checks.some(({ type }) => type === 'invariants');
     this.#parts = parts;
     this.#scenario = scenario;
     const simulation = new Simulation({
@@ -55,6 +56,8 @@ export class ScenarioRun<C, M, E, S, P extends Protocol<M, E> & Membership> impl
       network,
       cpu: scenario.cpu,
       wire,
+      // A converged start passes routes from node to node without a message.
+      checkRoutes: wire && checksInvariants && scenario.start !== 'converged',
       security,
       bury: true, // Releases the names that only ended instances know.
       ...(snapshotEveryMs !== undefined && { snapshotEveryMs }),

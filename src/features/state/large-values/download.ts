@@ -90,7 +90,7 @@ export class Download {
     const source = this.#sources.get(from);
     if (source === undefined) return;
     if (isBusy) this.progressMs = env.now;
-    else if (have.length === 0) this.#forget(from);
+    else if (have.length === 0) this.forget(from);
     else this.#handleReply(env, from, source, have);
   }
 
@@ -100,6 +100,11 @@ export class Download {
       if (env.now - source.heardMs >= this.#pace.stalledMs) this.#cancel(env, peer);
       else if (env.now - source.askedMs >= REPEAT_MS) this.#ask(env, peer, source);
     }
+  }
+
+  /** Drops a source without telling it. */
+  forget(peer: Peer): void {
+    if (this.#sources.delete(peer)) this.#pace.sourceCount--;
   }
 
   /** Cancels all requests. */
@@ -133,7 +138,7 @@ export class Download {
     }
     source.askedMs = env.now;
     if (indices.length > 0 || source.have !== undefined) this.#sendRequest(env, peer, [...indices]);
-    if (indices.length === 0) this.#forget(peer);
+    if (indices.length === 0) this.forget(peer);
   }
 
   #isComing(now: number, index: number): boolean {
@@ -147,12 +152,8 @@ export class Download {
   }
 
   #cancel(env: StateEnv, peer: Peer): void {
-    this.#forget(peer);
+    this.forget(peer);
     this.#sendRequest(env, peer, []);
-  }
-
-  #forget(peer: Peer): void {
-    if (this.#sources.delete(peer)) this.#pace.sourceCount--;
   }
 
   #sendRequest(env: StateEnv, to: Peer, indices: readonly number[]): void {

@@ -87,6 +87,11 @@ export class Downloads {
     }
   }
 
+  /** Call it when a member's route is released, because nothing may be sent to it afterwards. */
+  forget(peer: Peer): void {
+    for (const { download } of this.#running.values()) download.forget(peer);
+  }
+
   removeExpired(now: number): void {
     for (const [key, { download }] of this.#stalled)
       if (now - download.progressMs >= UNREFERENCED_MS) this.#stalled.delete(key);

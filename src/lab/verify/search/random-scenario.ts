@@ -132,6 +132,7 @@ function generalScenario(options: RandomScenarioOptions, target: SearchTarget): 
     untilMs: Math.max(LENGTH_MS_MIN, untilMs + BOUND_MS + AFTER_MS),
     checks: [...CHECKS, ...target.checks, ...(isChecked ? [data] : [])],
     security,
+    wire: new Xoshiro128(seed, 'wire').float() < WIRE_SHARE,
   };
   return overloaded(options, scenario, overloadPlace(choices, faults));
 }
@@ -414,6 +415,8 @@ const SPARSE = 0.2;
 /** Minimum number of nodes besides the seeds, which then have no faults. */
 const SPARSE_MIN = 2;
 const FEW = 3;
+/** Share of the scenarios whose messages are encoded, which also checks the lifetime of routes. */
+const WIRE_SHARE = 0.5;
 /** Share of the scenarios that turn `lostAfterMs` on. */
 const LOST_SHARE = 0.25;
 const LOST_AFTER_MS = 2000;
