@@ -15,7 +15,7 @@ import { scenarioDesign } from '../../sim/scenario/run-scenario.ts';
 import type { GivenConfig } from '../../sim/scenario/scenario-nodes.ts';
 import { auditCaches } from './hearsay/audits/cache-audit.ts';
 import { auditAggregates } from './hearsay/audits/aggregate-audit.ts';
-import { CALL_COMMANDS } from './hearsay/audits/call-commands.ts';
+import { CALL_COMMANDS, emitCall } from './hearsay/audits/call-commands.ts';
 import { auditDepartures } from './hearsay/audits/departure-audit.ts';
 import { auditForgeries } from './hearsay/audits/forgery-audit.ts';
 import { auditValues } from './hearsay/audits/large-value-audit.ts';
@@ -101,7 +101,8 @@ const hearsayRuns = scenarioDesign(
     /** Argument: the deadline in milliseconds. */
     query(protocol, env, deadline = '5000') {
       const deadlineMs = Number(deadline);
-      protocol.queries.ask(env, { name: 'search', payload: NOTHING, deadlineMs });
+      const id = protocol.queries.ask(env, { name: 'search', payload: NOTHING, deadlineMs });
+      emitCall(env, { type: 'query-called', id });
     },
     /** Exchanges state from now on, as agents do. Otherwise a node begins with an entry. */
     sync: (protocol) => void protocol.data,

@@ -31,6 +31,7 @@ type CallEvent =
   | { readonly type: 'lock-wanted'; readonly name: string; readonly holdMs: number }
   | { readonly type: 'job-wanted'; readonly key: string; readonly dueMs: number }
   | { readonly type: 'referee-wanted' }
+  | { readonly type: 'query-called'; readonly id: string }
   | {
       readonly type: 'ask-called';
       readonly id: string;
@@ -62,9 +63,9 @@ export const CALL_COMMANDS = {
       const id = nextId(protocol);
       const name = callName(protocol.info.nodeId, id);
       const request = { id, to, name, payload: payloadOf(name, bytes), timeoutMs };
-      emit(env, { type: 'send-called', request });
+      emitCall(env, { type: 'send-called', request });
       const code = refusalOf(() => protocol.direct.send(env, request));
-      if (code !== undefined) emit(env, { type: 'send-refused', id, code });
+      if (code !== undefined) emitCall(env, { type: 'send-refused', id, code });
     }
   },
   /** Argument: `key=voter,voter@dueMs`, with the due time after the start of the scenario. */
@@ -72,24 +73,24 @@ export const CALL_COMMANDS = {
     const { key, voters, atMs } = jobOf(argument);
     const id = nextId(protocol);
     const job = { id, key, voters, dueMs: WALL_START_MS + atMs, timeoutMs: JOB_TIMEOUT_MS };
-    emit(env, { type: 'job-called', job, waitMs: Math.max(0, job.dueMs - env.wallMs) });
+    emitCall(env, { type: 'job-called', job, waitMs: Math.max(0, job.dueMs - env.wallMs) });
     const code = refusalOf(() => protocol.voting.apply(env, job));
-    if (code !== undefined) emit(env, { type: 'job-refused', id, code });
+    if (code !== undefined) emitCall(env, { type: 'job-refused', id, code });
   },
   /** Argument: `name`, `name=tag:value` or `name*weightTag`. */
   ring(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
-    emit(env, { type: 'ring-opened', ...ringOf(argument) });
+    emitCall(env, { type: 'ring-opened', ...ringOf(argument) });
   },
   /** Argument: `payloadBytes,answerBytes@deadlineMs`. */
   ask(protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     const { payloadBytes, answerBytes, deadlineMs } = askOf(argument);
     const payload = payloadOf(callName(protocol.info.nodeId, nextId(protocol)), payloadBytes);
     const id = protocol.queries.ask(env, { name: TOPIC, payload, deadlineMs });
-    emit(env, { type: 'ask-called', id, payload, answerBytes, deadlineMs });
+    emitCall(env, { type: 'ask-called', id, payload, answerBytes, deadlineMs });
   },
   /** Argument: `service:port=state*weight@load`. */
   offer(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
-    emit(env, { type: 'offer-wanted', ...offerOf(argument) });
+    emitCall(env, { type: 'offer-wanted', ...offerOf(argument) });
   },
   /** Argument: `name=number`, `name=text`, or `name=` to delete it. The key is `gauges/name`. */
   gauge({ data }: HearsayProtocol, env: HearsayEnv, argument = ''): void {
@@ -97,13 +98,13 @@ export const CALL_COMMANDS = {
     const number = Number(text);
     if (text === '') data.delete(env, key);
     else data.set(env, key, toValue('gauge', Number.isFinite(number) ? number : text));
-    emit(env, { type: 'gauge-set', key });
+    emitCall(env, { type: 'gauge-set', key });
   },
   /** Argument: `calls,writes%@spanMs`, perhaps with `!` and `v2`. The first call sets those two. */
   cache(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     const [calls = 0, writesPercent = 0, spanMs = 0] = argument.split(/\D+/).map(Number);
     const [, version] = argument.split('v');
-    emit(env, {
+    emitCall(env, {
       type: 'cache-wanted',
       calls,
       writesPercent,
@@ -115,16 +116,16 @@ export const CALL_COMMANDS = {
   /** Argument: `name@holdMs`. */
   lock(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     const [name, holdMs] = timedNameOf(argument);
-    emit(env, { type: 'lock-wanted', name, holdMs });
+    emitCall(env, { type: 'lock-wanted', name, holdMs });
   },
   /** Argument: `key@dueMs`, with the due time after the start of the scenario. */
   job(_protocol: HearsayProtocol, env: HearsayEnv, argument = ''): void {
     const [key, atMs] = timedNameOf(argument);
-    emit(env, { type: 'job-wanted', key, dueMs: WALL_START_MS + atMs });
+    emitCall(env, { type: 'job-wanted', key, dueMs: WALL_START_MS + atMs });
   },
   /** Gives all nodes a referee. It has no effect after the first `lock` or `job`. */
   referee(_protocol: HearsayProtocol, env: HearsayEnv): void {
-    emit(env, { type: 'referee-wanted' });
+    emitCall(env, { type: 'referee-wanted' });
   },
 };
 
@@ -145,7 +146,7 @@ function nextId(protocol: HearsayProtocol): number {
   return id;
 }
 
-function emit(env: { emit(event: never): void }, event: CallEvent): void {
+export function emitCall(env: { emit(event: never): void }, event: CallEvent): void {
   env.emit(event as never);
 }
 

@@ -144,7 +144,8 @@ export function auditQueries(simulation: HearsaySimulation): Checker[] {
   const audit = new QueryAudit();
   simulation.on((host, event) => {
     const call = event as AuditedEvent;
-    if (call.type === 'ask-called') audit.handleCall(host.name, call.id);
+    if (call.type === 'ask-called' || call.type === 'query-called')
+      audit.handleCall(host.name, call.id);
     if (!/^(query|member)-/.test(event.type)) return;
     const { self: instance, name: node } = host;
     const member = host.protocol.self.name;
