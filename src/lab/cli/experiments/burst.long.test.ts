@@ -23,6 +23,12 @@ test('an unfinished run appears as a lower bound', async () => {
   expect((await run(`${flags} --chart -`)).out).toContain('&gt;1.00');
 });
 
+test('a quota that blocks a member is named', async () => {
+  const flags = '--change start --crash 0 --limit 30s --cpu';
+  expect((await run(`${flags} 0.001,1`)).out).toMatch(/CPU was short[^]*happened is 0\.001\./);
+  expect((await run(`${flags} 1`)).out).not.toContain('CPU was short');
+});
+
 test('a lower bound is the limit, although the run also waits for the crash', async () => {
   expect((await run('--change outage --limit 1s')).out).toMatch(/^outage +>1\.00 /m);
 });

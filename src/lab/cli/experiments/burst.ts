@@ -74,6 +74,9 @@ const TEXTS = {
     counts: (nodes: number, counts: string[]) =>
       `Members that change, out of ${nodes}: ${counts.join(', ')}.`,
     period: (seconds: string) => ` in ${seconds} s`,
+    starved: (quota: string, count: number) =>
+      `CPU was short: up to ${count} of a run's members would warn of a blocked event loop. ` +
+      `The largest quota at which that happened is ${quota}.`,
     bound: '">" marks a lower bound. Counts from unfinished runs are incomplete.',
     axes: [
       'seconds until all lists agree',
@@ -102,6 +105,8 @@ const TEXTS = {
     counts: (nodes: number, counts: string[]) =>
       `${nodes} 个成员中发生变化的数量：${counts.join('，')}。`,
     period: (seconds: string) => `，历时 ${seconds} 秒`,
+    starved: (quota: string, count: number) =>
+      `CPU 不足：一次运行中最多有 ${count} 个成员会警告事件循环阻塞。出现这种情况的最大配额是 ${quota}。`,
     bound: '“>”表示下限。未完成的运行，其计数不完整。',
     axes: ['所有列表一致所需秒数', '所有成员得知崩溃所需秒数', '每个成员全程发送的 kB（时长不一）'],
     axis: (title: string) => `${title}：中位数（最差）`,
@@ -178,7 +183,13 @@ Examples:
       ]);
     },
   },
-  caveats: ({ runs }, lang) => [runs.some(({ result }) => !result.finished) && TEXTS[lang].bound],
+  caveats: ({ runs }, lang) => [
+    runs.some(({ result }) => !result.finished) && TEXTS[lang].bound,
+    starvationNote(
+      runs.map(({ result }) => result),
+      lang,
+    ),
+  ],
   chart(results, lang) {
     const others = results.varied.filter((name) => name !== 'design');
     const pairs = Map.groupBy(groupsOf(results, lang), ({ runs }) =>
@@ -275,6 +286,13 @@ function agreementOf(
     time(seconds(value!.toFixed(COLUMNS[0].digits)), system(runs[0]!.settings.design)) +
     (isWide ? range(seconds(least.text!), seconds(most.text!)) : '');
   return { value: value!, isExact, text };
+}
+
+function starvationNote(results: readonly BurstResult[], lang: Language): string | false {
+  const starved = results.filter(({ starvedNodes = 0 }) => starvedNodes > 0);
+  const most = (key: 'cpu' | 'starvedNodes'): number =>
+    Math.max(...starved.map((run) => run[key]!));
+  return starved.length > 0 && TEXTS[lang].starved(`${most('cpu')}`, most('starvedNodes'));
 }
 
 /** Says how many members take part in each change, unless it's always the same number. */

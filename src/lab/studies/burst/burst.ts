@@ -1,4 +1,5 @@
 /** Measures how a cluster copes when many members change at once. Keeps nothing per pair. */
+import type { HostEvent } from '../../../core/index.ts';
 import { FalseAlarms } from '../../measures/false-alarms.ts';
 import { nodesBetween } from '../../designs/list-agreement.ts';
 import { milliseconds } from '../../basics/statistics.ts';
@@ -30,6 +31,8 @@ export interface BurstResult extends BurstSetting, BurstTimes {
   readonly busiestBytes: number;
   /** Only with `cpu`. */
   readonly cpuMsPerNode?: number;
+  /** Only with `cpu`: the members that would warn of a blocked event loop. */
+  readonly starvedNodes?: number;
   /** TCP connections opened, without the idle ones that watch for crashes. */
   readonly connectionsPerNode: number;
   /** `member-failed` events about a member that was running or had left cleanly. */
@@ -66,6 +69,10 @@ export function burst({ seed, tuning = {}, ...given }: BurstOptions): BurstResul
   const before = { ...trial.counters, cpuMs: trial.cpuMs ?? 0 };
   const traffic = simulation.measureTraffic();
   const alarms = new FalseAlarms(trial, (_, peer) => peer !== undefined && cluster.hasFailed(peer));
+  const starved = new Set<number>();
+  simulation.on(({ index }, event) => {
+    if ((event as HostEvent).type === 'loop-blocked') starved.add(index);
+  });
   const times = observe(cluster, change, setting);
   const senders = setting.nodes - (setting.change === 'outage' ? setting.count : 0);
   const bytesPerNode = (trial.counters.bytes - before.bytes) / senders;
@@ -77,7 +84,10 @@ export function burst({ seed, tuning = {}, ...given }: BurstOptions): BurstResul
     ...times,
     bytesPerNode,
     busiestBytes: Math.max(...nodesBetween(0, trial.size).map((node) => traffic.bytesOf(node))),
-    ...(trial.cpuMs !== undefined && { cpuMsPerNode: (trial.cpuMs - before.cpuMs) / senders }),
+    ...(trial.cpuMs !== undefined && {
+      cpuMsPerNode: (trial.cpuMs - before.cpuMs) / senders,
+      starvedNodes: starved.size,
+    }),
     connectionsPerNode: (trial.counters.dials - before.dials) / senders,
     falseFailures,
     events: trial.counters.events,
