@@ -38,15 +38,10 @@ export const CENSUS_BUGS: readonly Complaint[] = [
   ...bugsIn(
     'mass-failure/census.ts',
     TESTS,
-    [
-      'filter-unconfirmed',
-      'this.#settled.at.size >= needed',
-      'true',
-      'needs two members with the same filter',
-    ],
+    ['filter-unconfirmed', 'confirmed >= needed', 'true', 'needs two members with the same filter'],
     [
       'filter-still-changing',
-      'this.#settled.rounds < QUIET_ROUNDS',
+      'this.#quietRounds < QUIET_ROUNDS',
       'false',
       'waits while signs of life keep arriving',
     ],

@@ -18,7 +18,8 @@ export type ClusterEvent =
       readonly why: 'restarted' | 'returned';
     }
   /**
-   * A member is unresponsive. Fires again, with `again` set, when another member also suspects it.
+   * A member is unresponsive. Fires again, with `again` set, when another member also suspects it,
+   * or when it turns out to be part of an outage.
    */
   | {
       readonly type: 'member-suspected';

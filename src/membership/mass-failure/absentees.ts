@@ -50,23 +50,39 @@ export class Absentees {
     this.#marks[slot] = UNCOUNTED;
   }
 
-  findPresent(env: MembershipEnv, isPresent: (slot: number) => boolean): void {
-    for (const slot of this.#slots()) {
-      if (!isPresent(slot)) continue;
+  /** Returns true if there are any. */
+  findPresent(env: MembershipEnv, isPresent: (slot: number) => boolean): boolean {
+    const found = this.#slots().filter(isPresent);
+    for (const slot of found) {
       this.release(env, slot);
       this.#marks[slot] = PRESENT;
       this.present.push(slot);
     }
+    return found.length > 0;
   }
 
   suspect(env: MembershipEnv): void {
-    const { roster } = this.#view;
-    const source = { from: env.self, broadcast: false, outage: this.size };
+    const { interner, roster, suspicions } = this.#view;
+    const outage = this.size;
+    const source = { from: env.self, broadcast: false, outage };
     for (const slot of this.#slots()) {
-      if (roster.status(slot) !== 'alive') continue;
-      const info = roster.info(slot)!;
-      const update = { info, status: 'suspect', accusers: NO_ACCUSERS, ageMs: 0 } as const;
-      this.#view.applyUpdate(env, this.#view.interner.internUpdate(update), source);
+      const accusers = suspicions.get(slot)?.update.accusers;
+      if (accusers !== undefined) {
+        // Otherwise its few accusers would seem to be the only ones that can't reach it.
+        const member = this.#view.member(slot)!;
+        env.emit({
+          type: 'member-suspected',
+          member,
+          accusers,
+          path: undefined,
+          again: true,
+          outage,
+        });
+      } else if (roster.isLive(slot)) {
+        const info = roster.info(slot)!;
+        const update = { info, status: 'suspect', accusers: NO_ACCUSERS, ageMs: 0 } as const;
+        this.#view.applyUpdate(env, interner.internUpdate(update), source);
+      }
     }
   }
 

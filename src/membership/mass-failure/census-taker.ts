@@ -54,11 +54,13 @@ export class CensusTaker {
   }
 
   startIfNeeded(env: MembershipEnv): void {
-    const { config, roster, suspicions } = this.#view;
+    const { config, progress, roster, suspicions } = this.#view;
     if (suspicions.size < OUTAGE_MIN || !maySlowDown(config, roster.live)) return;
     if (this.#census?.isRunning || env.now < this.#distrustUntilMs || !this.isOn(env)) return;
+    // Suspicions that came with the member list belong to a census that the others have begun.
+    const fromMs = Math.max(this.#endMs, progress.joined?.now ?? Infinity);
     const timeouts = suspicions.entries().filter(([slot, { sinceMs, update }]) => {
-      const isNew = sinceMs > this.#endMs && update.accusers.length > 0;
+      const isNew = sinceMs > fromMs && update.accusers.length > 0;
       return isNew && hasOnlyTimeouts(update.accusers) && this.#view.isSilenceTelling(slot);
     });
     if (timeouts.drop(OUTAGE_MIN - 1).next().done === true) return;
@@ -103,15 +105,23 @@ export class CensusTaker {
     const census = this.#census;
     if (census === undefined || number !== this.#timer.number) return;
     if (!census.isRunning) return void (this.#census = undefined);
-    const { condition, config } = this.#view;
     this.#run(env, census, () => census.handleRound(env, this.#timer.delayMs));
-    if (census.isRunning) this.#setTimer(env, condition.stretch(config.gossipIntervalMs));
+    if (census.isRunning) this.#setTimer(env, this.#roundMs);
+  }
+
+  /** Only this node's own delay counts, because packet loss makes replies late too. */
+  get #roundMs(): number {
+    const { condition, config } = this.#view;
+    const ms = config.gossipIntervalMs;
+    return Math.min(condition.stretch(ms), ms * condition.ownLagFactor);
   }
 
   #mayJoin(from: Peer, id: CensusId): boolean {
     const [census, { roster }] = [this.#census, this.#view];
     if (!roster.isLivePeer(from) || id.size > sizeFor(SIZE_FACTOR * roster.live)) return false;
     if (census === undefined) return true;
+    // A member with a longer list must not undo what the others have found.
+    if (census.state === 'suspecting' && id.number === census.id.number) return false;
     const isSpent = census.isRunning && this.#replacements === REPLACEMENTS_MAX;
     return compareCensuses(id, census.id) > 0 && !isSpent;
   }

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { deathsIn, settledCluster, type Tuning } from '../../../test/membership/lost-machine.ts';
+import { hearsayAdapter } from '../../lab/designs/hearsay.ts';
+import { addressOf } from '../../sim/simulation.ts';
 
 const SIZE = 100;
 
@@ -55,6 +57,18 @@ test('a member that has slept through the census learns its result', () => {
   simulation.apply({ type: 'resume', node: 'n0' });
   simulation.run(5000);
   expect(counts()).toEqual([50]);
+});
+
+test('replacements that keep joining delay nothing', () => {
+  const { counted, lost, powerOff, simulation } = losing(33);
+  powerOff();
+  for (let i = 0; i < 40; i++) {
+    simulation.add(`new${i}`, hearsayAdapter.config(`new${i}`, [addressOf(0)], {}));
+    simulation.run(300);
+  }
+  const { protocol } = simulation.host('n1');
+  const dead = [...protocol.allMembers()].filter(({ status }) => status === 'dead');
+  expect([dead.length, counted]).toEqual([33, new Set(lost)]);
 });
 
 test('a second outage gets a census of its own', () => {

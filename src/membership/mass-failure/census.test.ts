@@ -15,6 +15,7 @@ const VERDICT_MS = 8500;
 
 function setUp(config = {}) {
   const world = new IsolatedNode(config).startAmong(...NEAR, ...FAR);
+  world.run(10); // What comes with the join starts no census.
   world.responsive.clear();
   Object.assign(world.env, { dial() {} }); // No machine answers.
   let read = 0;
@@ -40,7 +41,7 @@ function setUp(config = {}) {
     share,
     listed: (status: string) => [...NEAR, ...FAR].filter((name) => world.status(name) === status),
     /** The survivors answer each call, and those in `agreeing` say that they have found these. */
-    run: (ms: number, { agreeing = NEAR, found = NEAR } = {}) => {
+    run: (ms: number, { agreeing = NEAR, found = NEAR, isSettled = true } = {}) => {
       for (const endMs = world.elapsedMs + ms; world.elapsedMs < endMs; world.run(10)) {
         for (const { message, to } of world.sent.slice(read)) {
           const name = NEAR.find((one) => world.route(one) === to);
@@ -50,7 +51,7 @@ function setUp(config = {}) {
           else if (signal.type === 'call') world.receive(name, encodeSignal(signal, 'present'));
           else if (agreeing.includes(name)) {
             const { checksums } = filterOf(found, signal);
-            world.receive(name, { ...signal, type: 'census-summary', checksums });
+            world.receive(name, { ...signal, type: 'census-summary', isSettled, checksums });
           }
         }
         read = world.sent.length;
@@ -130,6 +131,18 @@ describe('the verdict', () => {
   test('needs two members with the same filter', () => {
     const { listed, run } = counting();
     run(VERDICT_MS, { agreeing: ['near0'] });
+    expect(listed('alive')).toHaveLength(50);
+  });
+
+  test('needs members that have stopped finding others', () => {
+    const { listed, run } = counting();
+    run(VERDICT_MS, { isSettled: false });
+    expect(listed('alive')).toHaveLength(50);
+  });
+
+  test('needs their pages if their filter differs', () => {
+    const { listed, run } = counting();
+    run(VERDICT_MS, { found: [...NEAR, ...FAR] });
     expect(listed('alive')).toHaveLength(50);
   });
 
@@ -238,7 +251,7 @@ describe('a hostile member', () => {
   test('gets a bounded number of pages', () => {
     const { world } = counting();
     for (let i = 0; i < 1000; i++)
-      world.receive('near0', { type: 'census-summary', ...ID, checksums: [i] });
+      world.receive('near0', { type: 'census-summary', ...ID, isSettled: true, checksums: [i] });
     expect(world.sentOf('census-page')).toHaveLength(32);
   });
 });

@@ -6,7 +6,8 @@
  * 2. Each node adds itself to a Bloom filter, and every member that it hears from. It also checks
  *    its successors (`census-walk.ts`). In each round, random pairs merge their filters.
  * 3. Each node lists the absent members as suspect, and later as dead, and tells nobody. Both steps
- *    need a filter that has stopped changing, and that two other members confirm.
+ *    wait until nobody has been found for two rounds, here and at two members that confirm it.
+ *    Members that join meanwhile change the filter too, but delay nothing.
  *
  * | state        | this node                                    | then                 |
  * | ------------ | -------------------------------------------- | -------------------- |
@@ -21,7 +22,13 @@ import { coverageMark, hashText, RateLimit, type Peer } from '../../core/index.t
 import type { MembershipEnv } from '../contract/env.ts';
 import type { MembershipView } from '../swim/membership-view.ts';
 import { encodeSignal } from '../wire/census-codec.ts';
-import type { CensusId, CensusMessage, CensusSignal } from '../wire/census-codec.ts';
+import type {
+  CensusId,
+  CensusMessage,
+  CensusPage,
+  CensusSignal,
+  CensusSummary,
+} from '../wire/census-codec.ts';
 import { Absentees } from './absentees.ts';
 import { CensusWalk, OBSERVERS } from './census-walk.ts';
 import { PresenceFilter } from './presence-filter.ts';
@@ -41,8 +48,12 @@ export class Census {
   #round = 0;
   /** The planned length of the rounds so far, so that a pause adds nothing. */
   #elapsedMs = 0;
-  /** The filter's version at the last round, the rounds for which it has lasted, and who has it. */
-  #settled = { version: 0, rounds: 0, at: new Set<Peer>() };
+  /** The filter's version at the last round. */
+  #readVersion = 0;
+  /** Rounds since an absent member was last found. */
+  #quietRounds = 0;
+  /** The settled members that this node has compared with since, and the pages still to come. */
+  readonly #confirming = new Map<Peer, number>();
 
   constructor(view: MembershipView, { number, size }: CensusId) {
     this.id = { number, size };
@@ -98,42 +109,49 @@ export class Census {
       case 'present':
         return this.#walk.noteAnswer(slot, this.#round);
       case 'ask':
-        return env.send(from, {
-          type: 'census-summary',
-          ...this.id,
-          checksums: this.#filter.checksums,
-        });
+        return env.send(from, this.#summary);
       case 'census-summary':
-        return this.#compare(env, from, message.checksums);
+        return this.#compare(env, from, message);
       case 'census-page':
-        if (this.#filter.merge(message.index, message.bits) && message.wantsReply)
-          this.#sendPage(env, from, message.index, false);
+        return this.#merge(env, from, message);
     }
   }
 
-  #compare(env: MembershipEnv, from: Peer, theirs: readonly number[]): void {
+  get #summary(): CensusSummary {
+    const isSettled = !this.isRunning || this.#quietRounds >= QUIET_ROUNDS;
+    return { type: 'census-summary', ...this.id, isSettled, checksums: this.#filter.checksums };
+  }
+
+  #compare(env: MembershipEnv, from: Peer, { checksums, isSettled }: CensusSummary): void {
     const own = this.#filter.checksums;
-    const differing = [...own.keys()].filter((index) => own[index] !== theirs[index]);
-    if (differing.length > 0) {
-      if (!this.#pageLimit.allow(env.now)) return;
-      for (const index of differing) this.#sendPage(env, from, index, true);
-    } else if (this.isRunning && this.#isDue && this.#view.isOtherMember(from)) {
-      // Much gossip has gone to the lost, so this node may have missed that a member has left.
-      if (this.state === 'counting' && this.#settled.at.size === 0)
-        this.#view.bursts?.compareWith(env, from);
-      this.#settled.at.add(from);
-    }
+    const differing = [...own.keys()].filter((index) => own[index] !== checksums[index]);
+    if (differing.length > 0 && !this.#pageLimit.allow(env.now)) return;
+    for (const index of differing) this.#sendPage(env, from, index, true);
+    if (!isSettled || !this.isRunning || !this.#isDue || !this.#view.isOtherMember(from)) return;
+    // Much gossip has gone to the lost, so this node may have missed that a member has left.
+    if (this.state === 'counting' && this.#confirming.size === 0)
+      this.#view.bursts?.compareWith(env, from);
+    this.#confirming.set(from, differing.length);
+  }
+
+  #merge(env: MembershipEnv, from: Peer, { bits, index, wantsReply }: CensusPage): void {
+    this.#filter.merge(index, bits);
+    const pages = this.#confirming.get(from) ?? 0;
+    if (wantsReply) this.#sendPage(env, from, index, false);
+    else if (pages > 0) this.#confirming.set(from, pages - 1);
   }
 
   #readFilter(env: MembershipEnv): void {
-    const { version } = this.#filter;
-    if (version === this.#settled.version) return void this.#settled.rounds++;
-    this.#settled = { version, rounds: 0, at: new Set() };
-    this.absentees.findPresent(env, (slot) => this.#hasFound(slot));
+    const hasChanged = this.#readVersion !== this.#filter.version;
+    this.#readVersion = this.#filter.version;
+    this.#quietRounds++;
+    if (!hasChanged || !this.absentees.findPresent(env, (slot) => this.#hasFound(slot))) return;
+    this.#quietRounds = 0;
+    this.#confirming.clear();
   }
 
   get #isDue(): boolean {
-    if (this.#settled.rounds < QUIET_ROUNDS || this.#round < SUSPECT_ROUND) return false;
+    if (this.#quietRounds < QUIET_ROUNDS || this.#round < SUSPECT_ROUND) return false;
     const { lostAfterMs, probeTimeoutMs } = this.#view.config;
     // A sign of life needs about that much longer to arrive than an ack of a final probe does.
     const verdictMs = Math.min(lostAfterMs || Infinity, this.#timeoutMs + probeTimeoutMs);
@@ -144,11 +162,12 @@ export class Census {
     const { absentees } = this;
     const wanted = Math.max(OBSERVERS, this.#view.config.accusers) - 1;
     const needed = Math.max(1, Math.min(wanted, absentees.present.length));
-    return absentees.size === 0 || this.#settled.at.size >= needed;
+    const confirmed = [...this.#confirming.values()].filter((pages) => pages === 0).length;
+    return absentees.size === 0 || confirmed >= needed;
   }
 
   #takeStep(env: MembershipEnv): void {
-    this.#settled.at.clear();
+    this.#confirming.clear();
     if (this.state === 'counting') {
       this.state = 'suspecting';
       return this.absentees.suspect(env);

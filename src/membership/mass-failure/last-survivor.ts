@@ -181,8 +181,8 @@ export class LastSurvivor {
   }
 }
 
-/** Fewer refutations are cheap. */
-const DEATHS_MIN = 128;
+/** Fewer refutations are cheap, and no census has kept those deaths from the gossip. */
+const DEATHS_MIN = 32;
 /** Deaths for each member that is left. A larger group would send too many pings. */
 const OUTNUMBERED = 8;
 /** With 5% loss, one live member in a thousand misses them all, and then has to refute. */

@@ -42,8 +42,7 @@ export class PresenceFilter {
     this.#replace(index, page);
   }
 
-  /** Returns true if this filter has bits that the given page lacks. */
-  merge(index: number, theirs: Uint8Array): boolean {
+  merge(index: number, theirs: Uint8Array): void {
     const own = this.pages[index]!;
     let [gained, lacking] = [0, 0];
     for (let i = 0; i < own.length; i++) {
@@ -52,7 +51,6 @@ export class PresenceFilter {
     }
     if (gained !== 0)
       this.#replace(index, lacking === 0 ? theirs : own.map((byte, i) => byte | theirs[i]!));
-    return lacking !== 0;
   }
 
   #replace(index: number, page: Uint8Array): void {

@@ -5,7 +5,7 @@
  * broadcast, and a route kept or released. `refutation.ts` handles updates about the local node.
  */
 import { isLive, BoundedMap, coverageMark, invariantBroken } from '../../core/index.ts';
-import type { Address, NodeId, Peer } from '../../core/index.ts';
+import type { Address, NodeId } from '../../core/index.ts';
 import { isRenewal, changedUpdate, equalTags, NO_ACCUSERS } from '../members/member-info.ts';
 import type { MemberInfo, MemberUpdate, Tags } from '../members/member-info.ts';
 import { compareUpdates, isSameVersion } from '../members/merge-order.ts';

@@ -39,11 +39,13 @@ export interface Carrier {
 /** Answered by the pages that differ. */
 export interface CensusSummary extends CensusId {
   readonly type: 'census-summary';
+  /** True if the sender has found no further member for a while. */
+  readonly isSettled: boolean;
   /** One for each page. */
   readonly checksums: readonly number[];
 }
 
-/** Part of the filter. With `wantsReply`, a receiver that has more bits returns its own. */
+/** Part of the filter. With `wantsReply`, the receiver merges it and returns the result. */
 export interface CensusPage extends CensusId {
   readonly type: 'census-page';
   readonly index: number;
@@ -74,6 +76,7 @@ export const censusCodec = extendedCodec<CensusMessage>({
     to.u8(message.number);
     to.u8(message.size);
     if (message.type === 'census-summary') {
+      to.u8(Number(message.isSettled));
       for (const checksum of message.checksums) to.u32(checksum);
     } else {
       to.varint(2 * message.index + Number(message.wantsReply));
@@ -84,9 +87,11 @@ export const censusCodec = extendedCodec<CensusMessage>({
     const [number, size] = [from.u8(), from.u8()];
     if (number >= NUMBERS || size > SIZE_MAX) return undefined;
     const { pageBytes, pageCount } = layoutOf(size);
-    if (type === 'census-summary')
-      return { type, number, size, checksums: Array.from({ length: pageCount }, () => from.u32()) };
     const code = from.varint();
+    if (type === 'census-summary') {
+      const checksums = Array.from({ length: pageCount }, () => from.u32());
+      return { type, number, size, isSettled: code === 1, checksums };
+    }
     const [index, wantsReply] = [Math.floor(code / 2), code % 2 === 1];
     const bits = new Uint8Array(from.bytes(pageBytes));
     return index < pageCount ? { type, number, size, index, wantsReply, bits } : undefined;

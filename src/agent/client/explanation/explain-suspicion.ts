@@ -167,7 +167,7 @@ function lastEpisode(member: NamedMember, history: readonly HistoryEntry[]): Epi
     address: joined?.address ?? member.address,
     first,
     accusers: finalAccusers.length > last.accusers.length ? finalAccusers : last.accusers,
-    outage: failure?.outage ?? first.outage,
+    outage: failure?.outage ?? suspected.find(({ outage }) => outage !== undefined)?.outage,
     hasOtherKey: [...suspected, end].some((entry) => entry && 'otherKey' in entry),
     expired: (end?.type === 'failed' ? end : last).expired,
     path: suspected.find(({ path }) => path !== undefined)?.path,
