@@ -111,8 +111,8 @@ export const CROWD_BUGS: readonly Complaint[] = [
     ],
     [
       'walk-probes-unsound-members',
-      '!roster.isUnsound(slot)',
-      'true',
+      'roster.isUnsound(slot)',
+      'false',
       'unsound members are not probed, because their timeouts are normal',
     ],
     [
