@@ -138,3 +138,18 @@ test.for([1500, 3000])('what a member misses in a blip of %i ms arrives within 5
     expect(Math.max(stateMs, tagMs), `seed ${seed}`).toBeLessThan(5000);
   }
 });
+
+test('an older member goes before a seed that has started alone since the join began', async () => {
+  const world = new World({ seed: 1 });
+  const story = await new JoinStory(world).found(1);
+  story.start('first');
+  await world.until(() => story.clusters.get('old0')!.members.get('first') !== undefined);
+  world.pause('old0');
+  world.at(world.elapsedMs + 4500, () => world.resume('old0'));
+  story.start('late', 0, { seeds: ['first', 'founder'] });
+  story.start('founder', 100, { seeds: [] });
+  world.apply({ type: 'partition', groups: [['founder']] });
+  world.at(world.elapsedMs + 800, () => world.apply({ type: 'heal' }));
+  const [outcome] = await story.outcomesOf(['late']);
+  expect([outcome!.keys, warnsOfData(outcome!)]).toEqual([KEYS, false]);
+});

@@ -7,6 +7,8 @@
  * If no seed was ready when it accepted this node, only a seed or an elder counts, as long as an
  * elder is listed or may still dial. The seeds follow the same rule, so a crowd can wait for them.
  *
+ * A ready member that started after this node may be such a founder, so a listed elder goes first.
+ *
  * If the ready seeds have failed, a restarted *successor* may have taken their place:
  *
  * | source                   | its copy counts if                                                |
@@ -79,7 +81,6 @@ export class CopyTrust {
     if (this.#join.firstReadySeeds.includes(from)) {
       this.#contents.set(this.#idOf(from), 'sending');
       this.#searchedMs = 0;
-      return;
     }
     const { wallMs } = this.#join.firstReady;
     const isOld = (entry: Entry): boolean => entry.type === 'map' && entry.stamp.wallMs < wallMs;
@@ -109,8 +110,8 @@ export class CopyTrust {
       if (isSoon && this.#knowsElder) return false;
       return this.#heirs.has(nodeId) && !this.#tried.has(nodeId);
     }
-    if (this.lostSeed === undefined || this.#heirs.has(nodeId) || this.#isElder(source))
-      return true;
+    if (this.#heirs.has(nodeId) || this.#isElder(source)) return true;
+    if (this.lostSeed === undefined) return !this.#isYounger(source) || !this.#knowsElder;
     const isContact = this.#join.acceptedBy.includes(source) && !this.#join.isSeed(source);
     return isSoon && (isContact || !this.#suspectsRestart);
   }
@@ -133,6 +134,10 @@ export class CopyTrust {
     const generation = this.#view.infoOf(peer)?.generation ?? Infinity;
     const joinedMs = this.#join.firstReady.wallMs || this.#view.self.info.generation;
     return generation < joinedMs - MUCH_OLDER_MS;
+  }
+
+  #isYounger(peer: Peer): boolean {
+    return (this.#view.infoOf(peer)?.generation ?? 0) > this.#view.self.info.generation;
   }
 
   /** True if a new instance has replaced a seed in the list, or another seed has appeared. */
