@@ -140,6 +140,16 @@ test('a stale map stays stale after a short restart', () => {
   expect(completeness.status).toBe('doubtful');
 });
 
+test('a request that belongs to an earlier sync gets no empty page', () => {
+  const world = new IsolatedNode().startAmong('b');
+  const entry = mapEntry('k', { kind: 'bytes', bytes: Uint8Array.of(1) });
+  world.receive('b', { type: 'data-gossip', entries: [entry] });
+  world.receive('b', { type: 'data-compare', checksum: { high: 0, low: 0 }, mapStatus: 'fresh' });
+  world.receive('b', { type: 'data-ask', symbolsEnd: 0, ids: [1] });
+  world.run(100);
+  expect([world.sentOf('data-symbols').length, world.sentOf('data-page')]).toEqual([1, []]);
+});
+
 test('a fetch sends nothing to a source that has restarted, whose route is released', () => {
   const world = new IsolatedNode().startAmong('b');
   const entry = mapEntry('k', { kind: 'bytes', length: 300_000, hash: 'ab'.repeat(32) });

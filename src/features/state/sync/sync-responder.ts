@@ -73,8 +73,11 @@ export class SyncResponder {
       this.#sendSymbols(env, from, encoder, end);
     }
     if (symbolsEnd > 0) return;
+    const slots = encoder.slotsOf(ids);
+    // The ids have the salt of an earlier sync. An empty page would say that the entries are gone.
+    if (slots.length === 0) return;
     this.sessions.delete(from);
-    const rows = encoder.slotsOf(ids).map((slot) => this.#replica.table.digests.at(slot));
+    const rows = slots.map((slot) => this.#replica.table.digests.at(slot));
     this.sendEntries(
       env,
       from,
