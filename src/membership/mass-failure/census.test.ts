@@ -122,6 +122,15 @@ describe('the verdict', () => {
     expect(world.eventsOf('member-failed')[0]).toMatchObject({ outage: 40, own: true });
   });
 
+  test('comes early if every member is found, so that slow members cause little traffic', () => {
+    const { run, share, signals } = counting();
+    share([...NEAR, ...FAR]);
+    run(3000);
+    const asked = signals('ask').length;
+    run(3000);
+    expect(signals('ask')).toHaveLength(asked);
+  });
+
   test('comes after lostAfterMs', () => {
     const { run, world } = counting({ lostAfterMs: 3000 });
     run(4000);

@@ -152,6 +152,8 @@ export class Census {
 
   get #isDue(): boolean {
     if (this.#quietRounds < QUIET_ROUNDS || this.#round < SUSPECT_ROUND) return false;
+    const { present, size } = this.absentees;
+    if (size === 0 && present.length > 0) return true; // Everyone has been found.
     const { lostAfterMs, probeTimeoutMs } = this.#view.config;
     // A sign of life needs about that much longer to arrive than an ack of a final probe does.
     const verdictMs = Math.min(lostAfterMs || Infinity, this.#timeoutMs + probeTimeoutMs);
