@@ -4,8 +4,7 @@ import type { Joiner } from './joiner.ts';
 
 /** Tells from a scenario's faults when a process was able to communicate. */
 export class Disturbances {
-  /** Time within which a reply arrives, if neither side is disturbed. */
-  readonly replyMs: number;
+  readonly #roundTripMs: number;
   readonly #episodes: readonly Episode<'pause' | 'cut'>[];
   readonly #faults: Scenario['faults'];
   readonly #throttles: readonly Episode<'throttle'>[];
@@ -13,11 +12,16 @@ export class Disturbances {
 
   constructor({ cpu, faults, network: { latency, loss = 0 } }: Scenario) {
     const latencyMs = 'maxMs' in latency ? latency.maxMs : 'ms' in latency ? latency.ms : 0;
-    this.replyMs = loss > 0 ? RETRANSMISSION_MS : TRIPS * latencyMs;
+    this.#roundTripMs = loss > 0 ? RETRANSMISSION_MS : TRIPS * latencyMs;
     this.#faults = faults.filter(({ type }) => type !== 'throttle');
     this.#throttles = episodesOf(faults, 'throttle');
     this.#sharesCores = cpu?.cores !== undefined;
     this.#episodes = episodesOf(faults, 'pause', 'cut');
+  }
+
+  /** Time within which these processes get each other's reply, if neither is disturbed. */
+  replyMs(pair: readonly Joiner[], atMs: number): number {
+    return this.#roundTripMs + (this.slowDown(pair, atMs, atMs + QUEUE_MS) ? QUEUE_MS : 0);
   }
 
   /** True if any process has been paused or cut off. */
@@ -71,3 +75,5 @@ export class Disturbances {
 const TRIPS = 3;
 /** Covers a lost SYN, or two losses of the same segment. */
 const RETRANSMISSION_MS = 1500;
+/** A reply waits behind other input at a process that is short of CPU. */
+const QUEUE_MS = 1000;

@@ -151,7 +151,7 @@ export class HandoverChecker {
   #listing(at: Joiner, beforeMs: number): Listing | undefined {
     const disturbances = this.#disturbances;
     return this.#listings.get(at.cluster!.self.nodeId)?.find(({ holder, atMs }) => {
-      const toMs = atMs + disturbances.replyMs;
+      const toMs = atMs + disturbances.replyMs([holder, at], atMs);
       if (toMs > Math.min(beforeMs, this.#run.now()) || disturbances.isolate(at, atMs, toMs))
         return false;
       return disturbances.spare(holder, atMs, toMs);
