@@ -24,6 +24,7 @@ export const BENCH_TABLES = {
   bursts: () => columnTable('change', linesOf('bursts')),
   offers: () => columnTable('case', linesOf('offers')),
   joins: () => columnTable('case', linesOf('joins')),
+  outages: () => columnTable('lose power', linesOf('outages')),
   overloads: () => columnTable('case', linesOf('overloads')),
   growth: () => columnTable('members', linesOf('growth')),
   agents,
