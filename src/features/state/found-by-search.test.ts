@@ -6,7 +6,7 @@ import { READY, SYNCING, welcome } from '../../../test/membership/joining-node.t
 import { IsolatedNode } from '../../../test/support/isolated-node.ts';
 import { withGuestTag } from '../../membership/members/guest.ts';
 import { ANNOUNCEMENT_SEQ, encodeAnnouncement } from '../../membership/wire/announcement.ts';
-import type { MapEntry } from './entries/entry.ts';
+import { referenceOf, type MapEntry } from './entries/entry.ts';
 import type { EntryRow } from './table/entry-table.ts';
 import { MapCompleteness } from './map/map-completeness.ts';
 import { COUNT_WORD, SYMBOL_WORDS } from './reconcile/symbol-positions.ts';
@@ -160,6 +160,19 @@ test('a fetch sends nothing to a source that has restarted, whose route is relea
   world.gossip('c', world.update('b', 'alive', { peer, generation: 1_700_000_000_000 }));
   world.run(10_000);
   expect([world.keeps(world.route('b')), world.sentOf('want', 'b').length]).toEqual([0, 1]);
+});
+
+test('a node that rejoins after a long absence sends no chunks to its former members', () => {
+  const world = new IsolatedNode({ tombstoneMs: 120_000 }).startAmong('b');
+  const bytes = new Uint8Array(600_000);
+  world.node.data.set(world.env, 'k', { kind: 'bytes', bytes });
+  const of = referenceOf([...world.node.data.allEntries()].find(({ key }) => key === 'k')!)!;
+  world.gossip('b', world.update('c', 'alive'));
+  for (const name of ['b', 'c'])
+    world.receive(name, { type: 'want', of, have: new Uint8Array(2), indices: [0, 1, 2, 3] });
+  world.stall(200_000);
+  world.run(3000);
+  expect(world.sentOf('chunk', 'c')).toEqual([]);
 });
 
 test('a fetch ends once a large write has taken its room', () => {

@@ -60,6 +60,11 @@ export class ValueServer {
     this.#queue = this.#queue.filter(({ to }) => to !== peer);
   }
 
+  /** Call it when the member list is cleared, which releases all routes. */
+  forgetAll(): void {
+    this.#queue = [];
+  }
+
   resourceUsage(): ResourceUsage {
     const count = new Set(this.#queue.map(({ to }) => to)).size;
     return { what: 'members fetching large values', count, countMax: QUEUE_MAX };
