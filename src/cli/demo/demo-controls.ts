@@ -61,7 +61,9 @@ export class DemoControls {
     }
   }
 
-  #kill(node: DemoNode): void {
+  async #kill(node: DemoNode): Promise<void> {
+    // The others list a node as alive before its start has ended here.
+    while (node.state === 'starting') await wait(POLL_MS);
     if (node.state !== 'up') return;
     this.#script.cluster.kill(node);
     this.#script.report(this.#texts.killed(node.name));
