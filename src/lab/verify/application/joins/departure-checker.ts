@@ -47,6 +47,7 @@ export class DepartureChecker {
     const seed = this.#admittedBy.get(nodeId) ?? by;
     const isCutOff =
       this.#disturbances.isolate(gone, gone.startMs, now) ||
+      this.#disturbances.starve(gone, gone.startMs, now) ||
       this.#disturbances.isolate(by, gone.startMs, now) ||
       this.#disturbances.throttle(seed, gone.startMs, now) ||
       !this.#disturbances.spare(seed, gone.startMs, now);

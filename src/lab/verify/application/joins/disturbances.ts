@@ -9,6 +9,7 @@ export class Disturbances {
   readonly #faults: Scenario['faults'];
   readonly #throttles: readonly Episode<'throttle'>[];
   readonly #sharesCores: boolean;
+  readonly #speed: number;
 
   constructor({ cpu, faults, network: { latency, loss = 0 } }: Scenario) {
     const latencyMs = 'maxMs' in latency ? latency.maxMs : 'ms' in latency ? latency.ms : 0;
@@ -16,6 +17,7 @@ export class Disturbances {
     this.#faults = faults.filter(({ type }) => type !== 'throttle');
     this.#throttles = episodesOf(faults, 'throttle');
     this.#sharesCores = cpu?.cores !== undefined;
+    this.#speed = cpu?.speed ?? 1;
     this.#episodes = episodesOf(faults, 'pause', 'cut');
   }
 
@@ -65,6 +67,13 @@ export class Disturbances {
     return inForce(this.#throttles, fromMs, toMs).some(({ start }) => start.node === name);
   }
 
+  /** True if its quota was so low that its messages waited for seconds, as in a pause. */
+  starve({ name }: Joiner, fromMs: number, toMs: number): boolean {
+    return inForce(this.#throttles, fromMs, toMs).some(
+      ({ start }) => start.node === name && start.quota * this.#speed < STARVED,
+    );
+  }
+
   /** True if the process kept running throughout this time, and was never paused or cut off. */
   spare(joiner: Joiner, fromMs: number, toMs: number): boolean {
     return joiner.stopMs > toMs && !this.isolate(joiner, fromMs, toMs);
@@ -77,3 +86,5 @@ const TRIPS = 3;
 const RETRANSMISSION_MS = 1500;
 /** A reply waits behind other input at a process that is short of CPU. */
 const QUEUE_MS = 1000;
+/** With this share of a core, a process opens about ten connections a second. */
+const STARVED = 0.01;

@@ -100,8 +100,10 @@ export class MapChecker {
   #dialingHolder(at: Joiner): string | undefined {
     const now = this.#run.now();
     const isSpared = (one: Joiner): boolean => this.#disturbances.spare(one, at.startMs, now);
+    const canDial = (one: Joiner): boolean =>
+      isSpared(one) && !this.#disturbances.starve(one, at.startMs, now);
     const holder = this.#holders.find(
-      (one) => one.seeds.includes(at.name) && one.joinedMs < at.startMs && isSpared(one),
+      (one) => one.seeds.includes(at.name) && one.joinedMs < at.startMs && canDial(one),
     );
     if (holder === undefined || !isSpared(at)) return undefined;
     return `${holder.name} has them, and could reach it as a seed`;
