@@ -11,7 +11,7 @@ import { CALM_MS, lastEntryMs, type ApplicationOptions } from '../application-sc
 import { planBusyMembers } from './busy-scenario.ts';
 import { planIdleDeploy, planTakeover } from './copy-scenario.ts';
 import { CounterPlan, WARM_MS } from './counter-plan.ts';
-import { cutOffFastestClock, planEpisodes } from './episode-scenario.ts';
+import { cutOffFastestClock, planEpisodes, planLostZone } from './episode-scenario.ts';
 import { planMaintenance, planOutage } from './outage-scenario.ts';
 import type { Setup } from './setup.ts';
 import { planTransfers } from './transfer-scenario.ts';
@@ -61,6 +61,7 @@ type Story = (plan: CounterPlan, size: number) => void;
 
 /** Larger clusters would only make the special stories take longer. */
 function storiesFor(size: number): Story[] {
+  if (size >= CENSUS_SIZE) return [episodes, lostZone, lostZone, lostZone];
   const stories = [episodes, episodes, episodes, episodes, episodes];
   if (size <= 7) stories.push(outage, outage);
   if (size >= 3 && size <= 5) stories.push(transfers, transfers, takeover, idleDeploy);
@@ -85,6 +86,11 @@ const outage: Story = (plan, size) => {
   if (plan.chance(0.3)) planEpisodes(plan, 1);
   else plan.work(plan.nowMs);
   planOutage(plan);
+};
+
+const lostZone: Story = (plan, size) => {
+  plan.setup = { ...discovery(plan, size), ...plan.pick([{}, {}, ...DISKS]) };
+  planLostZone(plan);
 };
 
 const transfers: Story = (plan) => {
@@ -125,6 +131,8 @@ function skewClocks(plan: CounterPlan, skewMs: number): void {
 }
 
 const SIZES = [2, 3, 3, 3, 3, 4, 5, 5, 5, 7, 9, 12];
+/** Smaller clusters take no census. */
+const CENSUS_SIZE = 33;
 const REFEREES: readonly Setup[] = [{ referee: 'function' }, { referee: 'table' }];
 const DISKS: readonly Setup[] = [{ disk: 'plain' }, { disk: 'durable' }, { disk: 'durable' }];
 /** Jobs need clocks that agree within a second. */

@@ -1,4 +1,5 @@
 /** Counters whose calls cluster around faults, which prefer a holder or an old member. */
+import { OUTAGE_MIN } from '../../../../membership/mass-failure/merge.ts';
 import type { Fault } from '../../../../sim/faults/fault.ts';
 import { disturb, lastEntryMs, type Life } from '../application-scenario.ts';
 import { ENDINGS, NEAR_MS, type CounterPlan } from './counter-plan.ts';
@@ -13,6 +14,23 @@ export function planEpisodes(plan: CounterPlan, count: number): void {
   // On one machine, a refused connection proves that a process has ended.
   for (const [index, fault] of plan.faults.entries())
     if (fault.type === 'partition') plan.faults[index] = { ...fault, mode: 'drop' };
+}
+
+/** So many processes lose power or are cut off that the others take a census, and count on. */
+export function planLostZone(plan: CounterPlan): void {
+  const fromMs = (plan.nowMs += NEAR_MS);
+  const toMs = fromMs + plan.between(2000, 30_000);
+  const lost = plan.pickSome(plan.lives, plan.between(OUTAGE_MIN, plan.lives.length - 2));
+  const names = lost.map(({ name }) => name);
+  plan.call(fromMs - plan.delay(400), names[0]!, plan.pick([0, 1000]));
+  if (plan.chance(0.5)) partition(plan, names, fromMs, toMs, 'drop');
+  else
+    for (const life of lost.filter((one) => mayEnd(plan, one))) {
+      plan.end(life, fromMs, 'power-off');
+      plan.restart(life, toMs + plan.delay(NEAR_MS));
+    }
+  for (const atMs of [fromMs, plan.between(fromMs, toMs), toMs]) plan.work(atMs);
+  plan.nowMs = toMs + NEAR_MS;
 }
 
 /** The holder with the latest stamps is cut off during its write, and others count on. */
@@ -120,9 +138,14 @@ const restartBehindCut: Strike = (plan, victim, fromMs, toMs) => {
 const STRIKES = [replace, replace, replace, pause, pause, cut, cut, cut, cut, restartBehindCut];
 
 /** Both sides go on writing. The first process of `side` is in the middle of a count. */
-function partition(plan: CounterPlan, side: string[], fromMs: number, toMs: number): void {
+function partition(
+  plan: CounterPlan,
+  side: string[],
+  fromMs: number,
+  toMs: number,
+  mode = plan.pick(['drop', 'reject'] as const),
+): void {
   const name = `cut-${plan.faults.length}`;
-  const mode = plan.pick(['drop', 'reject'] as const);
   plan.faults.push({ atMs: fromMs, type: 'partition', groups: [side], mode, name });
   plan.faults.push({ atMs: toMs, type: 'heal', name });
   plan.command(fromMs - 200, side[0]!, plan.pick(['lock', 'acquire']), `cut ${plan.style()} 300`);
