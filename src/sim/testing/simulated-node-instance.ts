@@ -4,6 +4,7 @@ import { HearsayError, type Address, type Book, type HostEvent } from '../../cor
 import type { HearsayProtocol } from '../../cluster/protocol/protocol.ts';
 import type { SimHost } from '../sim-host.ts';
 import type { PortState } from '../transport/port-state.ts';
+import { detach } from './async-context.ts';
 import type { ProgramRun } from './program-run.ts';
 
 export type HearsaySimHost = SimHost<HearsayProtocol, HearsayMessage, HearsayEvent>;
@@ -48,7 +49,7 @@ export class SimulatedNodeInstance implements HearsayHost {
 
   on(listener: (event: HearsayEvent | HostEvent) => void): () => void {
     const off = this.#host.on((event) => {
-      if (this.#isCurrentInstance) this.#run.deliver(() => listener(event));
+      if (this.#isCurrentInstance) this.#run.deliver(() => detach(() => listener(event)));
     });
     this.#unsubscribers.push(off);
     return off;

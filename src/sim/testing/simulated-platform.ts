@@ -8,7 +8,7 @@ import { PORT_DEFAULT } from '../../cluster/options/join-cluster-options.ts';
 import { type Address, formatAddress, isLoopback, parseHostPort } from '../../core/index.ts';
 import type { Source } from '../../cluster/discovery/source.ts';
 import type { PortState } from '../transport/port-state.ts';
-import { createSimulatedContext, detach } from './async-context.ts';
+import { createSimulatedContext, detach, keepContext } from './async-context.ts';
 import type { Machine } from './machine.ts';
 import type { NormalizedOptions } from './node-options.ts';
 import { Registry, SeedList } from './process-lists.ts';
@@ -94,6 +94,7 @@ export class SimulatedPlatform implements Platform {
 
   readonly createContext = createSimulatedContext;
   readonly detach = detach;
+  readonly keepContext = keepContext;
 
   wrapPromise<T>(promise: Promise<T>): Promise<T> {
     return this.#run.promise(promise);
@@ -108,7 +109,7 @@ export class SimulatedPlatform implements Platform {
   }
 
   after(delayMs: number, callback: () => void): () => void {
-    return this.#run.after(delayMs, callback);
+    return this.#run.after(delayMs, () => detach(callback));
   }
 
   #portState(address: Address): PortState {
