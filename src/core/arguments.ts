@@ -39,9 +39,9 @@ export function checkCount(what: string, value: number, min: number): void {
   throw badArgument(what, `expected a whole number of at least ${min}, not ${shown(value)}`);
 }
 
-export function checkTimeout(what: string, ms: unknown): void {
+export function checkTimeout(what: string, ms: unknown, option = 'timeoutMs'): void {
   if (typeof ms === 'number' && ms >= 1 && ms <= TIMEOUT_MS_MAX) return;
-  throw badArgument(`${what}: timeoutMs`, `expected 1 to ${TIMEOUT_MS_MAX}, not ${shown(ms)}`);
+  throw badArgument(`${what}: ${option}`, `expected 1 to ${TIMEOUT_MS_MAX}, not ${shown(ms)}`);
 }
 
 /** Refuses unknown options, because a misspelled one would silently drop a guarantee. */

@@ -30,6 +30,8 @@ export async function callSkill(
   // A client could register such a name, and so send the library's own messages as this agent.
   if (!isTraced(skill))
     throw badArgument('skill', 'names that start with hearsay: or hearsay/ are reserved');
+  if (!isStream && given.idleMs !== undefined)
+    throw badArgument('idle', 'it limits the items of a stream: add `stream`, or use `timeout`');
   // Otherwise a forbidden call would first wait for an instance.
   if (identity !== undefined) checkRole(identity.role, 'send', skill);
   const options = { ...given, signal: clientCalls.admit(outgoing) };

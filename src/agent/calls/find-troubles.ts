@@ -48,7 +48,9 @@ function* failing({ instances, unreported }: Skill): Generator<SkillTrouble> {
   if (last === undefined) return;
   const { failed, lastError, member, recent } = last;
   // A success ends a rest.
-  const isDown = broken.every((each) => each.isResting || each.failed === each.recent);
+  const isDown = broken.every(
+    (each) => each.isResting || each.failed + each.cancelled === each.recent,
+  );
   yield {
     type: 'failing',
     level: isDown && broken.length === instances.length + unreported.length ? 'failing' : 'warning',

@@ -10,12 +10,14 @@ const flag = z.boolean().default(false);
 export const slotFigures = z.object({
   slots: count,
   running: count,
+  oldestRunningMs: count,
   queued: count,
   hung: count,
   isResting: flag,
   waitsFor: name.exactOptional(),
   recent: count,
   failed: count,
+  cancelled: count,
   isFailing: flag,
   medianMs: count,
   lastError: z

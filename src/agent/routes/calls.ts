@@ -37,7 +37,13 @@ export const callRoutes = [
   route('POST', '/v1/calls/{skill}', {
     role: 'write',
     summary: 'Call a skill, and receive its result or stream',
-    query: { stream: flag, timeout: duration, key: z.string().default(''), tag: repeatable },
+    query: {
+      stream: flag,
+      timeout: duration,
+      idle: duration,
+      key: z.string().default(''),
+      tag: repeatable,
+    },
     body: payload,
     answer: content,
     events: callNotice,
@@ -47,6 +53,7 @@ export const callRoutes = [
         payload: body,
         isStream: query.stream,
         timeoutMs: parseDuration(query.timeout ?? '', 's'),
+        ...(query.idle && { idleMs: parseDuration(query.idle, 's') }),
         key: query.key || undefined,
         where: parseTags(query.tag),
       }),

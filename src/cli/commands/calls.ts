@@ -17,7 +17,8 @@ import { readValue } from '../value.ts';
 interface CallFlags extends ControlFlags {
   readonly file?: string;
   readonly as?: 'json' | 'text' | 'bytes';
-  readonly timeout: number;
+  readonly timeout?: number;
+  readonly idle?: number;
   readonly key?: string;
   readonly tag?: readonly string[];
 }
@@ -26,18 +27,19 @@ export function registerCalls(program: Command): void {
   addClusterOptions(program.command('call'))
     .description('call a skill, and print its result or stream')
     .usage('<skill> [payload] [options]')
-    .argument('<skill>', 'a name that was passed to `cluster.services.serve`')
+    .argument('<skill>', 'a name that was passed to `services.serve` or `hearsay serve`')
     .argument('[payload]', 'JSON or text, at most 1 MiB')
     .option('--file <path>', 'read the payload from this file, or - for stdin')
     .addOption(new Option('--as <type>', 'payload type').choices(['json', 'text', 'bytes']))
-    .option('--timeout <seconds>', 'time for the wait and the whole call', parseSeconds, 10)
+    .option('--timeout <seconds>', 'time for the wait and the whole call', parseSeconds)
+    .option('--idle <seconds>', 'time for each item (default: 10, without --timeout)', parseSeconds)
     .option('--key <key>', 'calls with the same key go to the same instance')
     .option('--tag <key=value...>', 'only instances with these tags')
     .addHelpText('after', CALL_HELP)
     .action(async (skill: string, text: string | undefined, flags: CallFlags) => {
       const payload = await readPayload(text, flags);
-      const timeoutMs = Math.ceil(flags.timeout * 1000);
-      const options = { timeoutMs, key: flags.key, where: parseTags(flags.tag ?? []) };
+      const [timeoutMs, idleMs] = [flags.timeout, flags.idle].map((s) => s && Math.ceil(s * 1000));
+      const options = { timeoutMs, idleMs, key: flags.key, where: parseTags(flags.tag ?? []) };
       await withCluster(flags, async (client) => call(client, skill, payload, options, flags));
     });
   addClusterOptions(program.command('calls'))

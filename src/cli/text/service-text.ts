@@ -68,15 +68,20 @@ function withNotes(
 }
 
 function notesOf({ calls, why }: InstanceWithCalls): string[] {
-  const { hung, lastError, waitsFor } = calls ?? {};
+  const { cancelled, hung, lastError, oldestRunningMs = 0, recent, waitsFor } = calls ?? {};
   return [
     why,
     hung && `${hung} hung: still running after the timeout`,
+    oldestRunningMs >= LONG_MS &&
+      `a call has been running for ${wholeDurationText(oldestRunningMs)}`,
+    cancelled && `${cancelled} of its last ${recent} cancelled by the caller`,
     waitsFor && `its handlers are waiting for ${waitsFor}`,
     lastError && `last error, ${wholeDurationText(lastError.agoMs)} ago: ${lastError.text}`,
   ].filter((note) => typeof note === 'string');
 }
 
+/** The default timeout. Shorter calls would put a note below most rows. */
+const LONG_MS = 10_000;
 const HEALTH = {
   healthy: 'healthy',
   busy: 'busy',

@@ -9,7 +9,7 @@ import type { CacheOptions } from '../../features/cache/api/options.ts';
 import type { Answers } from '../../features/queries/api/answers.ts';
 import type { QueryOptions } from '../../features/queries/api/queries.ts';
 import type { Ring, RingOptions } from '../../features/ring/api/ring.ts';
-import type { ReceivedMessage } from '../../features/kit/received-message.ts';
+import type { ReceivedMessage, ServiceMessage } from '../../features/kit/received-message.ts';
 import type { Receiver, SendOptions } from '../../features/send/api/send.ts';
 import type {
   ServiceSendOptions,
@@ -114,7 +114,7 @@ export interface TypedServices<S> extends Services {
   serve(this: never): never;
   serve<N extends NameIn<S>>(
     name: N,
-    handler: Handlers<S>[N],
+    handler: ServiceHandlers<S>[N],
     options?: ServeOptions,
   ): Offer & Disposable;
 
@@ -178,6 +178,10 @@ type SendRest<F, Options> = [ItemOf<ResultOf<F>>] extends [ResultOf<F>]
 /** A table, because the compiler would otherwise widen a result such as `'on'` to `string`. */
 type Handlers<S> = {
   [N in keyof S]: (message: ReceivedMessage<PayloadOf<S[N]>>) => Returned<ResultOf<S[N]>>;
+};
+
+type ServiceHandlers<S> = {
+  [N in keyof S]: (message: ServiceMessage<PayloadOf<S[N]>>) => Returned<ResultOf<S[N]>>;
 };
 
 /** As for any callback, `void` allows every result. */

@@ -17,6 +17,8 @@ const TEXTS = {
     unknown: 'unknown',
     slots: (some: string, all: string) => `${some} of ${all} running`,
     recent: (some: string, all: string) => `${some} of the last ${all} failed`,
+    cancelled: (count: string) => `${count} cancelled`,
+    runningFor: (time: string) => `the oldest for ${time}`,
     median: (time: string) => `median ${time}`,
     hung: (count: string) => `${count} still running after the timeout`,
     rests: 'callers avoid it after several failures in a row',
@@ -32,6 +34,8 @@ const TEXTS = {
     unknown: '未知',
     slots: (some: string, all: string) => `运行中 ${some} / ${all}`,
     recent: (some: string, all: string) => `最近 ${all} 次中失败 ${some} 次`,
+    cancelled: (count: string) => `${count} 次被取消`,
+    runningFor: (time: string) => `最久已运行 ${time}`,
     median: (time: string) => `中位耗时 ${time}`,
     hung: (count: string) => `${count} 个超时后仍在运行`,
     rests: '连续失败，调用方暂时避开它',
@@ -74,13 +78,15 @@ export function SkillFigures(props: { skill: SkillCalls; haveAllAnswered: boolea
 
 export function SlotsInUse({ calls }: { calls: SlotFigures }): JSX.Element {
   const texts = textsOf(TEXTS);
-  const { failed, medianMs, recent, running, slots } = calls;
+  const { cancelled, failed, medianMs, oldestRunningMs, recent, running, slots } = calls;
   return (
     <>
       {texts.slots(numberText(running), numberText(slots))}
+      {oldestRunningMs > 0 && <Note>{texts.runningFor(durationText(oldestRunningMs))}</Note>}
       {recent > 0 && (
         <>
           <Note>{texts.recent(numberText(failed), numberText(recent))}</Note>
+          {cancelled > 0 && <Note>{texts.cancelled(numberText(cancelled))}</Note>}
           <Note>{texts.median(durationText(medianMs))}</Note>
         </>
       )}

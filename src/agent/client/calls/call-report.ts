@@ -111,7 +111,7 @@ export function conditionOf(
 
 export function totalOf(
   instances: readonly SlotFigures[],
-  field: 'slots' | 'running' | 'hung' | 'recent' | 'failed',
+  field: 'slots' | 'running' | 'hung' | 'recent' | 'failed' | 'cancelled',
 ): number {
   return instances.reduce((sum, instance) => sum + instance[field], 0);
 }

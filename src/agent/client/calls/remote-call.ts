@@ -12,17 +12,18 @@ export async function* remoteCall(
   connection: AgentConnection,
   skill: string,
   body: Content | object | undefined,
-  { key, signal, timeoutMs, where = {} }: ServiceStreamOptions,
+  { idleMs, key, signal, timeoutMs, where = {} }: ServiceStreamOptions,
 ): AsyncGenerator<Content | undefined, void> {
   const query = new URLSearchParams({ stream: '' });
   if (key !== undefined) query.set('key', key);
   if (timeoutMs !== undefined) query.set('timeout', `${timeoutMs}ms`);
+  if (idleMs !== undefined) query.set('idle', `${idleMs}ms`);
   for (const [name, value] of Object.entries(where))
     query.append('tag', `${name}=${value}`.replaceAll(',', '\\,'));
   checkSize(body);
   const route = `/v1/calls/${skill}?${query.toString()}`;
   // By then, a daemon that isn't frozen has reported the timeout.
-  const waitMs = (timeoutMs ?? TIMEOUT_MS) + GRACE_MS;
+  const waitMs = Math.min(idleMs ?? Infinity, timeoutMs ?? idleMs ?? IDLE_MS) + GRACE_MS;
   const stop = new AbortController();
   const timer = setTimeout(() => stop.abort(), waitMs);
   const unlisten = onAbort(signal, () => stop.abort());
@@ -61,6 +62,6 @@ function checkSize(body: Content | object | undefined): void {
 
 const MAY_HAVE_RUN = 'the handler may have run';
 /** The default of `services.stream`. */
-const TIMEOUT_MS = 10_000;
+const IDLE_MS = 10_000;
 /** Time for the request and the response, even on a busy machine. */
 const GRACE_MS = 5000;

@@ -25,6 +25,14 @@ export class Heap<T extends HeapItem> {
     return true;
   }
 
+  /** Returns the wanted item with the lowest rank. It visits only the items that rank lower. */
+  find(isWanted: (item: T) => boolean, index = 0): T | undefined {
+    const item = this.items[index];
+    if (item === undefined || isWanted(item)) return item;
+    const [left, right] = [this.find(isWanted, 2 * index + 1), this.find(isWanted, 2 * index + 2)];
+    return left === undefined || (right !== undefined && isBefore(right, left)) ? right : left;
+  }
+
   /** Moves the hole at `index` up or down to where the item belongs, and fills it. */
   #place(item: T, index: number): void {
     const { items } = this;

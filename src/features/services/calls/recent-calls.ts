@@ -2,13 +2,16 @@ import { kindOf, publicText } from '../public-text.ts';
 import { FAILURES_MIN } from './breaker.ts';
 import type { SlotFigures } from './report.ts';
 
-type Figures = Pick<SlotFigures, 'recent' | 'failed' | 'isFailing' | 'medianMs' | 'lastError'>;
+type End = 'returned' | 'failed' | 'cancelled';
+type Figures = Pick<
+  SlotFigures,
+  'recent' | 'failed' | 'cancelled' | 'isFailing' | 'medianMs' | 'lastError'
+>;
 
 /** The outcomes of an instance's latest calls, for operators. The scheduler doesn't use them. */
 export class RecentCalls {
   /** Oldest first. */
-  readonly #calls: { readonly endMs: number; readonly ms: number; readonly isFailed: boolean }[] =
-    [];
+  readonly #calls: { readonly endMs: number; readonly ms: number; readonly end: End }[] = [];
   #lastFailure:
     | { readonly error: unknown; readonly kind: string; readonly atMs: number }
     | undefined;
@@ -18,8 +21,7 @@ export class RecentCalls {
     now: number,
     failure?: { readonly threw: unknown; readonly kind?: string },
   ): void {
-    if (this.#calls.length === CALLS_MAX) this.#calls.shift();
-    this.#calls.push({ endMs: now, ms: now - startMs, isFailed: failure !== undefined });
+    this.#push(startMs, now, failure === undefined ? 'returned' : 'failed');
     if (failure === undefined) return;
     const { kind = kindOf(failure.threw), threw } = failure;
     this.#lastFailure = { error: threw, kind, atMs: now };
@@ -31,21 +33,33 @@ export class RecentCalls {
     this.add(startMs, now, { threw, kind: threw });
   }
 
+  addCancel(startMs: number, now: number): void {
+    this.#push(startMs, now, 'cancelled');
+  }
+
   figures(now: number): Figures {
     const calls = this.#calls.filter(({ endMs }) => now - endMs < RECENT_MS);
-    const failed = calls.filter(({ isFailed }) => isFailed).length;
-    const hasRecovered = !calls.slice(-RECOVERY_CALLS).some(({ isFailed }) => isFailed);
+    // A cancel says nothing about the handler.
+    const ends = calls.map(({ end }) => end).filter((end) => end !== 'cancelled');
+    const failed = ends.filter((end) => end === 'failed').length;
+    const hasRecovered = !ends.slice(-RECOVERY_CALLS).includes('failed');
     const { atMs = -Infinity, error, kind = '' } = this.#lastFailure ?? {};
     const agoMs = Math.round(now - atMs);
     return {
       recent: calls.length,
       failed,
-      isFailing: failed >= Math.max(FAILURES_MIN, calls.length / 2) && !hasRecovered,
+      cancelled: calls.length - ends.length,
+      isFailing: failed >= Math.max(FAILURES_MIN, ends.length / 2) && !hasRecovered,
       medianMs: Math.round(calls.sort((a, b) => a.ms - b.ms)[calls.length >> 1]?.ms ?? 0),
       ...(agoMs < RECENT_MS && {
         lastError: { text: publicText(error) || NO_MESSAGE, kind, agoMs },
       }),
     };
+  }
+
+  #push(startMs: number, now: number, end: End): void {
+    if (this.#calls.length === CALLS_MAX) this.#calls.shift();
+    this.#calls.push({ endMs: now, ms: now - startMs, end });
   }
 }
 

@@ -34,7 +34,9 @@ export interface SlotFigures {
   readonly slots: number;
   /** Handlers that are running, including hung ones. */
   readonly running: number;
-  /** Calls that have arrived, and wait for a slot. */
+  /** How long the oldest of them has been running, in ms. */
+  readonly oldestRunningMs: number;
+  /** Calls that have arrived, and wait for a slot, or for an earlier call with their key. */
   readonly queued: number;
   /** Handlers that are still running 2 s after their call timed out. */
   readonly hung: number;
@@ -42,11 +44,13 @@ export interface SlotFigures {
   readonly isResting: boolean;
   /** The skill for which most of its handlers are waiting. */
   readonly waitsFor?: string;
-  /** Number of its latest calls: up to 20, from the last 5 minutes. Cancelled calls don't count. */
+  /** Number of its latest calls: up to 20, from the last 5 minutes. */
   readonly recent: number;
   /** How many of them threw, or were still running at their deadline. */
   readonly failed: number;
-  /** True if at least three and at least half of them failed, unless the last five succeeded. */
+  /** How many of them their caller cancelled, or stopped reading. */
+  readonly cancelled: number;
+  /** True if at least three and half of the others failed, unless the last five succeeded. */
   readonly isFailing: boolean;
   /** Their median duration, in ms. */
   readonly medianMs: number;

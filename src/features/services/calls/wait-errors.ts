@@ -1,5 +1,8 @@
-/** The errors of a call that has got no turn. Each only gives advice that would help. */
+/** The errors of a call that has run out of time. Each only gives advice that would help. */
 import { HearsayError, UsageError } from '../../../core/index.ts';
+import { printable } from '../../../core/printable.ts';
+import type { TimeLimit } from '../../kit/time-limit.ts';
+import type { Declines } from './declines.ts';
 import type { Candidate } from './instance-order.ts';
 import type { Supply } from './supply.ts';
 
@@ -25,6 +28,43 @@ export function noTurnError(
   return new HearsayError('QUEUE_FULL', `service "${service}": ${text}: ${advice}`);
 }
 
+export function declinedError(service: string, { last }: Declines, ms: number): HearsayError {
+  const { member, ...cause } = last;
+  const why = `${member} declined it${cause.message && `: ${printable(cause.message)}`}`;
+  const text = `no instance accepted the call within ${Math.round(ms)} ms; ${why}`;
+  return new HearsayError('QUEUE_FULL', `service "${service}": ${text}`, { cause });
+}
+
+export function behindKeyError(service: string, ms: number, { type }: TimeLimit): HearsayError {
+  const text = `earlier calls with its key were still open after ${Math.round(ms)} ms`;
+  const advice = `send fewer at a time, or raise ${LIMITS[type]}`;
+  return new HearsayError(
+    'QUEUE_FULL',
+    `service "${service}": ${text}, so no handler ran: ${advice}`,
+  );
+}
+
+export function ownKeyError(service: string): HearsayError {
+  const text = 'with `onePerKey`, a handler that calls it with its own key would wait for itself';
+  return new UsageError('BAD_OPTION', `service "${service}": ${text}: use another key, or none`);
+}
+
+/** Names the limit that a running call has reached. Undefined if that is its own `timeoutMs`. */
+export function limitError(
+  service: string,
+  member: string,
+  limit: TimeLimit,
+): HearsayError | undefined {
+  const { idleMs, isReaderBusy, type } = limit;
+  if (type === 'total') return undefined;
+  const idle = isReaderBusy ? 'the loop asked for no item' : `${member} sent no item`;
+  const text =
+    type === 'idle'
+      ? `${idle} for ${idleMs} ms (\`idleMs\`)`
+      : 'no reply by the deadline of the handler whose `signal` this call got';
+  return new HearsayError('SEND_TIMEOUT', `service "${service}": ${text}; it may have run`);
+}
+
 /** @param startMs earlier answers say nothing about this wait */
 function stateOf(candidate: Candidate, startMs: number, now: number): keyof typeof ADVICE {
   const { busyMs, obstacle, question, restUntilMs } = candidate;
@@ -33,6 +73,7 @@ function stateOf(candidate: Candidate, startMs: number, now: number): keyof type
   return now < restUntilMs ? 'failing' : 'busy';
 }
 
+const LIMITS = { total: '`timeoutMs`', idle: '`idleMs`', parent: "the outer call's limit" };
 const ADVICE = {
   busy: 'add instances, or raise `concurrency` if their machines have capacity to spare',
   blocked: 'add instances of the service that the handlers are waiting for',

@@ -13,8 +13,10 @@ export interface WaitingCall extends HeapItem {
   /** Both remove it from its queue. */
   start(candidate: Candidate): void;
   fail(error: HearsayError): void;
-  /** Moves to another queue if its key has a new owner. */
-  followKey(): void;
+  /** Moves to another queue if its key has a new owner, or out of this one if it has to pause. */
+  place(): void;
+  /** True if this member has declined it, and wants no new attempt yet. */
+  avoids(member: string, now: number): boolean;
 }
 
 /**
@@ -55,13 +57,14 @@ export class WaitingCalls implements Iterable<WaitingCall> {
     return this.#fresh.delete(call) || this.#stale.delete(call);
   }
 
-  next(now: number): WaitingCall | undefined {
-    for (let call; (call = this.#fresh.items[0]);) {
-      if (!this.#isStale(call, now)) return call;
+  /** Returns the call that gets the next turn at this member. */
+  next(member: string, now: number): WaitingCall | undefined {
+    for (let call; (call = this.#fresh.items[0]) && this.#isStale(call, now);) {
       this.#fresh.delete(call);
       this.#stale.add(call, -call.deadlineMs);
     }
-    return this.#stale.items[0];
+    const mayGo = (call: WaitingCall): boolean => !call.avoids(member, now);
+    return this.#fresh.find(mayGo) ?? this.#stale.find(mayGo);
   }
 
   /** Its rank among the calls of all callers: the age of its job, or minus that if it's stale. */
