@@ -40,8 +40,8 @@ export async function runProgram(options: ProgramOptions): Promise<void> {
   } catch (error) {
     reportError(error, flags(), (text) => process.stderr.write(`hearsay: ${translate(text)}\n`));
   }
-  // Unread lines, or a request to a frozen agent, would keep the process running.
-  if (wanted === 'agent' || wanted === 'lock')
+  // Unread lines, or a request to a frozen server, would keep the process running.
+  if (wanted === 'agent' || wanted === 'lock' || wanted === 'serve')
     setTimeout(() => process.exit(), LAST_LINES_MS).unref();
 }
 
