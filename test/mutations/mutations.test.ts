@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { root } from '../support/ensure-built.ts';
 import { COMPLAINTS } from './complaints.ts';
 import { COPY_BUGS } from './copies.ts';
+import { TURN_BUGS } from './turns.ts';
 import { CALL_BUGS, COUNTER_BUGS, JOIN_BUGS, SERVICE_BUGS } from './controls.ts';
 import { CROWD_BUGS } from './crowds.ts';
 import { LOST_MACHINE_BUGS } from './lost-machines.ts';
@@ -19,6 +20,7 @@ const CONTROLS = [
   ...COUNTER_BUGS,
   ...COPY_BUGS,
   ...SERVICE_BUGS,
+  ...TURN_BUGS,
 ];
 const BUGS = [...MUTATIONS, ...REGRESSIONS, ...TESTED, ...CONTROLS];
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');

@@ -2,7 +2,7 @@
 import type { WorldRun } from '../world-run.ts';
 import type { History } from './history.ts';
 import type { Instance } from './instance.ts';
-import type { Agent, Call, Run } from './records.ts';
+import { BAD_INPUT, type Agent, type Call, type Run } from './records.ts';
 
 export class CallChecker {
   readonly #run: WorldRun;
@@ -21,13 +21,32 @@ export class CallChecker {
     if (call.run !== undefined) this.#report('at-most-once', call, `runs again on ${agent.name}`);
     if (NOT_RUN.has(call.outcome!))
       this.#report('false-error', call, `runs after it has failed with ${call.outcome}`);
-    if (deadlineMs > call.deadlineMs + LATE_MS && this.#isCalmSince(call.startMs))
+    // A renewal may add up to a second.
+    const slackMs = LATE_MS + (call.load.idleMs > 0 ? 1000 : 0);
+    if (deadlineMs > call.deadlineMs + slackMs && this.#isCalmSince(call.startMs))
       this.#report('deadline', call, `gets ${Math.round(deadlineMs - call.deadlineMs)} ms extra`);
-    if (call.key !== undefined && call.outcome === undefined) this.#checkKey(call, agent.name);
+    if (call.key !== undefined && call.outcome === undefined && call.declines.length === 0)
+      this.#checkKey(call, agent.name);
   }
 
   checkResult(call: Call, result: unknown): void {
     if (result !== call.id) this.#report('false-result', call, `returns ${String(result)}`);
+  }
+
+  checkError(call: Call, error: unknown): void {
+    const { data, message, status } = Object((error as Error).cause) as Record<string, unknown>;
+    if (!String(message).endsWith(BAD_INPUT.message)) return;
+    if (status !== BAD_INPUT.status || data !== BAD_INPUT.data)
+      this.#report('lost-details', call, "fails without its error's status or data");
+  }
+
+  /** Call when a handler ends whose signal has aborted. */
+  checkAbort({ agent, call, endMs }: Run): void {
+    const { caller, deadlineMs, outcome, signal, startMs } = call;
+    const hasCause = outcome !== undefined || signal?.aborted || endMs >= deadlineMs - LATE_MS;
+    if (hasCause || call.hasLapsed) return;
+    if (endMs < Math.min(agent.leaveMs, caller.leaveMs) && this.#isCalmSince(startMs))
+      this.#report('needless-abort', call, `is aborted on ${agent.name} before its deadline`);
   }
 
   checkItem(call: Call, item: string): void {
@@ -79,7 +98,9 @@ export class CallChecker {
 
   #hasCause(call: Call, isAborted: boolean): boolean {
     const { caller, deadlineMs, endMs, outcome, parent, run, skill, to } = call;
-    const isLate = endMs >= deadlineMs - 1;
+    // The renewals of a parent may get stuck.
+    const mayLackTime = parent?.call.idleMs !== undefined && !this.#isCalmSince(parent.startMs);
+    const isLate = endMs >= deadlineMs - 1 || call.hasLapsed === true || mayLackTime;
     const isCutOff = (agent: Agent): boolean => endMs >= agent.leaveMs + agent.leaveTimeoutMs;
     // A leave only waits for the calls of running handlers.
     const isLeftBehind = parent === undefined ? endMs >= caller.leaveMs : isCutOff(caller);
@@ -94,12 +115,14 @@ export class CallChecker {
         return run?.outcome === 'threw' || run?.outcome === 'aborted';
       case 'SEND_TIMEOUT':
       case 'QUEUE_FULL':
-        return isLate;
-      case 'NO_SUCH_MEMBER':
-        // A missing skill must not hold up a leave.
-        return (
-          isLate || (endMs >= caller.leaveMs && caller.cluster.services.list(skill).length === 0)
-        );
+        // `cluster.send` passes a decline on to its caller.
+        return isLate || (to !== undefined && call.declines.length > 0);
+      case 'NO_SUCH_MEMBER': {
+        // A missing skill must not hold up a leave, or take all of a parent's time.
+        const followsUntilMs = call.load.follows ? call.startMs + MISSING_MS - 1 : Infinity;
+        const mayGiveUp = endMs >= Math.min(caller.leaveMs, followsUntilMs);
+        return isLate || (mayGiveUp && caller.cluster.services.list(skill).length === 0);
+      }
       case 'MEMBER_LEAVING':
         return isReceiverLeaving;
       case 'NOT_RUNNING':
@@ -134,6 +157,8 @@ export function describe({ id, load, skill, startMs }: Call): string {
 const NOT_RUN = new Set(['QUEUE_FULL', 'NO_SUCH_MEMBER', 'NO_HANDLER', 'MEMBER_LEAVING']);
 /** Covers a new connection, and the time by which a nested call outlasts its job. */
 const LATE_MS = 500;
+/** A nested call without a limit of its own waits this long for a skill that has no instance. */
+export const MISSING_MS = 10_000;
 const AHEAD_MAX = 1000;
 const AHEAD_BYTES_MAX = 256 * 1024;
 /** Time for the handoff and the broadcast that follow a drain. */

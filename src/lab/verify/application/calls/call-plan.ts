@@ -3,6 +3,8 @@ import { formatLoad, type Load } from './load.ts';
 
 /** A scenario of calls so far. */
 export class CallPlan extends Plan {
+  /** True if the scenario may use `onePerKey`, declines and the limits of long calls. */
+  hasTurns = false;
   /** The arguments of each process's `serve` commands. A gateway has none. */
   readonly skills = new Map<string, readonly string[]>();
 

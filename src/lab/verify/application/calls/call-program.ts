@@ -4,6 +4,7 @@
  * | command  | argument       | effect                                               |
  * | -------- | -------------- | ---------------------------------------------------- |
  * | `serve`  | `step 4 check` | serves a skill with 4 slots, and with a health check |
+ * |          | `step 4 keys`  | … or with `onePerKey`                                |
  * | `load`   | see `load.ts`  | makes calls                                          |
  * | `defect` | `hang 5000`    | breaks its handlers for 5 s; see `Defect`            |
  * | `sick`   | `5000`         | fails its health checks for 5 s                      |
@@ -65,23 +66,26 @@ class CallProgram {
   }
 
   obey({ argument = '', command }: Command): void {
-    const [first, second, third] = argument.split(' ');
+    const [first, second, ...flags] = argument.split(' ');
     if (command === 'load') void this.#caller.offer(parseLoad(argument));
-    else if (command === 'serve') this.#serve(first as Skill, Number(second), third === 'check');
+    else if (command === 'serve') this.#serve(first as Skill, Number(second), flags);
     else if (command === 'defect') this.#break(first as Defect, Number(second));
     else if (command === 'sick') this.#failChecks(Number(first));
     else throw new UsageError('BAD_OPTION', `calls don't support the command "${command}"`);
   }
 
-  #serve(skill: Skill, concurrency: number, isChecked: boolean): void {
+  #serve(skill: Skill, concurrency: number, flags: readonly string[]): void {
+    const [isChecked, onePerKey] = [flags.includes('check'), flags.includes('keys')];
     const { history, run } = this.#stage;
     const instance = new Instance(this.#self, skill, concurrency, run.now());
     const handler = new Handler(this.#stage, this.#io, this.#caller, instance);
     const health = { check: () => run.now() >= instance.sickUntilMs, intervalMs: CHECK_MS };
     this.#self.cluster.services.serve<number>(skill, (message) => handler.handle(message), {
       concurrency,
+      ...(onePerKey && { onePerKey }),
       ...(isChecked && health),
     });
+    instance.onePerKey = onePerKey;
     this.#instances.push(instance);
     if (isChecked) this.#checked.push(instance);
     history.instances.push(instance);

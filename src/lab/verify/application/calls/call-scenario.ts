@@ -12,9 +12,17 @@ import { storm } from './storm.ts';
 /** The `design` of these scenarios, and their name in `sim search --faults`. */
 export const CALLS = 'calls';
 
-/** With `nodes`, it's always a storm with that many workers. */
-export function callScenario({ seed, build, nodes }: ApplicationOptions): Scenario {
+/**
+ * With `nodes`, it's always a storm with that many workers.
+ *
+ * @param hasTurns see `CallPlan`. By default, half of the scenarios have them.
+ */
+export function callScenario(
+  { seed, build, nodes }: ApplicationOptions,
+  hasTurns: boolean = new Xoshiro128(seed, `${CALLS} variant`).float() < 0.5,
+): Scenario {
   const plan = new CallPlan(new Xoshiro128(seed, CALLS));
+  plan.hasTurns = hasTurns;
   const isStorm = nodes !== undefined || plan.chance(0.6);
   if (isStorm) storm(plan, nodes);
   else plan.pick(STEADY)(plan);

@@ -8,12 +8,14 @@ import type { CallChecker } from './call-checker.ts';
 import type { History } from './history.ts';
 import type { Load } from './load.ts';
 import type { Agent, Batch, Call, Run } from './records.ts';
+import type { TurnChecker } from './turn-checker.ts';
 
 /** What the programs of one run share. */
 export interface Stage {
   readonly run: WorldRun;
   readonly history: History;
   readonly checker: CallChecker;
+  readonly turns: TurnChecker;
 }
 
 export class Caller {
@@ -52,7 +54,10 @@ export class Caller {
     const listed = this.#self.cluster.services.list('step').map(({ member }) => member);
     const startMs = run.now();
     // A planner relies on the deadline of its job.
-    const timeoutMs = load.timeoutMs * (parent === undefined ? 1 : 2);
+    const factor = parent === undefined ? 1 : load.follows ? 0 : 2;
+    const timeoutMs = factor * load.timeoutMs || undefined;
+    const idleMs = (factor > 0 && load.idleMs) || undefined;
+    const limitMs = Math.min(timeoutMs ?? Infinity, idleMs ?? Infinity);
     const call: Call = {
       id: history.calls.length,
       caller: this.#self,
@@ -63,27 +68,33 @@ export class Caller {
       parent,
       startMs,
       timeoutMs,
-      deadlineMs: Math.min(startMs + timeoutMs, parent?.deadlineMs ?? Infinity),
+      idleMs,
+      deadlineMs: Math.min(startMs + limitMs, parent?.deadlineMs ?? Infinity),
+      declines: [],
+      behindMs: -Infinity,
       listed,
       read: 0,
       awaitedMs: startMs,
       endMs: Infinity,
     };
+    if (parent !== undefined) parent.nested = call;
     history.calls.push(call);
     history.open.add(call);
     return call;
   }
 
   async send(call: Call, signal: Signal | undefined): Promise<void> {
-    const { id, key, skill, timeoutMs, to } = call;
+    const { id, key, load, parent, skill, timeoutMs, to } = call;
     const { cluster } = this.#self;
-    const options = { signal, timeoutMs };
+    const options = { signal, timeoutMs: load.bySignal && !parent ? undefined : timeoutMs };
+    call.signal = signal;
     try {
       const result = await (to === undefined
         ? cluster.services.send(skill, id, { ...options, key })
         : cluster.send(to, skill, id, options));
       this.#stage.checker.checkResult(call, result);
     } catch (error) {
+      this.#stage.checker.checkError(call, error);
       this.#end(call, codeOf(error) ?? String(error), signal);
       throw error;
     }
@@ -91,19 +102,22 @@ export class Caller {
   }
 
   async *stream(call: Call, signal: Signal | undefined): AsyncGenerator<string> {
-    const { id, key, skill, timeoutMs } = call;
-    const options = { key, signal, timeoutMs };
+    const { id, idleMs, key, skill, timeoutMs } = call;
+    const options = { key, signal, timeoutMs, ...(idleMs !== undefined && { idleMs }) };
+    call.signal = signal;
     let outcome = 'break';
     try {
       for await (const item of this.#self.cluster.services.stream<string>(skill, id, options)) {
         this.#stage.checker.checkItem(call, item);
         call.read++;
+        if (idleMs !== undefined) renew(call, this.#stage.run.now(), idleMs);
         call.awaitedMs = Infinity;
         yield item;
         call.awaitedMs = this.#stage.run.now();
       }
       outcome = 'ok';
     } catch (error) {
+      this.#stage.checker.checkError(call, error);
       outcome = codeOf(error) ?? String(error);
       throw error;
     } finally {
@@ -121,9 +135,10 @@ export class Caller {
   }
 
   async #finish(call: Call): Promise<void> {
-    const { breakAt, cancelMs, items, readMs, stallMs } = call.load;
-    const stop = cancelMs > 0 ? createAbortController() : undefined;
-    if (stop !== undefined) void this.#io.sleep(cancelMs).then(() => stop.abort(undefined));
+    const { breakAt, bySignal, cancelMs, items, readMs, stallMs, timeoutMs } = call.load;
+    const [stopMs, reason] = bySignal ? [timeoutMs, { name: 'TimeoutError' }] : [cancelMs];
+    const stop = stopMs > 0 ? createAbortController() : undefined;
+    if (stop !== undefined) void this.#io.sleep(stopMs).then(() => stop.abort(reason));
     if (items === 0) return this.send(call, stop?.signal);
     for await (const _ of this.stream(call, stop?.signal)) {
       const busyMs = readMs + (call.read === 1 ? stallMs : 0);
@@ -141,3 +156,21 @@ export class Caller {
     checker.checkEnd(call, signal?.aborted === true);
   }
 }
+
+/** Moves the deadlines of a stream, of its handler, and of what that has called. */
+function renew(call: Call, now: number, idleMs: number): void {
+  call.hasLapsed ||= now >= call.deadlineMs;
+  const { parent, run, startMs, timeoutMs = Infinity } = call;
+  const untilMs = Math.min(now + idleMs, startMs + timeoutMs, parent?.deadlineMs ?? Infinity);
+  call.deadlineMs = Math.max(call.deadlineMs, untilMs);
+  if (run === undefined) return;
+  run.deadlineMs = Math.max(run.deadlineMs, call.deadlineMs);
+  const { nested } = run;
+  if (nested === undefined) return;
+  // A relay that waits for an item has only the time of its own `idleMs`.
+  if (nested.idleMs === undefined) renew(nested, now, Infinity);
+  else if (nested.awaitedMs === Infinity) renew(nested, now, idleMs - RENEWAL_MS);
+}
+
+/** A renewal may be skipped for a tenth of `idleMs`, and then has to cross the network. */
+const RENEWAL_MS = 1200;

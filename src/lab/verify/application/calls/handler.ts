@@ -1,8 +1,9 @@
 /** The handler of one instance. A worker takes its time, and a planner calls workers. */
 import type { Io, Signal } from '../../../../cluster/io.ts';
+import { Declined } from '../../../../features/kit/declined.ts';
 import type { Caller, Stage } from './caller.ts';
 import type { Instance } from './instance.ts';
-import type { Call, Run } from './records.ts';
+import { BAD_INPUT, RETRY_AFTER_MS, type Call, type Run } from './records.ts';
 
 /** Like the client of a model, a handler reports an abort with an error class of its own. */
 export class StoppedError extends Error {
@@ -13,6 +14,7 @@ export class StoppedError extends Error {
 interface Message {
   /** The id of the call. */
   readonly payload: number;
+  readonly key?: string;
   readonly leftMs: number;
   readonly signal: Signal;
 }
@@ -30,9 +32,15 @@ export class Handler {
     this.#instance = instance;
   }
 
-  handle({ leftMs, payload, signal }: Message): unknown {
+  handle({ key, leftMs, payload, signal }: Message): unknown {
     const call = this.#stage.history.calls[payload]!;
-    const run = this.#begin(call, leftMs);
+    const run = this.#begin(call, leftMs, key);
+    if (this.#declines(run)) {
+      this.#end(run, true, signal);
+      call.run = undefined;
+      call.declines.push({ agent: run.agent, atMs: run.startMs });
+      throw new Declined('busy', { retryAfterMs: RETRY_AFTER_MS });
+    }
     return call.load.items > 0 ? this.#stream(run, signal) : this.#answer(run, signal);
   }
 
@@ -44,7 +52,7 @@ export class Handler {
       if (skill === 'plan') {
         for (let left = load.steps; left > 0; left--)
           await this.#caller.send(this.#nested(run), signal);
-      } else if (load.poison) throw new Error('bad input');
+      } else if (load.poison) throw badInput();
       else await this.#work(this.#durationOf(run.call), signal);
       hasThrown = false;
       return id;
@@ -79,18 +87,24 @@ export class Handler {
   }
 
   async *#items(call: Call, signal: Signal): AsyncGenerator<string> {
-    const { itemBytes, items, poison, workMs } = call.load;
+    const { declines, itemBytes, items, poison, workMs } = call.load;
     for (let i = 0; i < items; i++) {
       if (workMs > 0) await this.#work(this.#durationOf(call), signal);
       yield `${i}`.padEnd(itemBytes);
     }
-    if (poison) throw new Error('bad input');
+    if (poison) throw declines > 0 ? new Declined('too late') : badInput();
+  }
+
+  #declines({ call: { declines, load, skill }, startMs }: Run): boolean {
+    const { type, untilMs = 0 } = this.#instance.defect ?? {};
+    if (type === 'decline' && startMs < untilMs) return true;
+    return skill === 'step' && declines.length < load.declines;
   }
 
   async #sufferDefect(signal: Signal): Promise<void> {
     const { type, untilMs = 0 } = this.#instance.defect ?? {};
     const leftMs = untilMs - this.#stage.run.now();
-    if (leftMs <= 0) return;
+    if (leftMs <= 0 || type === 'decline') return;
     if (type === 'fail') throw new Error('broken');
     await (type === 'hang' ? this.#io.sleep(leftMs) : this.#work(leftMs, signal));
   }
@@ -116,13 +130,15 @@ export class Handler {
     return this.#caller.begin(run.call.load, this.#io.random(), run);
   }
 
-  #begin(call: Call, leftMs: number): Run {
+  #begin(call: Call, leftMs: number, key: string | undefined): Run {
     const instance = this.#instance;
     const startMs = this.#stage.run.now();
     const hangs = instance.defect?.type === 'hang' && startMs < instance.defect.untilMs;
-    const times = { startMs, deadlineMs: startMs + leftMs, yieldedMs: Infinity, endMs: Infinity };
+    const deadlineMs = call.load.bySignal ? call.deadlineMs : startMs + leftMs;
+    const times = { startMs, deadlineMs, yieldedMs: Infinity, endMs: Infinity };
     const run = { call, agent: instance.agent, hangs, made: 0, ...times };
     this.#stage.checker.checkStart(run, instance);
+    this.#stage.turns.checkStart(run, instance, key);
     call.run = run;
     instance.handleStart(run);
     return run;
@@ -130,8 +146,13 @@ export class Handler {
 
   #end(run: Run, hasThrown: boolean, signal: Signal): void {
     run.endMs = this.#stage.run.now();
+    if (signal.aborted) this.#stage.checker.checkAbort(run);
     if (signal.aborted) run.outcome = 'aborted';
     else run.outcome = hasThrown ? 'threw' : 'returned';
     this.#instance.handleEnd(run);
   }
+}
+
+function badInput(): Error {
+  return Object.assign(new Error(BAD_INPUT.message), BAD_INPUT);
 }

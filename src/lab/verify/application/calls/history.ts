@@ -34,6 +34,11 @@ export class History {
     return pauses.at(-1)?.toMs ?? 0;
   }
 
+  /** The open calls with the same key that its caller has made before it. */
+  earlierTurns({ caller, id, key }: Call): Call[] {
+    return [...this.open].filter((one) => one.id < id && one.caller === caller && one.key === key);
+  }
+
   lastChangeMs(now: number): number {
     return Math.max(0, ...this.changes.filter((atMs) => atMs <= now));
   }

@@ -1,13 +1,14 @@
 /** One served skill, as its handlers see it. */
 import type { Agent, Run, Skill } from './records.ts';
 
-/** `fail` throws immediately, `stall` waits for its signal, and `hang` ignores that too. */
-export type Defect = 'fail' | 'stall' | 'hang';
+/** `fail` and `decline` throw at once, `stall` waits for its signal, and `hang` ignores it. */
+export type Defect = 'fail' | 'decline' | 'stall' | 'hang';
 
 export class Instance {
   readonly agent: Agent;
   readonly skill: Skill;
   readonly slots: number;
+  onePerKey = false;
   readonly running = new Set<Run>();
   /** Its health check fails until then. */
   sickUntilMs = -Infinity;

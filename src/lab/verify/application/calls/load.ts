@@ -8,7 +8,13 @@ const DEFAULTS = {
   perSecond: 1,
   /** Calls that arrive together. They have the same key, or go to the same member. */
   burst: 1,
+  /** These two are the call's options. With 0, it has no such limit. */
   timeoutMs: 10_000,
+  idleMs: 0,
+  /** With 1, a signal like that of `AbortSignal.timeout` takes the place of `timeoutMs`. */
+  bySignal: 0,
+  /** With 1, a planner's calls have no limit of their own. */
+  follows: 0,
   /** Average duration of a step, or of the gap between its items. */
   workMs: 0,
   /** Fraction by which that duration varies. */
@@ -21,6 +27,8 @@ const DEFAULTS = {
   cancelMs: 0,
   /** With 1, the input makes the handler throw. A stream throws after its items. */
   poison: 0,
+  /** Workers decline each call so often. With `poison`, a stream declines after its items. */
+  declines: 0,
   /** With 1, it calls a listed worker with `cluster.send`, which asks for no turn. */
   direct: 0,
   /** Length of the stream. With 0, the result is plain. */

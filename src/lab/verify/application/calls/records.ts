@@ -1,5 +1,6 @@
 /** What the checkers know of processes, calls and handlers. Times are those of the world. */
 import type { Cluster } from '../../../../cluster/cluster.ts';
+import type { Signal } from '../../../../cluster/io.ts';
 import type { Load } from './load.ts';
 
 export type Skill = 'plan' | 'step';
@@ -35,12 +36,22 @@ export interface Call {
   /** The planner's run that makes it. */
   readonly parent: Run | undefined;
   readonly startMs: number;
-  readonly timeoutMs: number;
-  /** For a nested call, at most that of its parent. */
-  readonly deadlineMs: number;
+  /** Undefined if it's made without this option. */
+  readonly timeoutMs: number | undefined;
+  readonly idleMs: number | undefined;
+  /** For a nested call, at most that of its parent. Reading an item may move it. */
+  deadlineMs: number;
+  /** True if its deadline had passed before it moved. Items that had arrived are still read. */
+  hasLapsed?: boolean;
+  signal?: Signal | undefined;
+  /** The workers that have declined it, in order. */
+  readonly declines: { readonly agent: Agent; readonly atMs: number }[];
+  /** Last time at which it was seen waiting for an earlier call with its key. */
+  behindMs: number;
   /** The workers that its caller has listed without a break since then. */
   listed: readonly string[];
-  run?: Run;
+  /** A declined run doesn't count. */
+  run?: Run | undefined;
   /** Items that the reader has taken. */
   read: number;
   /** Infinity while the reader is busy with an item. */
@@ -55,8 +66,10 @@ export interface Run {
   readonly call: Call;
   readonly agent: Agent;
   readonly startMs: number;
-  /** According to its `leftMs`. */
-  readonly deadlineMs: number;
+  /** According to its `leftMs`, and then to the items that its caller has read. */
+  deadlineMs: number;
+  /** The last call of a planner. */
+  nested?: Call;
   /** True if it ignores its signal. */
   readonly hangs: boolean;
   /** Items that it has yielded. */
@@ -66,3 +79,8 @@ export interface Run {
   endMs: number;
   outcome?: 'returned' | 'threw' | 'aborted';
 }
+
+/** What the workers pass to `Declined`. */
+export const RETRY_AFTER_MS = 1500;
+/** The fields of the error for a poisonous call. */
+export const BAD_INPUT = { message: 'bad input', status: 422, data: 'poison' } as const;

@@ -11,6 +11,7 @@ import { runCallProgram } from './call-program.ts';
 import type { Stage } from './caller.ts';
 import { History } from './history.ts';
 import { ShareChecker } from './share-checker.ts';
+import { TurnChecker } from './turn-checker.ts';
 import { WaitChecker } from './wait-checker.ts';
 
 /** Interval of the checks for waits and shares. */
@@ -26,13 +27,14 @@ export function runCalls(scenario: Scenario, BuildWorld = World): Promise<Outcom
     faults: faults.filter((fault) => fault.type !== 'command'),
   });
   const [run, history] = [new WorldRun(world), new History(scenario)];
-  startProcesses(scenario, world, { run, history, checker: new CallChecker(run, history) });
+  const [checker, turns] = [new CallChecker(run, history), new TurnChecker(run, history)];
+  startProcesses(scenario, world, { run, history, checker, turns });
   const checkers = [new WaitChecker(run, history), new ShareChecker(run, history)];
   const lastMs = lastEntryMs(nodesOf(scenario), faults);
   return run.outcome(async () => {
     for (let isBusy = true; (isBusy || run.now() <= lastMs) && run.now() < untilMs;) {
       await world.run(Math.min(STEP_MS, untilMs - run.now()));
-      isBusy = checkers.map((checker) => checker.check()).includes(true);
+      isBusy = checkers.map((each) => each.check()).includes(true);
     }
   });
 }

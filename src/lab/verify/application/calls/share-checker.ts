@@ -38,7 +38,9 @@ export class ShareChecker {
       isGood &&
       calls.length >= CALLS_MIN &&
       Math.max(history.calmSinceMs(now), history.lastChangeMs(now)) < startMs &&
-      all.every(({ load: one }) => one.direct + one.items === 0 && (!one.keys || one.poison))
+      all.every(
+        ({ load: one }) => one.direct + one.items + one.declines === 0 && (!one.keys || one.poison),
+      )
     );
   }
 

@@ -44,8 +44,9 @@ export function brokenAgent(plan: CallPlan): void {
   const steps = plan.pick([0, 0, 1]);
   if (steps > 0) plan.start('planner', 1, ['plan 256']);
   const gateways = plan.start('gateway', plan.between(1, 3));
+  const bySignal = Number(plan.hasTurns);
   const perSecond = plan.pick([4, 6]) / gateways.length;
-  const load = { forMs: 70_000, perSecond, timeoutMs: 3000, workMs: 500, steps };
+  const load = { forMs: 70_000, perSecond, timeoutMs: 3000, workMs: 500, steps, bySignal };
   for (const one of gateways) plan.load(WARM_MS, one, load);
   const defect = `${plan.pick(['fail', 'stall', 'hang'])} ${load.forMs}`;
   plan.command(WARM_MS + plan.below(3000), broken!.name, 'defect', defect);

@@ -5,8 +5,10 @@ import type { Load } from './load.ts';
 
 export function storm(plan: CallPlan, workers = plan.between(1, 4)): void {
   const check = plan.pick(['', ' check']);
-  const [step, planning] = [`step ${plan.pick([1, 2, 4])}${check}`, `plan 8${check}`];
-  const lateMs = plan.chance(0.25) ? WARM_MS + plan.between(1000, 8000) : 0;
+  const keys = plan.hasTurns && plan.chance(0.6) ? ' keys' : '';
+  const [step, planning] = [`step ${plan.pick([1, 2, 4])}${check}${keys}`, `plan 8${check}`];
+  const lateMsMax = plan.hasTurns ? 25_000 : 8000;
+  const lateMs = plan.chance(0.25) ? WARM_MS + plan.between(1000, lateMsMax) : 0;
   const hasPlanners = plan.chance(0.7);
   plan.start('gateway', 2);
   plan.start('worker', workers, hasPlanners ? [step] : [step, planning], 0, lateMs);
@@ -62,7 +64,7 @@ const cut: Strike = (plan, victim, fromMs, toMs) => {
 
 const sicken: Strike = (plan, _, fromMs, toMs) => {
   const { name } = plan.pick(ofKind(plan, 'worker', fromMs));
-  const defect = plan.pick(['', '', 'fail', 'stall', 'hang']);
+  const defect = plan.pick(['', plan.hasTurns ? 'decline' : '', 'fail', 'stall', 'hang']);
   if (defect === '') plan.command(fromMs, name, 'sick', `${toMs - fromMs}`);
   else plan.command(fromMs, name, 'defect', `${defect} ${toMs - fromMs}`);
 };
@@ -106,8 +108,24 @@ function work(plan: CallPlan, aroundMs: number): void {
       cancelMs: plan.chance(0.15) ? 1 + plan.delay(3000) : 0,
       poison: Number(plan.chance(0.1)),
     };
-    plan.load(atMs, plan.pick(gateways), { ...base, ...plan.pick(SHAPES)(plan) });
+    const gateway = plan.pick(gateways);
+    const load = { ...base, ...plan.pick(SHAPES)(plan) };
+    plan.load(atMs, gateway, plan.hasTurns ? withTurns(plan, load) : load);
   }
+}
+
+function withTurns(plan: CallPlan, load: Partial<Load>): Partial<Load> {
+  if (load.direct) return load;
+  const idle = { idleMs: plan.pick([2000, 10_000]), timeoutMs: plan.pick([0, 0, 30_000]) };
+  // Long streams, and readers that take longer than `idleMs` for one window.
+  const long = plan.pick([{}, { items: 40, workMs: 700 }, { items: 2000, workMs: 0, readMs: 15 }]);
+  return {
+    ...load,
+    keys: plan.pick([0, 1, 2, 5]),
+    declines: plan.pick([0, 0, 0, 1, 3, 8]),
+    follows: plan.below(2),
+    ...(load.items && plan.chance(0.7) && { ...idle, ...long }),
+  };
 }
 
 const trickle = (plan: CallPlan): Partial<Load> => ({

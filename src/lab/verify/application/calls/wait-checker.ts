@@ -1,9 +1,10 @@
 /** Looks at everything that is waiting, and reports what has no reason to. */
 import type { WorldRun } from '../world-run.ts';
-import { describe } from './call-checker.ts';
+import { describe, MISSING_MS } from './call-checker.ts';
 import type { History } from './history.ts';
 import type { Instance } from './instance.ts';
-import type { Call, Run } from './records.ts';
+import { RETRY_AFTER_MS, type Call, type Run } from './records.ts';
+import { pauseAfter } from './turn-checker.ts';
 
 export class WaitChecker {
   readonly #run: WorldRun;
@@ -45,6 +46,7 @@ export class WaitChecker {
 
   #checkCall(call: Call): void {
     const { awaitedMs, caller, deadlineMs, run, startMs } = call;
+    if (run === undefined && this.#isBehind(call)) call.behindMs = this.#now;
     if (this.#now < startMs + WAIT_MS_MAX) return;
     if (this.#isLong(deadlineMs, awaitedMs, this.#history.awakeSinceMs(caller, this.#now)))
       this.#report('no-hang', call, 'has outlasted its timeout');
@@ -54,10 +56,13 @@ export class WaitChecker {
   }
 
   #checkWait(call: Call): void {
-    const { key, skill, to } = call;
+    const { declines, key, load, parent, skill, startMs, to } = call;
     const instances = this.#history.instances.filter((one) => one.skill === skill);
     const offered = instances.filter((one) => one.isOffered(this.#now));
-    const idle = offered.filter((one) => this.#isLong(one.idleSinceMs(call.caller)));
+    const idle = offered.filter((one) => {
+      const declinedMs = declines.findLast(({ agent }) => agent === one.agent)?.atMs ?? -Infinity;
+      return this.#isLong(one.idleSinceMs(call.caller), declinedMs + RETRY_AFTER_MS);
+    });
     if (to !== undefined) {
       const receiver = instances.findLast(({ agent }) => agent.name === to)!.agent;
       // A leaving member may need the calls that it makes itself.
@@ -65,10 +70,24 @@ export class WaitChecker {
         this.#report('not-refused', call, `still waits at ${to}, which is leaving`);
       return;
     }
+    const changeMs = this.#history.lastChangeMs(this.#now);
+    const missingMs = Math.max(startMs, changeMs, this.#calmMs) + MISSING_MS;
+    if (parent && load.follows && instances.length === 0 && this.#isLong(missingMs))
+      this.#report('no-hang', call, 'still waits for a skill that has no instance');
+    const pausedMs = (declines.at(-1)?.atMs ?? -Infinity) + pauseAfter(declines.length);
+    if (!this.#isLong(pausedMs, call.behindMs)) return;
     // Any instance may own the key, including one that has just gone.
-    const isSettled = this.#isLong(this.#history.lastChangeMs(this.#now));
+    const isSettled = this.#isLong(changeMs);
     if (idle.length > 0 && (key === undefined || (isSettled && idle.length === offered.length)))
       this.#report('idle-slot', call, `waits beside a free slot on ${idle[0]!.agent.name}`);
+  }
+
+  #isBehind(call: Call): boolean {
+    const instances = this.#history.instances.filter(({ onePerKey }) => onePerKey);
+    if (call.key === undefined || instances.length === 0) return false;
+    const runs = instances.flatMap(({ agent, running }) => (agent.isDown ? [] : [...running]));
+    const isRunning = runs.some((run) => run.call.key === call.key);
+    return isRunning || this.#history.earlierTurns(call).length > 0;
   }
 
   /** True if all of these times are long past. */
