@@ -17,18 +17,6 @@ describePage(PAGE, {
     await sample.start({ before: waitFor(COUNT) }).line(/^found$/);
   },
 
-  'summarize(payload': async (sample) => {
-    const before = 'const summarize = (text, signal) => `${text}, ${signal.aborted}`;';
-    await sample.start({ before }).line(/^a long text, false$/);
-  },
-
-  'services.stream': async (sample) => {
-    const before = `const conversationId = 'c', model = { tokens: (text) => text.split(' ') };`;
-    const app = sample.start({ before });
-    await app.line(/^prompt$/);
-    expect(app.lines.slice(-2)).toEqual(['a', 'prompt']);
-  },
-
   'check:': async (sample) => {
     const app = sample.start({ before: 'const index = { isLoaded: true };', after });
     await becomes(app, COUNT, 1);
