@@ -27,6 +27,12 @@ describePage(PAGE, {
     const first = start('agent.mjs', 'worker');
     expect(await (await early).text()).toMatch(/^\S+ has 2 facts on end \n$/);
 
+    // The first turn of the conversation is longer, yet it ends first.
+    const turns = [await ask(10), ask(0)] as const;
+    const ended = turns.map(async (turn) => (await turn).text());
+    expect(await Promise.race(ended)).toMatch(/on (x ){10}end \n$/);
+    await Promise.all(ended);
+
     const drained = await ask(10);
     const stopped = first.kill('SIGTERM');
     expect(await drained.text()).toMatch(/on (x ){10}end \n$/);
