@@ -12,6 +12,8 @@ import { planDiscovery, type Surroundings, type Variables } from '../../live/dis
 import type { GuestRole } from '../../membership/members/guest.ts';
 import { clustersAt, hiddenClustersText, isPackage } from './clusters-here.ts';
 
+type Role = GuestRole | 'member';
+
 export interface FoundApplication {
   /** For a node of this role. */
   readonly discovery: Discovery;
@@ -28,14 +30,14 @@ export interface FoundApplication {
  * @throws HearsayError BAD_OPTION if several clusters run, NO_AGENT, or like `joinCluster`
  */
 export async function findApplication(
-  role: GuestRole,
+  role: Role,
   mayStart = false,
 ): Promise<FoundApplication | undefined> {
   const variables = process.env;
   const here = applicationAt(process.cwd(), variables);
   const context = { variables, application: here, isObserver: role === 'observer' };
   const found = (discovery: Discovery, isStopped: boolean): FoundApplication => ({
-    discovery: asGuest(discovery, role),
+    discovery: role === 'member' ? discovery : asGuest(discovery, role),
     isStopped,
     mayStart,
   });
@@ -49,7 +51,9 @@ export async function findApplication(
   // A new cluster follows the application's rules, so that it never runs apart from replicas.
   const starting = { isUnattended: () => isUnattended(variables) };
   if (last !== undefined) return found(discoverKnown(last, role, variables, starting), true);
-  return isPackage(here) ? found(discover({}, { ...context, ...starting }), true) : undefined;
+  // A member may serve a program in another language.
+  const mayFound = isPackage(here) || role === 'member';
+  return mayFound ? found(discover({}, { ...context, ...starting }), true) : undefined;
 }
 
 export function noApplicationError(): HearsayError {
@@ -96,7 +100,7 @@ async function onlyRunning(
 /** Repeats the choices of the application, which this shell may lack. */
 function discoverKnown(
   known: FoundCluster,
-  role: GuestRole,
+  role: Role,
   variables: Variables,
   surroundings: Pick<Surroundings, 'isUnattended'> = {},
 ): Discovery {
