@@ -64,7 +64,7 @@ declare global {
 /** Unlike a sample, an `@example` leaves out its imports. */
 const EXAMPLE_NAMES = `
 import { test } from 'node:test';
-import { joinCluster, shareCluster, type Cluster, type Referee } from 'hearsay';
+import { Declined, joinCluster, shareCluster, type Cluster, type Referee } from 'hearsay';
 import { HearsayClient } from 'hearsay/client';
 import { createKeyvStore } from 'hearsay/keyv';
 import { kubernetesReferee } from 'hearsay/kubernetes';

@@ -217,7 +217,7 @@ export const SERVICE_BUGS: readonly SearchBug[] = [
     text: 'Math.max(HELD_MS_MIN,',
     instead: 'Math.max(Infinity,',
     checkers: ['goodput'],
-    firstSeed: 2082,
+    firstSeed: 2199,
   },
   {
     id: 'backlog-outranks',
@@ -226,7 +226,7 @@ export const SERVICE_BUGS: readonly SearchBug[] = [
     text: '? call.startMs : now',
     instead: '? now : now',
     checkers: ['fair-share'],
-    firstSeed: 20,
+    firstSeed: 228,
   },
   {
     id: 'last-caller-keeps-rank',
@@ -267,8 +267,8 @@ export const SERVICE_BUGS: readonly SearchBug[] = [
   {
     id: 'late-cancels-do-not-count',
     what: 'a timeout behind a planner counts as a cancel',
-    file: 'features/send/api/received-call.ts',
-    text: 'now > this.job.deadlineMs - 2 * GRACE_MS',
+    file: 'features/kit/job.ts',
+    text: 'jobs.get(signal)?.hasTimedOut === true',
     instead: 'false',
     checkers: ['broken-agent'],
     firstSeed: 43,

@@ -9,7 +9,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'note !== undefined',
     instead: 'false',
     checkers: ['lost-key'],
-    firstSeed: 1,
+    firstSeed: 9,
   },
   {
     id: 'turns-overlap',
@@ -54,7 +54,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'this.#queued.size + this.#reserved;',
     instead: 'this.#queued.size + this.#reserved + 4 * this.#keys.behind.size;',
     checkers: ['idle-slot'],
-    firstSeed: 1,
+    firstSeed: 2,
   },
   {
     id: 'decline-fails-the-call',
@@ -72,7 +72,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'call.stream?.hasItems',
     instead: 'false',
     checkers: ['at-most-once'],
-    firstSeed: 1,
+    firstSeed: 60,
   },
   {
     id: 'decliner-is-not-avoided',
@@ -90,7 +90,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'now + this.#pauseMs',
     instead: 'now',
     checkers: ['decline-storm'],
-    firstSeed: 1,
+    firstSeed: 2,
   },
   {
     id: 'declined-turn-moves',
@@ -117,7 +117,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'limit.noteRead(platform.now());',
     instead: '',
     checkers: ['needless-error'],
-    firstSeed: 1,
+    firstSeed: 12,
   },
   {
     id: 'instance-ignores-renewals',
@@ -126,7 +126,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'deadlineMs > request.deadlineMs',
     instead: 'false',
     checkers: ['needless-abort'],
-    firstSeed: 1,
+    firstSeed: 13,
   },
   {
     id: 'idle-has-no-limit',
@@ -135,7 +135,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'Math.min(STEP_MS_MAX,',
     instead: 'Math.max(60_000,',
     checkers: ['orphan'],
-    firstSeed: 1,
+    firstSeed: 10,
   },
   {
     id: 'nested-calls-are-not-renewed',
@@ -144,7 +144,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'job.deadlineMs = this.renewedUntilMs;',
     instead: '',
     checkers: ['needless-error'],
-    firstSeed: 1,
+    firstSeed: 25,
   },
   {
     id: 'busy-relay-times-out',
@@ -153,7 +153,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'if (this.isReaderBusy)',
     instead: 'if (false)',
     checkers: ['needless-error'],
-    firstSeed: 1,
+    firstSeed: 104,
   },
   {
     id: 'nested-calls-end-early',
@@ -162,7 +162,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'timeoutMs ?? idleMs ?? parent',
     instead: 'timeoutMs ?? idleMs',
     checkers: ['needless-error'],
-    firstSeed: 1,
+    firstSeed: 10,
   },
   {
     id: 'missing-skill-takes-all-time',
@@ -171,7 +171,7 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: 'Math.min(idleMs, timeoutMs) < Infinity',
     instead: 'true',
     checkers: ['no-hang'],
-    firstSeed: 1,
+    firstSeed: 515,
   },
   {
     id: 'timeout-signal-is-a-cancel',
@@ -180,15 +180,6 @@ export const TURN_BUGS: readonly SearchBug[] = [
     text: "name === 'TimeoutError'",
     instead: 'false',
     checkers: ['broken-agent'],
-    firstSeed: 1,
-  },
-  {
-    id: 'timeout-signal-stops-at-planner',
-    what: "such a timeout doesn't count behind a planner",
-    file: 'features/kit/job.ts',
-    text: 'jobs.get(signal)?.hasTimedOut === true',
-    instead: 'false',
-    checkers: ['broken-agent'],
-    firstSeed: 1,
+    firstSeed: 43,
   },
 ];

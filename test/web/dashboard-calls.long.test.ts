@@ -50,6 +50,23 @@ test('a busy skill shows its backlog, and stays listed without an instance', asy
   await page.locator('.headline.warning', { hasText: '3 calls are waiting for "think"' }).waitFor();
 });
 
+test('calls that end early, and a long one, are in the figures', async (context) => {
+  const { send, services, url } = await start();
+  const [stop, late] = [new AbortController(), new AbortController()];
+  services.serve('think', ({ payload, signal }) => {
+    if (payload === 'cancel') stop.abort();
+    if (payload === 'time out') late.abort(new DOMException('late', 'TimeoutError'));
+    return once(signal, 'abort');
+  });
+  await services.send('think', 'cancel', { signal: stop.signal }).catch(() => {});
+  await services.send('think', 'time out', { signal: late.signal }).catch(() => {});
+  void send('think');
+  const page = await browser.open(context, `${url}/#/services`);
+  const name = /1 of 1 running.*the oldest for .*1 of the last 2 failed.*1 cancelled/;
+  await page.getByRole('row', { name }).waitFor();
+  await page.getByRole('row', { name: /the call timed out after running/ }).waitFor();
+});
+
 test("an instance that doesn't answer doesn't look healthy", async (context) => {
   const { address, url } = await start();
   const { agent } = await agents.start({ name: 'b', seeds: [address], logger: SILENT });

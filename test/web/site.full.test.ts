@@ -15,7 +15,7 @@ const KINDS = [
   'concepts.zh-CN.html',
   'guide/locks.html',
   'recipes/kubernetes.html',
-  'reference/send.html',
+  'guide/send.html',
   'api/nestjs.html',
   'files/examples/chat-mjs.html',
   'index.html',
