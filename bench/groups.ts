@@ -48,6 +48,7 @@ import type { Bench } from './support/measurement.ts';
 import { systems } from './systems/systems.ts';
 import { eventHealing } from './topics/events-healing.ts';
 import { workQueue } from './work-queue/work-queue.ts';
+import { workers } from './workers/workers.ts';
 
 type Groups = Readonly<Record<string, Bench>>;
 
@@ -65,6 +66,7 @@ export const PUBLISHED: Groups = {
   brokers,
   'work-queue': workQueue,
   streams,
+  workers,
   cache: caches,
   locks,
   'exact-limit': exactLimits,

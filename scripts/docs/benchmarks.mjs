@@ -34,6 +34,7 @@ export const BENCH_TABLES = {
   brokers: brokersTable,
   'work-queue': () => roundsTable('handler', linesOf('work-queue', /, concurrency /)),
   streams: () => roundsTable('load', linesOf('streams')),
+  workers: () => roundsTable('load', linesOf('workers')),
   cache,
   locks,
   'lock-recovery': lockRecovery,

@@ -1,4 +1,5 @@
 /** Simulated agents that all serve one skill, a call at a time, and call it at random times. */
+import { Declined } from '../../src/entries/hearsay.ts';
 import { World, type Cluster, type Io } from '../../src/entries/testing.ts';
 
 /** Calls take 10 ms to 10 s, evenly spread on a logarithmic scale. */
@@ -21,6 +22,8 @@ export class AgentNetwork {
   readonly clusters = new Map<string, Cluster>();
   /** Agents whose handler throws immediately. */
   readonly broken = new Set<string>();
+  /** Agents whose handler declines every call. */
+  readonly declining = new Set<string>();
   readonly #size: number;
   #gapMs: number | undefined;
 
@@ -64,7 +67,7 @@ export class AgentNetwork {
 
   /** When each call would start if all agents took their work from one queue, without latency. */
   centralStarts(): number[] {
-    const freeMs = Array.from({ length: this.#size }, () => 0);
+    const freeMs = Array.from({ length: this.#size - this.declining.size }, () => 0);
     return this.calls.map(({ atMs, ms }) => {
       const first = freeMs.indexOf(Math.min(...freeMs));
       const startMs = Math.max(atMs, freeMs[first]!);
@@ -79,6 +82,7 @@ export class AgentNetwork {
     const cluster = await io.joinCluster(options);
     this.clusters.set(io.name, cluster);
     cluster.services.serve<number>(SKILL, ({ payload: id }) => {
+      if (this.declining.has(io.name)) throw new Declined('429', { retryAfterMs: 20_000 });
       const call = Object.assign(this.calls[id]!, {
         startMs: this.world.elapsedMs,
         agent: io.name,
@@ -103,17 +107,23 @@ export interface SteadyFigures {
   readonly failed: number;
 }
 
-/** The waits are 99th percentiles, of the calls in `spanMs` after a warm-up. */
+/**
+ * The waits are 99th percentiles, of the calls in `spanMs` after a warm-up.
+ *
+ * @param utilization of the agents that don't decline
+ */
 export async function measureSteady(
   size: number,
   utilization: number,
   spanMs: number,
   seed: number,
+  declining = 0,
 ): Promise<SteadyFigures> {
   const network = new AgentNetwork(size, seed);
   const { calls, world } = network;
   await network.discover();
-  network.load(utilization);
+  for (let i = 0; i < declining; i++) network.declining.add(`a${i}`);
+  network.load(utilization * (1 - declining / size));
   await world.run(WARM_UP_MS);
   const [first, bytesBefore] = [calls.length, world.counts.counters.bytes];
   await world.run(spanMs);
