@@ -9,10 +9,13 @@ import { ShellCommand } from '../hooks/shell-command.ts';
 /** Each rejects if its target is not healthy. The signal is aborted when the check is over. */
 export const CHECKS = {
   /** Follows no redirect, so a check reaches only what the operator has named. */
-  async http(target: string, signal: AbortSignal, timeoutMs: number): Promise<void> {
+  async http(target: string, signal: AbortSignal, timeoutMs: number, more = {}): Promise<void> {
     const url = new URL(target);
     const { get } = url.protocol === 'https:' ? await import('node:https') : loadHttp();
-    const request = get(url, { agent: false, headers: HEADERS }).on('error', () => {});
+    const request = get(url, { agent: false, headers: { ...HEADERS, ...more } }).on(
+      'error',
+      () => {},
+    );
     const [response] = (await once(request, 'response', { signal }).catch((error: unknown) => {
       request.destroy();
       const isPlain = (error as NodeJS.ErrnoException).code === 'EPROTO';

@@ -83,7 +83,10 @@ async function call(
       else writeContent(item ?? null);
     }
   } catch (error) {
-    if (!(error instanceof HearsayError) || error.code !== 'NO_SUCH_MEMBER') throw error;
+    if (!(error instanceof HearsayError)) throw error;
+    const { data } = Object(error.cause) as { readonly data?: unknown };
+    if (data !== undefined) error.message += `: ${JSON.stringify(data)}`;
+    if (error.code !== 'NO_SUCH_MEMBER') throw error;
     writeError(`${error.message}; \`hearsay services\` lists the skills`);
     process.exitCode = ExitCode.Failed;
   }

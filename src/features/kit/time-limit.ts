@@ -76,4 +76,4 @@ export class TimeLimit {
 
 /** A stalled stream may end this much later than `idleMs` says. */
 const STEP_SHARE = 0.1;
-const STEP_MS_MAX = 1000;
+export const STEP_MS_MAX = 1000;

@@ -32,7 +32,7 @@ async function outcomeOf(answer: (response: ServerResponse) => unknown): Promise
     const result = await (await worker(answer)).call();
     for await (const item of isStream(result) ? openSource(result).items : [result]) got.push(item);
   } catch (error) {
-    got.push(`error: ${error.message}`);
+    got.push(`error: ${(error as Error).message}`);
   }
   return got;
 }
@@ -61,6 +61,8 @@ test.for([
   [EVENTS, 'data: a\n\ndata: b\n', ['a', 'b']],
   [EVENTS, ': ping\n\n', []],
   [EVENTS, 'data: a\n\ndata: {"b', ['a', error('middle of a line')]],
+  [LINES, '\ufeff1\n', [1]],
+  [EVENTS, ': hi\n{"error":1}\n', [error('each needs a line `data: …`')]],
   [EVENTS, 'bare tokens\n', [error('each needs a line `data: …`')]],
   [
     EVENTS,
@@ -71,9 +73,19 @@ test.for([
   expect(await outcomeOf((response) => typed(type, response).end(body))).toEqual(outcome);
 });
 
-test.for([JSON_TYPE, EVENTS, LINES])('an endless value of %s is cut off', async (type) => {
+test('[DONE] ends a stream whose connection stays open', async () => {
+  const body = 'data: a\n\ndata: [DONE]\n\n';
+  expect(await outcomeOf((response) => typed(EVENTS, response).write(body))).toEqual(['a']);
+});
+
+test.for([
+  [JSON_TYPE, ''],
+  [LINES, ''],
+  [EVENTS, 'data: '],
+  [EVENTS, '\n: ping\ndata: '],
+] as const)('an endless value of %s is cut off (%j)', async ([type, start]) => {
   const flood = (response: ServerResponse) => {
-    const write = () => response.write('x'.repeat(100_000));
+    const write = () => response.write(start + 'x'.repeat(100_000));
     typed(type, response).on('drain', write);
     write();
   };
@@ -99,7 +111,7 @@ test.for([
 ] as const)('status %i with Retry-After %s declines for %s ms', async ([status, header, ms]) => {
   const headers = { 'content-type': JSON_TYPE, ...(header && { 'retry-after': header }) };
   const { call } = await worker((response) => response.writeHead(status, headers).end('"secret"'));
-  const thrown = await call().catch((reason) => reason);
+  const thrown = (await call().catch((reason) => reason)) as Error;
   expect([thrown.message, declineOf(thrown)?.retryAfterMs]).toEqual([`HTTP status ${status}`, ms]);
   if (ms === undefined) expect(thrown).toMatchObject({ status, data: 'secret' });
 });

@@ -1,6 +1,6 @@
 /** Turns the body of a worker's response into a result or a stream, by its content type. */
 import type { IncomingMessage } from 'node:http';
-import { createParser, type EventSourceMessage } from 'eventsource-parser';
+import { createParser, type ErrorType, type EventSourceMessage } from 'eventsource-parser';
 import { startsLikeJson } from '../../../agent/client/parse-value.ts';
 import { PAYLOAD_LIMIT } from '../../../features/send/messages.ts';
 
@@ -32,41 +32,42 @@ async function* readLines(texts: AsyncIterable<string>): AsyncGenerator {
   for await (const text of texts) {
     const lines = (rest + text).split('\n');
     rest = lines.pop()!;
-    for (const line of lines) if (line.trim() !== '') yield parseJson(line);
+    for (const line of lines) if (line.trim() !== '') yield parseJson(line.trim());
     checkSize(rest.length);
   }
-  if (rest.trim() !== '') yield parseJson(rest);
+  if (rest.trim() !== '') yield parseJson(rest.trim());
 }
 
 async function* readEvents(texts: AsyncIterable<string>): AsyncGenerator {
   const events: EventSourceMessage[] = [];
-  let [last, sizeSinceEvent, hasEvents] = ['\n', 0, false];
+  const seen = new Set<ErrorType | 'event'>();
   const parser = createParser({
-    onEvent(event) {
-      events.push(event);
-      [sizeSinceEvent, hasEvents] = [0, true];
-    },
-    onComment: () => (sizeSinceEvent = 0),
+    maxBufferSize: PAYLOAD_LIMIT.bytesMax,
+    onEvent: (event) => events.push(event) && seen.add('event'),
+    onError: ({ type }) => seen.add(type),
   });
+  let last = '\n';
   for await (last of texts) {
-    sizeSinceEvent += last.length;
     parser.feed(last);
-    yield* itemsOf(events.splice(0));
-    checkSize(sizeSinceEvent);
+    if (yield* itemsOf(events.splice(0))) return;
+    if (seen.has('max-buffer-size-exceeded')) throw new Error(TOO_LARGE);
   }
   const isComplete = /[\r\n]$/.test(last);
   if (isComplete) parser.feed('\n\n'); // Some servers leave out the last blank line.
-  if (!hasEvents && sizeSinceEvent > 0) throw new Error(NO_EVENTS);
+  if (!seen.has('event') && (seen.has('unknown-field') || !isComplete)) throw new Error(NO_EVENTS);
   if (!isComplete) throw new Error('its server ended the stream in the middle of a line');
   yield* itemsOf(events);
 }
 
-function* itemsOf(events: readonly EventSourceMessage[]): Generator {
+/** Returns true at `[DONE]`, after which some servers keep the connection open. */
+function* itemsOf(events: readonly EventSourceMessage[]): Generator<unknown, boolean> {
   for (const { data, event } of events) {
     if (event === 'error')
       throw Object.assign(new Error('its server sent an error event'), { data: valueOf(data) });
-    if (data !== '[DONE]') yield valueOf(data);
+    if (data === '[DONE]') return true;
+    yield valueOf(data);
   }
+  return false;
 }
 
 /** A token such as ` 42`, `true` or `[` stays text. */

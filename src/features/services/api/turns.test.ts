@@ -2,22 +2,26 @@
 import { describe, expect, test } from 'vitest';
 import { worldCluster } from '../../../../test/support/world-cluster.ts';
 import { Declined } from '../../kit/declined.ts';
+import type { ServiceMessage } from '../../kit/received-message.ts';
 
-async function chats(workers = ['a']) {
+type Name = 'a' | 'b';
+type Handler = (message: ServiceMessage<any>, name: Name) => unknown;
+
+async function chats(workers: Name[] = ['a']) {
   const all = await worldCluster(['g', 'h', ...workers]);
   const { nodes, sleep, world } = all;
   const log: string[] = [];
-  const serve = async (handler, options = {}) => {
+  const serve = async (handler: Handler, options = {}) => {
     for (const name of workers)
       nodes[name].services.serve('chat', (message) => handler(message, name), options);
     await world.run(1000);
   };
-  const talk = async ({ key, payload: [id, ms] }, name) => {
+  const talk: Handler = async ({ key, payload: [id, ms] }, name) => {
     log.push(`${key} ${id} starts`);
     await sleep(name, ms);
     log.push(`${key} ${id} ends`);
   };
-  const errorOf = (call) => world.until(call.catch((error) => error));
+  const errorOf = (call: Promise<unknown>) => world.until<any>(call.catch((error) => error));
   return { ...all, errorOf, log, serve, talk };
 }
 
@@ -25,7 +29,8 @@ describe('onePerKey', () => {
   test('turns run in order, and leave their slots to other keys', async () => {
     const { log, nodes, serve, settle, talk } = await chats();
     await serve(talk, { concurrency: 2, onePerKey: true });
-    const send = (key, id, ms) => nodes.g.services.send('chat', [id, ms], { key });
+    const send = (key: string, id: number, ms: number) =>
+      nodes.g.services.send('chat', [id, ms], { key });
     await settle(send('k', 1, 1000), send('k', 2, 10), send('k', 3, 10), send('x', 4, 10));
     expect(log.join(', ')).toBe(
       'k 1 starts, x 4 starts, x 4 ends, k 1 ends, k 2 starts, k 2 ends, k 3 starts, k 3 ends',
@@ -52,7 +57,7 @@ describe('onePerKey', () => {
 
   test('a handler that calls itself with its own key fails at once', async () => {
     const { errorOf, nodes, serve } = await chats();
-    const again = ({ key, signal }) => nodes.a.services.send('chat', 0, { key, signal });
+    const again: Handler = ({ key, signal }) => nodes.a.services.send('chat', 0, { key, signal });
     await serve(again, { concurrency: 2, onePerKey: true });
     const { cause } = await errorOf(nodes.g.services.send('chat', 0, { key: 'k' }));
     expect(cause).toMatchObject({ code: 'BAD_OPTION', message: expect.stringMatching(/own key/) });
@@ -62,7 +67,7 @@ describe('onePerKey', () => {
     const { nodes, serve, settle } = await chats();
     await serve(({ key }) => key);
     const key = '\ud800'.repeat(16_384);
-    const send = (own) => nodes.g.services.send('chat', 0, { key: own });
+    const send = (own: string) => nodes.g.services.send('chat', 0, { key: own });
     expect(await settle(send(key), send(`${key}x`), send(''))).toEqual([key, 'BAD_OPTION', '']);
   });
 });
@@ -79,6 +84,7 @@ describe('Declined', () => {
   test.for([
     [undefined, 4],
     [Number.NaN, 4],
+    [1333.3, 3],
     [2000, 2],
     [Infinity, 1],
   ] as const)(
@@ -93,6 +99,19 @@ describe('Declined', () => {
       expect(message).toContain(`a declined it: no ${count}`);
     },
   );
+
+  test('a call returns to the owner of its key while the second choice is busy', async () => {
+    const { log, nodes, serve, settle, sleep } = await chats(['a', 'b']);
+    await serve(({ payload: ms }, name) => {
+      if (ms === 0 && log.push(name) === 1) throw new Declined('429', { retryAfterMs: 500 });
+      return sleep(name, ms).then(() => name);
+    });
+    const send = (key: string, ms: number) => nodes.g.services.send('chat', ms, { key });
+    const keys = [...'cdefghij'];
+    const owners = await settle(...keys.map((key) => send(key, 1)));
+    void send(keys[owners.indexOf('b')]!, 60_000).catch(() => {});
+    expect(await settle(send(keys[owners.indexOf('a')]!, 0))).toEqual(['a']);
+  });
 
   test("another library's error of that name is a failure", async () => {
     const { nodes, serve, settle } = await chats();
@@ -111,4 +130,11 @@ test.for([
   nodes.h.receive('relay', () => nodes.h.services.send('chat'));
   const { cause } = await errorOf(nodes.g.send('h', 'relay'));
   expect(cause).toEqual({ message: expect.any(String), code: 7, status: 422, data: kept });
+});
+
+test('an error whose `data` throws keeps its message', async () => {
+  const { errorOf, nodes, serve } = await chats();
+  const get = () => JSON.parse('');
+  await serve(() => Promise.reject(Object.defineProperty(new Error('no'), 'data', { get })));
+  expect((await errorOf(nodes.g.services.send('chat'))).cause.message).toBe('no');
 });
