@@ -8,7 +8,7 @@ function crashSeenBy(viewers: number): ChangeSpread {
 
 /** Times until the first node, 50 %, 90 % and all knew; null if a crash did not reach so many. */
 function slowest(...spreads: readonly ChangeSpread[]): (number | null)[] | undefined {
-  const times = spreadTimes(spreads)?.slowestMs;
+  const times = spreadTimes(spreads, 1000)?.slowestMs;
   return times && [0, 50, 90, 100].map((percent) => times[SPREAD_PERCENTS.indexOf(percent)]!);
 }
 
@@ -43,19 +43,23 @@ test('a change that no node is left to know of does not count', () => {
   expect(slowest(spread)).toBeUndefined();
 });
 
-test('a change without a time makes the longest time unknown, unless it is over', () => {
+test.each([
+  [120, 30],
+  [140, null],
+])('a change that is cut short at %i ms makes the longest time %s', (atMs, ms) => {
   const [known, unknown] = [crashSeenBy(1), crashSeenBy(1)];
   known.setInformed(0, true, 130);
   expect(slowest(known, unknown)).toEqual([null, null, null, null]);
-  unknown.isOver = true;
-  expect(slowest(known, unknown)).toEqual([30, 30, 30, 30]);
+  unknown.cutShort(atMs);
+  unknown.setInformed(0, true, 150);
+  expect([unknown.ending, slowest(known, unknown)]).toEqual(['unfinished', [ms, ms, ms, ms]]);
 });
 
 test('the quantiles are those of the nodes of all changes', () => {
   const [fast, slow] = [crashSeenBy(2), crashSeenBy(3)];
   for (const node of [0, 1]) fast.setInformed(node, true, 110);
   for (const node of [0, 1]) slow.setInformed(node, true, 130);
-  const { quantilesMs } = spreadTimes([fast, slow])!;
+  const { quantilesMs } = spreadTimes([fast, slow], 1000)!;
   const at = (percent: number) => quantilesMs[SPREAD_PERCENTS.indexOf(percent)];
   expect([0, 25, 50, 75, 100].map(at)).toEqual([10, 10, 30, 30, null]);
 });

@@ -1,4 +1,5 @@
 import { milliseconds, quantile } from '../basics/statistics.ts';
+import { slowestWait, type Wait } from './waits.ts';
 
 /** Percentages of live nodes that know of a change. 0 means the first node. */
 export const SPREAD_PERCENTS: readonly number[] = [
@@ -12,23 +13,26 @@ export const KNOWN_PERCENTS: readonly number[] = [50, 90, 99, 100];
 
 /** How soon live nodes learned of each change of one kind, in ms after the change. */
 export interface SpreadTimes {
-  /** Number of changes that were measured. */
+  /** Number of changes that were measured, finished or not. */
   readonly count: number;
   /**
-   * Time for the slowest change to reach each of `SPREAD_PERCENTS`; null if a change never reached
-   * that many nodes.
+   * Time for the slowest change to reach each of `SPREAD_PERCENTS`; null if the slowest one never
+   * reached that many nodes.
    */
   readonly slowestMs: readonly (number | null)[];
   /** Quantiles of all nodes' times, at `SPREAD_PERCENTS`; null if those nodes never found out. */
   readonly quantilesMs: readonly (number | null)[];
 }
 
+/** `cut`: a later change of the same node came at `atMs`. `removed`: no node needs to know. */
+type Watch =
+  | { readonly type: 'open' | 'removed' }
+  | { readonly type: 'cut'; readonly atMs: number };
+
 /** Measures how fast the live nodes learn of one change, such as a crash or a published event. */
 export class ChangeSpread {
   /** Milliseconds after the change for each of `SPREAD_PERCENTS` that was reached so far. */
   readonly timesMs: number[] = [];
-  /** True if a later change has replaced this one, or no node is left that could know of it. */
-  isOver = false;
   /** Milliseconds after a crash at which the first node suspected or removed the member. */
   detectedMs: number | undefined;
   readonly #atMs: number;
@@ -39,6 +43,7 @@ export class ChangeSpread {
   readonly #informedMs: Float64Array;
   #viewers = 0;
   #informed = 0;
+  #watch: Watch = { type: 'open' };
 
   /** @param viewers the nodes that must learn of it, and if each knows already */
   constructor(atMs: number, viewers: ReadonlyMap<number, boolean>) {
@@ -57,6 +62,12 @@ export class ChangeSpread {
     return this.timesMs.length === SPREAD_PERCENTS.length;
   }
 
+  /** How the change counts if the run ends now. */
+  get ending(): 'finished' | 'unfinished' | 'removed' {
+    if (this.isComplete) return 'finished';
+    return this.#watch.type === 'removed' ? 'removed' : 'unfinished';
+  }
+
   /** Milliseconds after the change since which all nodes know of it; null while one doesn't. */
   get allKnowMs(): number | null {
     return this.isComplete ? this.timesMs.at(-1)! : null;
@@ -70,8 +81,23 @@ export class ChangeSpread {
 
   /** The time of each live node; infinite if it does not know. */
   get nodeTimesMs(): Float64Array {
-    const last = this.isOver ? Number.MAX_VALUE : Infinity;
-    return this.#informedMs.filter((atMs) => atMs <= last).map((atMs) => atMs - this.#atMs);
+    return this.#informedMs.filter((atMs) => !Number.isNaN(atMs)).map((atMs) => atMs - this.#atMs);
+  }
+
+  /** Returns one of its times, or how long it was watched if it lacks that time. */
+  waitFor(ms: number | null | undefined, nowMs: number): Wait {
+    const untilMs = this.#watch.type === 'cut' ? this.#watch.atMs : nowMs;
+    return { ms: ms ?? milliseconds(untilMs - this.#atMs), isFinished: typeof ms === 'number' };
+  }
+
+  /** Stops the clock, because the nodes can't learn of it any more. */
+  cutShort(nowMs: number): void {
+    if (this.#watch.type === 'open') this.#watch = { type: 'cut', atMs: nowMs };
+  }
+
+  /** Takes it out of the times, unless all nodes know of it already. */
+  remove(): void {
+    this.#watch = { type: 'removed' };
   }
 
   setDetected(nowMs: number): void {
@@ -80,7 +106,7 @@ export class ChangeSpread {
 
   /** A node that revives a crashed member no longer knows, even if all nodes once did. */
   setInformed(viewer: number, isInformed: boolean, nowMs: number): void {
-    const before = this.#informedMs[viewer] ?? Number.NaN;
+    const before = this.#sinceMs(viewer);
     if (Number.isNaN(before) || before < Infinity === isInformed) return;
     this.#informedMs[viewer] = isInformed ? nowMs : Infinity;
     this.#informed += isInformed ? 1 : -1;
@@ -90,7 +116,7 @@ export class ChangeSpread {
 
   /** Removes a node that has ended. */
   removeViewer(viewer: number, nowMs: number): void {
-    const before = this.#informedMs[viewer] ?? Number.NaN;
+    const before = this.#sinceMs(viewer);
     if (Number.isNaN(before)) return;
     this.#informedMs[viewer] = Number.NaN;
     this.#viewers--;
@@ -98,9 +124,13 @@ export class ChangeSpread {
     this.#measure(nowMs);
   }
 
+  /** NaN if the node isn't watched. */
+  #sinceMs(viewer: number): number {
+    return (this.#watch.type === 'open' ? this.#informedMs[viewer] : undefined) ?? Number.NaN;
+  }
+
   #measure(nowMs: number): void {
-    if (this.#viewers === 0) this.isOver = true;
-    if (this.isOver) return;
+    if (this.#viewers === 0) return this.remove();
     while (!this.isComplete) {
       const needed = Math.max(100, SPREAD_PERCENTS[this.timesMs.length]! * this.#viewers);
       if (100 * this.#informed < needed) return;
@@ -109,18 +139,19 @@ export class ChangeSpread {
   }
 }
 
-/**
- * Combines the changes of one kind. A change that was replaced before half of the nodes knew of it
- * does not count. Undefined: there is no other.
- */
-export function spreadTimes(spreads: readonly ChangeSpread[]): SpreadTimes | undefined {
-  const half = SPREAD_PERCENTS.indexOf(50);
-  const counted = spreads.filter(({ isOver, timesMs }) => !isOver || timesMs.length > half);
+/** Combines the changes of one kind at the end of a run. Undefined if all of them were removed. */
+export function spreadTimes(
+  spreads: readonly ChangeSpread[],
+  nowMs: number,
+): SpreadTimes | undefined {
+  const counted = spreads.filter(({ ending }) => ending !== 'removed');
   if (counted.length === 0) return undefined;
   const nodeTimes = joined(counted.map(({ nodeTimesMs }) => nodeTimesMs)).sort();
   return {
     count: counted.length,
-    slowestMs: SPREAD_PERCENTS.map((_, i) => finite(slowest(counted, i))),
+    slowestMs: SPREAD_PERCENTS.map((_, i) =>
+      slowestWait(counted.map((one) => one.waitFor(one.timesMs[i], nowMs))),
+    ),
     quantilesMs: SPREAD_PERCENTS.map((percent) =>
       finite(milliseconds(quantile(nodeTimes, percent / 100))),
     ),
@@ -135,14 +166,6 @@ function joined(parts: readonly Float64Array[]): Float64Array {
     end += part.length;
   }
   return all;
-}
-
-/** The longest time for a share of the nodes; infinite if a change did not reach it. */
-function slowest(spreads: readonly ChangeSpread[], share: number): number {
-  return spreads
-    .filter(({ isOver, timesMs }) => !isOver || timesMs.length > share)
-    .map(({ timesMs }) => timesMs[share] ?? Infinity)
-    .reduce((a, b) => Math.max(a, b), -Infinity);
 }
 
 export function finite(value: number): number | null {

@@ -1,6 +1,5 @@
 import { isLive, type Peer } from '../../core/index.ts';
 import { episodesOf } from '../../sim/scenario/episodes.ts';
-import { endsNode } from '../../sim/scenario/running-nodes.ts';
 import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { Partition } from '../../sim/faults/fault.ts';
 import type { Scenario } from '../../sim/scenario/scenario.ts';
@@ -17,29 +16,17 @@ export class Separation {
   #groups: ReadonlyMap<Peer, number> | undefined;
   #running: readonly ObservedHost[] = [];
   #separatedMs: number | undefined;
-  /** Nodes that the timeline itself ends after the partition has begun. */
-  readonly #ended: ReadonlySet<string>;
 
   constructor(run: ObservedRun, scenario: Scenario) {
     const faults = happenedFaults(scenario);
     this.#run = run;
     const first = episodesOf(faults, 'cut').find(({ start }) => start.type === 'partition');
-    const later = faults.filter(({ atMs }) => atMs >= (first?.fromMs ?? Infinity));
-    this.#ended = new Set(later.flatMap((fault) => (endsNode(fault) ? fault.node : [])));
     if (first) run.at(first.fromMs, () => this.#start(first.start as Partition, first.toMs));
   }
 
-  /**
-   * `separatedMs`: time until no node lists one of another side as alive or suspect.
-   * `stoppedNodes`: number of nodes that ran when the partition began, and stopped by themselves.
-   */
+  /** `separatedMs`: time until no node lists one of another side as alive or suspect. */
   get measures(): Readonly<Record<string, number | null>> {
-    if (this.#groups === undefined) return {};
-    return {
-      separatedMs: this.#separatedMs ?? null,
-      stoppedNodes: this.#running.filter(({ isUp, name }) => !isUp && !this.#ended.has(name))
-        .length,
-    };
+    return this.#groups === undefined ? {} : { separatedMs: this.#separatedMs ?? null };
   }
 
   #start({ groups }: Partition, healsMs: number): void {

@@ -5,6 +5,8 @@ import type { Scenario, ScenarioFault } from '../../sim/scenario/scenario.ts';
 import type { StatusChange } from '../designs/status-change.ts';
 import { ChangeSpread, SPREAD_PERCENTS, spreadTimes, type SpreadTimes } from './change-spread.ts';
 import { mean } from '../basics/statistics.ts';
+import { changeCounts } from './change-counts.ts';
+import { slowestWait } from './waits.ts';
 
 /** `start`: nodes at the start of the run. `join`: later ones, and restarts. */
 export const CHANGE_KINDS = [
@@ -114,20 +116,26 @@ export class SpreadTracker {
   /** How the changes of each kind spread. A kind is missing if no node could know of one. */
   get times(): ChangeTimes {
     const entries = CHANGE_KINDS.flatMap((kind) => {
-      const times = spreadTimes(this.#spreads.get(kind) ?? []);
+      const times = spreadTimes(this.#spreads.get(kind) ?? [], this.#run.elapsedMs);
       return times === undefined ? [] : [[kind, times] as const];
     });
     return Object.fromEntries(entries);
   }
 
+  /** How many changes of each kind finished, and their typical time. */
+  get counts(): Readonly<Record<string, number | null>> {
+    const all = CHANGE_KINDS.filter((kind) => this.#spreads.has(kind)).map((kind) =>
+      changeCounts(kind, this.#spreads.get(kind)!, this.#run.elapsedMs),
+    );
+    return Object.fromEntries(all.flatMap((counts) => Object.entries(counts)));
+  }
+
   /** Mean percentage of the nodes that a change never reached. Its author is one of the nodes. */
   missedPercent(kind: ChangeKind): number | undefined {
-    const percents = (this.#spreads.get(kind) ?? [])
-      .filter(({ isOver }) => !isOver)
-      .map(
-        ({ nodeTimesMs: ms }) =>
-          (100 * ms.filter((one) => one === Infinity).length) / (ms.length + 1),
-      );
+    const percents = this.#counted(kind).map(
+      ({ nodeTimesMs: ms }) =>
+        (100 * ms.filter((one) => one === Infinity).length) / (ms.length + 1),
+    );
     return percents.length === 0 ? undefined : mean(percents);
   }
 
@@ -142,18 +150,18 @@ export class SpreadTracker {
    * Null: not within the run. Undefined: no crash could be detected.
    */
   get detectedMs(): number | null | undefined {
-    const crashes = this.#spreads.get('crash') ?? [];
-    const times = crashes
-      .filter(({ isOver, detectedMs }) => !isOver || detectedMs !== undefined)
-      .map(({ detectedMs = Infinity }) => detectedMs);
-    const slowestMs = times.reduce((a, b) => Math.max(a, b), -Infinity);
-    if (slowestMs === -Infinity) return undefined;
-    return slowestMs === Infinity ? null : slowestMs;
+    const { elapsedMs } = this.#run;
+    const waits = this.#counted('crash').map((one) => one.waitFor(one.detectedMs, elapsedMs));
+    return waits.length > 0 ? slowestWait(waits) : undefined;
   }
 
   /** Time until all nodes marked a crashed member as unreachable, for the slowest such crash. */
   get unreachableMs(): number | null | undefined {
-    return spreadTimes(this.#spreads.get('unreachable') ?? [])?.slowestMs.at(-1);
+    return spreadTimes(this.#counted('unreachable'), this.#run.elapsedMs)?.slowestMs.at(-1);
+  }
+
+  #counted(kind: ChangeKind | 'unreachable'): ChangeSpread[] {
+    return (this.#spreads.get(kind) ?? []).filter(({ ending }) => ending !== 'removed');
   }
 
   #handleFault(fault: ScenarioFault, host: ObservedHost): void {
@@ -189,15 +197,13 @@ export class SpreadTracker {
   #followMember(kind: ChangeKind, host: ObservedHost): void {
     if (!this.#hasMembers) return;
     const before = this.#members.get(host.index);
-    if (before !== undefined) before.spread.isOver = true;
-    if (before?.unreachable) before.unreachable.isOver = true;
-    if (this.#skipped.has(changeKey(host.name, this.#run.elapsedMs))) {
-      this.#members.delete(host.index);
-      return;
-    }
+    before?.spread.cutShort(this.#run.elapsedMs);
+    before?.unreachable?.cutShort(this.#run.elapsedMs);
+    this.#members.delete(host.index);
+    if (this.#skipped.has(changeKey(host.name, this.#run.elapsedMs))) return;
     const isEnd = kind === 'crash' || kind === 'leave';
     // Nobody can learn of the end of a node that nobody lists.
-    if (isEnd && !this.#isKnown(host)) return;
+    if (isEnd && !this.#isKnown(host)) return this.#add(kind, new ChangeSpread(0, new Map()));
     const spread = this.follow(kind, host.index, (viewer) => isEnd !== isListed(viewer, host));
     const unreachable =
       kind === 'crash' && this.#avoidsSuspects
@@ -232,10 +238,14 @@ export class SpreadTracker {
     );
     const viewers = others.map((viewer) => [viewer, isInformed(hosts[viewer]!)] as const);
     const spread = new ChangeSpread(atMs, new Map(viewers));
+    this.#add(kind, spread);
+    return spread;
+  }
+
+  #add(kind: ChangeKind | 'unreachable', spread: ChangeSpread): void {
     const spreads = this.#spreads.get(kind) ?? [];
     this.#spreads.set(kind, spreads);
     spreads.push(spread);
-    return spread;
   }
 }
 

@@ -13,9 +13,12 @@ export class NodePeers {
   #list: string[] | undefined;
   /** Number of the roster's replacements that the list has. */
   #replaced = 0;
+  /** The node in each place, as far as this one is told. */
+  #names: readonly string[];
 
   constructor(config: OwnConfig) {
     this.#config = config;
+    this.#names = config.roster.names;
     this.#count = config.peers?.length ?? config.roster.names.length - 1;
   }
 
@@ -27,7 +30,7 @@ export class NodePeers {
       const remedy = 'use node.pickPeers(count) and node.count, or a sparse topology';
       throw new Error(`node.peers copies ${this.#count} names for every node: ${remedy}`);
     }
-    return (this.#list = peers?.map((i) => roster.names[i]!) ?? roster.names.toSpliced(index, 1));
+    return (this.#list = peers?.map((i) => this.#names[i]!) ?? this.#names.toSpliced(index, 1));
   }
 
   /** Puts a newcomer into the place of the node that it replaces. */
@@ -38,9 +41,16 @@ export class NodePeers {
     roster.replaced.push([replaces!, name]);
   }
 
+  /** Hides later replacements, because a protocol with a member list has to discover them. */
+  freeze(): void {
+    const { indexes, names } = this.#config.roster;
+    if (indexes.size > names.length) this.#names = [...names];
+  }
+
   /** Puts newcomers into the list. It changes in place, because programs keep it. */
   update(): void {
-    const { replaced } = this.#config.roster;
+    const { names, replaced } = this.#config.roster;
+    if (this.#names !== names) return;
     while (this.#list !== undefined && this.#replaced < replaced.length) {
       const [before, after] = replaced[this.#replaced++]!;
       const at = this.#list.indexOf(before);
@@ -51,9 +61,9 @@ export class NodePeers {
 
   pickPeers(count: number, random: Random): string[] {
     if (!(count >= 0)) throw new Error('node.pickPeers needs a count, as in node.pickPeers(3)');
-    const { index, peers, roster } = this.#config;
+    const { index, peers } = this.#config;
     return sampleBelow(this.#count, Math.floor(count), random).map(
-      (i) => roster.names[peers?.[i] ?? (i < index ? i : i + 1)]!,
+      (i) => this.#names[peers?.[i] ?? (i < index ? i : i + 1)]!,
     );
   }
 

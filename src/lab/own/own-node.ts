@@ -98,6 +98,7 @@ export class OwnNode {
     this.#peers.takePlace();
     this.run(() => {
       this.#agent = checkedAgent(this.#file.program(this.#interface(), options));
+      if (this.has('members')) this.#peers.freeze();
       const tables = (['members', 'values'] as const).filter((table) => this.has(table));
       for (const table of tables)
         (this.tables ??= {})[table] = new NodeTable(table, roster, (row) => around.report(row));

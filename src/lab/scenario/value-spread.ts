@@ -42,7 +42,7 @@ export class ValueSpread {
       }
       for (const { json, spread, writer } of this.#writes.get(key) ?? []) {
         if (value === json) spread.setInformed(index, true, run.elapsedMs);
-        else if (index === writer && value !== undefined) spread.isOver = true;
+        else if (index === writer && value !== undefined) spread.remove();
       }
     });
   }
@@ -54,7 +54,7 @@ export class ValueSpread {
 
   /** The time until a write has reached all nodes. Overwritten ones do not count. */
   get latencies(): Record<string, number | null> {
-    const counted = this.#spreads.filter(({ spread }) => spread.isComplete || !spread.isOver);
+    const counted = this.#spreads.filter(({ spread }) => spread.ending !== 'removed');
     if (counted.length === 0 || !this.isMeasurable) return {};
     const times = sorted(counted.map(({ spread }) => spread.allKnowMs ?? Infinity));
     // A write that is still spreading could yet turn out faster than the median.

@@ -10,7 +10,10 @@ import type { ScenarioDesigns } from '../../sim/scenario/scenario-design.ts';
 import type { OwnDesign } from '../own/own-design.ts';
 import { FieldError } from '../../sim/scenario/field-error.ts';
 import { entryAt, isFieldPath, isOverridden, pathsWith, withField } from './field-path.ts';
-import { parseFieldValue, parseSweepValue } from './sweep-value.ts';
+import { parseRate } from '../../sim/scenario/churn.ts';
+import { clusterSize } from '../../sim/scenario/scenario-nodes.ts';
+import { setupOf } from '../scenario/setup.ts';
+import { parseFieldValue, parseSweepValue, quantitiesOf } from './sweep-value.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Cell, Row } from '../../core/table.ts';
 import { checkSize } from '../runner/plan.ts';
@@ -72,12 +75,9 @@ export function planSweep({
   const known = { ...SCENARIO_DESIGNS, ...(own && { [own.name]: own }) };
   const parameters = written
     .map(withDesignKeys)
-    .map((parameter) => ({ ...parameter, entry: entryAt(data, parameter.name) }));
+    .map((parameter) => inOrder({ ...parameter, entry: entryAt(data, parameter.name) }, data));
   const designs = parameters.find(({ name }) => name === 'design')?.values ?? [];
-  const twice = parameters.find(
-    ({ name }, i) => parameters.findIndex((one) => one.name === name) < i,
-  );
-  if (twice !== undefined) refuse(`${twice.name} is varied twice: put its values in one list`);
+  checkOverlaps(parameters);
   const valuesByName = Object.fromEntries(parameters.map(({ name, values }) => [name, values]));
   checkSize(Object.values(valuesByName), seeds.length);
   const runs = combinations<Record<string, SweepValue>>(valuesByName).flatMap((settings) => {
@@ -89,6 +89,7 @@ export function planSweep({
         refuse(`another flag already sets ${name}`);
     }
     const scenario = scenarioOf(withCommonCommands(changed, designs, known).data, settings, known);
+    for (const [name, value] of fields) checkLength(changed, name, value, scenario);
     return seeds.map((seed) => ({ settings, scenario: { ...scenario, seed } }));
   });
   return {
@@ -96,6 +97,45 @@ export function planSweep({
     runs: runs.map((run, index) => ({ index, ...run })),
     missingCommands: withCommonCommands(data, designs, known).missing,
   };
+}
+
+/** Flags that stand for a field. */
+const PATHS = new Map([
+  ['cpu', 'cpu.quota'],
+  ['latency', 'network.latency'],
+  ['loss', 'network.loss'],
+]);
+
+/** Refuses two parameters for one field, or for a field and a part of it. */
+function checkOverlaps(parameters: readonly SweepParameter[]): void {
+  const names = parameters.flatMap(({ name }) => name.split('+'));
+  const paths = names.map((name) => `${PATHS.get(name) ?? name}.`);
+  for (const [i, name] of names.entries()) {
+    if (names.indexOf(name) < i) refuse(`${name} is varied twice: put its values in one list`);
+    if (paths.some((path, j) => names[j] !== name && paths[i]!.startsWith(path)))
+      refuse(`another flag already sets ${name}`);
+  }
+}
+
+/** Refuses a length that the run has no time for, because its row would show a shorter one. */
+function checkLength(data: object, name: string, value: SweepValue, whole: Scenario): void {
+  const [, list, index] = /^(timeline|faults)\.(\d+)\.(?:forMs|times)$/.exec(name) ?? [];
+  if (list === undefined) return;
+  const entry = (data as Record<string, object[]>)[list]![Number(index)];
+  const { cut } = setupOf(parseScenario({ ...data, [list]: [entry], untilMs: whole.untilMs }));
+  if (cut === undefined) return;
+  const what = `this lasts until ${cut.endMs} ms, but the run ends at ${cut.untilMs} ms`;
+  refuse(`${name}=${value}: ${what}: raise \`untilMs\``);
+}
+
+/** Sorts churn rates that mix shares and counts, which only the cluster size can compare. */
+function inOrder(parameter: SweepParameter, data: object): SweepParameter {
+  const { entry, name, values } = parameter;
+  if (entry !== 'churn' || !name.endsWith('.rate') || quantitiesOf(values)) return parameter;
+  const { nodes = 1 } = data as Partial<Scenario>;
+  const size = clusterSize(parseScenario({ nodes }));
+  const rateOf = (value: SweepValue): number => parseRate(String(value), size) ?? 0;
+  return { ...parameter, values: values.toSorted((a, b) => rateOf(a) - rateOf(b)) };
 }
 
 /** Replaces other names of designs, such as `consul`, by their keys. */
@@ -119,7 +159,7 @@ function scenarioOf(
   try {
     return parseScenario(changed, known);
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
+    if (!(error instanceof UsageError) || Object.keys(settings).length === 0) throw error;
     // A name such as `bandwidth` was taken for an option of the design.
     const [field, name = ''] = error instanceof FieldError ? error.path.map(String) : [];
     const meant = field === 'config' && name in settings ? pathsWith(changed, name) : [];

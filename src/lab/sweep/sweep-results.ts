@@ -1,5 +1,6 @@
 /** Results of a sweep, without the plan's scenarios. */
 import { ownMeasureNames, type MeasuredRun } from '../scenario/measure-scenario.ts';
+import { setupOf, type Setup } from '../scenario/setup.ts';
 import { definedOnly } from '../../core/defined-only.ts';
 import type { Row } from '../../core/table.ts';
 import { comparisonEnding, type ComparisonEnding } from './comparison-ending.ts';
@@ -38,6 +39,10 @@ export interface SweepRow extends ComparisonEnding {
   /** Name of the first violated check. */
   readonly violatedCheck?: string;
   readonly traceHash: string;
+  /** Missing in files of release 0.9 and earlier, like `details`. */
+  readonly setup?: Setup;
+  /** The rest of the result, for curves and the report of `sim run`. */
+  readonly details?: Omit<MeasuredRun, 'seed' | 'traceHash' | 'measures'>;
 }
 
 export function sweepRow(run: SweepRun, result: MeasuredRun): SweepRow {
@@ -59,6 +64,17 @@ export function sweepRow(run: SweepRun, result: MeasuredRun): SweepRow {
     traceHash,
     ...comparisonEnding(run, result),
   };
+}
+
+/** The same with all that the reports and warnings of the commands need. */
+export function detailedRow(run: SweepRun, result: MeasuredRun): SweepRow {
+  const { seed: _seed, traceHash: _hash, measures: _measures, ...details } = result;
+  return { ...sweepRow(run, result), setup: setupOf(run.scenario), details };
+}
+
+/** Restores the result of a detailed row. */
+export function resultOf({ details, measures, seed, traceHash }: SweepRow): MeasuredRun {
+  return { seed, traceHash, measures, ...details! };
 }
 
 /** One line of the CSV file. */

@@ -1,4 +1,5 @@
 import { bySetting } from '../runner/experiment.ts';
+import { isPartial, kindTimedBy } from '../measures/change-counts.ts';
 import type { Measures } from '../scenario/measure-scenario.ts';
 import { confidenceOf, deviation, mean } from '../basics/statistics.ts';
 import type { SweepParameter, SweepValue } from './sweep-plan.ts';
@@ -19,6 +20,8 @@ export interface SettingSummary {
   readonly deviation: number;
   /** Half-width of the 95 % confidence interval of the mean; NaN for fewer than two values. */
   readonly confidence: number;
+  /** True if the mean is a lower bound, because some changes didn't finish. */
+  readonly isBound?: boolean;
 }
 
 /** Summarizes a measure for each combination, in the order of the rows. */
@@ -33,8 +36,15 @@ export function summarize(rows: readonly SettingResult[], measure: string): Sett
       mean: mean(found),
       deviation: deviation(found),
       confidence: confidenceOf(measure, found),
+      ...(isBound(group, measure) && { isBound: true }),
     };
   });
+}
+
+/** True if a run gives this time although some of its changes didn't finish. */
+export function isBound(rows: readonly Pick<SettingResult, 'measures'>[], key: string): boolean {
+  const kind = kindTimedBy(key);
+  return rows.some(({ measures }) => measures[key] !== null && isPartial(kind, measures));
 }
 
 type Settings = readonly Pick<SettingResult, 'settings'>[];

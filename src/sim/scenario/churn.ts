@@ -22,11 +22,11 @@ export interface Churn {
 /** Each replacement adds a node to the simulation, which takes memory until the run ends. */
 const REPLACEMENTS_MAX = 100_000;
 
-/** Parses `1%/s` or `30/min`. Returns replacements per millisecond, which are above 0. */
+/** Parses `1%/s` or `30/min`. Returns replacements per millisecond. */
 export function parseRate(text: string, nodes: number): number | undefined {
   const [, amount = '', unit] = /^(.*)\/\s*(s|min|h)$/.exec(text.trim()) ?? [];
-  const count = isShare(amount) ? parseShare(amount)! * nodes : (parseNumber(amount) ?? 0);
-  return count > 0 ? count / parseDuration(`1${unit}`)! : undefined;
+  const count = isShare(amount) ? parseShare(amount)! * nodes : (parseNumber(amount) ?? -1);
+  return count >= 0 ? count / parseDuration(`1${unit}`)! : undefined;
 }
 
 /** @throws FieldError if a rate is too high */

@@ -161,7 +161,6 @@ test('the steered scenario, the replay and a second parse all repeat the run', (
 const crash = { atMs: 0, type: 'crash' };
 
 test.each<[object, RegExp]>([
-  [{ ...crash, node: '0%' }, /^timeline\[0\]\.node: .*"0%"/],
   [{ ...crash, node: '150%' }, /^timeline\[0\]\.node: .*"150%"/],
   [{ ...crash, node: ['n1', '-5%'] }, /^timeline\[0\]\.node\[1\]: .*"-5%"/],
   [{ atMs: 0, type: 'partition', groups: ['60%', '60%'] }, /^timeline\[0\]\.groups\[1\]: .*100%/],
@@ -169,7 +168,7 @@ test.each<[object, RegExp]>([
   [{ ...crash, node: 'n1', forMs: 9, everyMs: 5, times: 2 }, /^timeline\[0\]\.forMs: .*overlap/],
   [{ ...CHURN, rate: '100%/s' }, /^timeline\[0\]\.rate: .*within a second/],
   [{ ...CHURN, rate: '1200/min' }, /^timeline\[0\]\.rate: .*within a second/],
-  [{ ...CHURN, rate: '0%/s' }, /^timeline\[0\]\.rate: .*1%\/s.*"0%\/s"/],
+  [{ ...CHURN, rate: '-1/s' }, /^timeline\[0\]\.rate: .*1%\/s.*"-1\/s"/],
   [{ ...CHURN, rate: '1%' }, /^timeline\[0\]\.rate: .*1%\/s.*"1%"/],
   [{ ...CHURN, rate: 3 }, /^timeline\[0\]\.rate: .*1%\/s.* 3$/],
   [{ ...CHURN, forMs: '20d' }, /^timeline\[0\]\.rate: .*100000/],

@@ -14,7 +14,7 @@ export function isShare(given: unknown): boolean {
   return typeof given === 'string' && /[%％]\s*$/.test(given) && parseShare(given) !== undefined;
 }
 
-/** Hands out the nodes in this order, so that shares don't overlap. Each gets at least one. */
+/** Hands out the nodes in this order, so that shares don't overlap. Only 0% gets none. */
 export function sharePicker(order: readonly string[]): PickShare {
   let [total, taken] = [0, 0];
   return (share, path) => {
@@ -22,7 +22,7 @@ export function sharePicker(order: readonly string[]): PickShare {
     if (total > 1 + ROUNDING)
       throw new FieldError(path, 'the shares of this entry add up to more than 100%');
     const first = taken;
-    taken = Math.max(first + 1, Math.round(total * order.length));
+    taken = Math.max(first + Math.sign(share), Math.round(total * order.length));
     return order.slice(first, taken);
   };
 }
@@ -55,9 +55,9 @@ export class NodeNames {
     if (text === ALL) return this.#names;
     if (pick !== undefined && isShare(text)) {
       const share = parseShare(text)!;
-      return share > 0 && share <= 1
+      return share >= 0 && share <= 1
         ? pick(share, path)
-        : fail(path, 'a share above 0% and up to 100%', text);
+        : fail(path, 'a share from 0% to 100%', text);
     }
     const names = rangeOf(text, this.#names.length) ?? [text];
     const unknown = names.find((name) => !this.#known.has(name));

@@ -78,9 +78,12 @@ const names = defined(
   described('Nodes: n3, n0..n9, all, 10%, or a list of them.', z.union([name, list(name)])),
 );
 
-const rate = z
-  .string(expected('a rate above 0, such as 1%/s or 30/min'))
-  .refine((value) => parseRate(value, 1) !== undefined);
+const rate = z.preprocess(
+  (it) => (it === 0 ? '0/s' : it),
+  z
+    .string(expected('a rate such as 1%/s or 30/min'))
+    .refine((value) => parseRate(value, 1) !== undefined),
+);
 
 const forMs = defined('forMs', described('How long it lasts.', duration(1)));
 

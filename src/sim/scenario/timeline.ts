@@ -18,6 +18,13 @@ export type TimelineEntry = Readonly<Record<string, unknown>> & {
   readonly forMs?: number;
 };
 
+/** The nodes that a share stood for: `count` of the `running` ones. */
+export interface ShareDraw {
+  readonly share: number;
+  readonly count: number;
+  readonly running: number;
+}
+
 /** More would take minutes and gigabytes. */
 const FAULTS_MAX = 1_000_000;
 const PAIRS_MAX = 1_000_000;
@@ -39,6 +46,7 @@ export function expandTimeline(
   entries: readonly TimelineEntry[],
   scenario: Pick<Scenario, 'config' | 'network' | 'nodes' | 'seed'>,
   path: FieldPath,
+  onDraw?: (draw: ShareDraw) => void,
 ): ScenarioFault[] {
   const nodes = nodesOf(scenario);
   const running = new RunningNodes(nodes);
@@ -50,7 +58,8 @@ export function expandTimeline(
     checkRepetitions(entry, [...path, i]);
     checkCount((count += entry.times ?? 1), [...path, i]);
     if (isChurn(entry)) return [];
-    const select = selectorOf(entry, [...path, i], { names, running, spared, seed: scenario.seed });
+    const candidates = { names, running, spared, seed: scenario.seed, onDraw };
+    const select = selectorOf(entry, [...path, i], candidates);
     return startsOf(entry).map((atMs) => ({ atMs, i, select, faults: [] as ScenarioFault[] }));
   });
   count = 0;
@@ -59,7 +68,9 @@ export function expandTimeline(
   for (const repetition of repetitions.toSorted((a, b) => a.atMs - b.atMs)) {
     const { atMs, i, select } = repetition;
     const { forMs, type } = entries[i]!;
-    const starts = faultsOf({ ...entries[i]!, ...select(atMs), atMs }, i);
+    const selected = select(atMs);
+    if (selected === undefined) continue;
+    const starts = faultsOf({ ...entries[i]!, ...selected, atMs }, i);
     const timed = forMs !== undefined && isLasting(type) ? starts : [];
     const ending = timed.map((start) => endOf(start, forMs!, scenario.network));
     for (const [at, end] of ending.entries()) ends.set(end, starts[at]!);
@@ -120,14 +131,15 @@ interface Candidates {
   /** A share includes these nodes only if it needs them. */
   readonly spared: ReadonlySet<string>;
   readonly seed: number;
+  readonly onDraw: ((draw: ShareDraw) => void) | undefined;
 }
 
-/** Returns a function that selects the nodes of an entry at a time. */
+/** Returns a function that selects the nodes of an entry at a time, unless a share finds none. */
 function selectorOf(
   entry: TimelineEntry,
   path: FieldPath,
-  { names, running, seed, spared }: Candidates,
-): (atMs: number) => object {
+  { names, onDraw, running, seed, spared }: Candidates,
+): (atMs: number) => object | undefined {
   const fixed = selectedNodes(entry, names, path, () => []);
   if (!hasShare(entry)) return () => fixed;
   const named = new Set(Object.values(fixed).flat(2));
@@ -137,7 +149,13 @@ function selectorOf(
   return (atMs) => {
     const ranked = running.at(atMs).map((name) => ({ name, rank: rankOf(name) }));
     const order = ranked.toSorted((a, b) => a.rank - b.rank).map(({ name }) => name);
-    return selectedNodes(entry, names, path, sharePicker(order));
+    const pick = sharePicker(order);
+    const selected = selectedNodes(entry, names, path, (share, at) => {
+      const picked = pick(share, at);
+      onDraw?.({ share, count: picked.length, running: order.length });
+      return picked;
+    });
+    return Object.values(selected).every((field) => field.flat().length > 0) ? selected : undefined;
   };
 }
 

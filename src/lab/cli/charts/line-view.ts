@@ -12,7 +12,6 @@ export const COLOURS_MAX = 8;
 const MARKERS_MAX = 12;
 /** Pixels for one line of text. */
 const MISSING_ROW_HEIGHT = 16;
-const LOG_LOW = 'datum.low > datum.least / 2 ? datum.low : datum.least || datum.mean';
 /** None is dotted, because that stands for theory. */
 const DASHES = [
   [1, 0],
@@ -58,8 +57,7 @@ export function lineView(
   const marks = marksOf(values);
   const layer = [
     marks.includes('band') && {
-      // On a logarithmic axis, an interval that nears 0 ends at the lowest run.
-      transform: [{ calculate: isLog ? LOG_LOW : 'datum.low', as: 'from' }],
+      transform: [{ calculate: isLog ? lowOnLogAxis(values) : 'datum.low', as: 'from' }],
       mark: { type: 'area', opacity: 0.2 },
       encoding: { x, y: y('from'), y2: { field: 'high' }, color },
     },
@@ -92,6 +90,13 @@ export function lineView(
     ...missingLayers(values, { x, color }, marker),
   ].filter(Boolean);
   return { values, layer, marks };
+}
+
+/** A logarithmic axis has no 0, so a band ends at the axis: the power of ten below all lines. */
+function lowOnLogAxis(points: readonly Point[]): string {
+  const drawn = points.flatMap(({ mean, theory }) => [mean || Infinity, theory || Infinity]);
+  const power = Math.floor(Math.log10(drawn.reduce((a, b) => Math.min(a, b))));
+  return `datum.low === null ? null : max(datum.low, 1e${power})`;
 }
 
 function marksOf(points: readonly Point[]): LineMark[] {

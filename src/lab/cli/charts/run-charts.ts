@@ -1,18 +1,45 @@
 import { quantile, sorted } from '../../basics/statistics.ts';
 import { SPREAD_PERCENTS, type SpreadTimes } from '../../measures/change-spread.ts';
-import type { ChangeKind } from '../../measures/spread-tracker.ts';
+import { CHANGE_KINDS, type ChangeKind } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { SimTexts } from '../text/english.ts';
+import type { SweepRow } from '../../sweep/sweep-results.ts';
+import { twinsOf } from '../../sweep/sweep-summary.ts';
+import { shownMeasure } from '../text/measures.ts';
 import { panelsBy, type Chart } from './chart.ts';
+import { lineChart } from './setting-charts.ts';
 
-/** Infection curves: the share of the nodes that know of a change over time, by kind of change. */
+/** The errors of the member lists over time, with a line for each setting. Only under churn. */
+export function churnCharts(rows: readonly SweepRow[], texts: SimTexts): Chart[] {
+  const { chart: title, time } = texts.run.churn;
+  const samples = rows.flatMap(({ details, settings }) =>
+    (details?.listErrors ?? []).map(({ atMs, ...measures }) => ({
+      settings: { ...settings, [time]: atMs },
+      measures,
+    })),
+  );
+  const measures = twinsOf('staleMembers').map((key) => shownMeasure(key, texts));
+  return samples.length > 0 ? [{ ...lineChart(samples, time, measures, texts), title }] : [];
+}
+
+/** The runs of one panel, and the kind of change that it shows. */
+interface SpreadPanel {
+  readonly title: string;
+  readonly kind: ChangeKind;
+  readonly runs: readonly Pick<MeasuredRun, 'spread'>[];
+}
+
+/** Infection curves by kind of change. */
 export function spreadChart(runs: readonly MeasuredRun[], texts: SimTexts): Chart {
+  const panels = CHANGE_KINDS.map((kind) => ({ title: texts.changes[kind], kind, runs }));
+  return spreadPanels(panels, texts);
+}
+
+/** Infection curves: the share of the nodes that know of a change over time. */
+export function spreadPanels(panels: readonly SpreadPanel[], texts: SimTexts): Chart {
   const { caption, nodes, seconds, title } = texts.run.spreadChart;
-  const values = Object.entries(texts.changes).flatMap(([kind, change]) => {
-    const curves = runs.flatMap(({ spread }) => {
-      const times = spread[kind as ChangeKind];
-      return times ? [times.slowestMs] : [];
-    });
+  const values = panels.flatMap(({ kind, runs, title: change }) => {
+    const curves = runs.flatMap(({ spread }) => (spread[kind] ? [spread[kind].slowestMs] : []));
     return stepsOf(curves).map((step) => ({ change, ...step }));
   });
   const x = { field: 'seconds', type: 'quantitative', title: seconds };

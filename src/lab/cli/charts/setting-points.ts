@@ -1,7 +1,7 @@
 /** The data of a chart that compares settings: one point for each of them. */
 import { bySetting } from '../../runner/experiment.ts';
-import { mean as meanOf, sorted } from '../../basics/statistics.ts';
-import { dimensionsOf, summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
+import { mean as meanOf } from '../../basics/statistics.ts';
+import { dimensionsOf, isBound, summarize, type SettingResult } from '../../sweep/sweep-summary.ts';
 import { panelsBy, type Chart } from './chart.ts';
 import { inUnit, valueText, type Units } from '../text/setting-units.ts';
 
@@ -20,13 +20,14 @@ export function slopeKey(measure: string): string {
 /** The key that is 1 in a sample that a model estimated. */
 export const MODEL_KEY = 'from a model';
 
-export interface Point extends Record<'mean' | 'low' | 'high' | 'least' | 'theory', number | null> {
+export interface Point extends Record<'mean' | 'low' | 'high' | 'theory', number | null> {
   /** In the unit of the axis. */
   readonly x: number;
   readonly line: string;
   readonly panel: string;
   /** Such as `2/5` if some runs have no value; otherwise empty. */
   readonly part: string;
+  readonly isBound: boolean;
   readonly isModel: boolean;
   /** True if `theory` lacks an unknown constant. */
   readonly isSlope: boolean;
@@ -61,9 +62,9 @@ export function pointsOf(samples: Samples, key: string, { lines, units, x }: Lay
       // The interval of a count or a time doesn't reach below 0.
       low: orNull(Math.max(mean < 0 ? -Infinity : 0, mean - (confidence || 0))),
       high: orNull(mean + (confidence || 0)),
-      least: orNull(sorted(all.flatMap((one) => one[key] ?? []))[0] ?? mean),
       theory: orNull(theory[i]!.mean),
       part: found < runs ? `${found}/${runs}` : '',
+      isBound: isBound(groups[i]!, key),
       isModel: all.some((one) => one[MODEL_KEY] === 1),
       isSlope: all.some((one) => one[slopeKey(key)] === 1),
     };

@@ -1,7 +1,7 @@
 /** Charts that print the value of each setting: heat maps and bars. */
 import type { SimTexts } from '../text/english.ts';
 import type { ShownMeasure } from '../text/measures.ts';
-import { numberText } from '../text/results.ts';
+import { numberText, withBound } from '../text/results.ts';
 import type { Chart } from './chart.ts';
 import { BAR_SHARE, ROW_HEIGHT } from './row-charts.ts';
 import { inPanels, MODEL_KEY, pointsOf, type Point, type Samples } from './setting-points.ts';
@@ -94,8 +94,9 @@ function barsOf(samples: Samples, { digits, key, label }: ShownMeasure, units: U
   };
 }
 
-function meanText({ isModel, mean }: Point, digits: number): string {
-  return mean === null ? '–' : `${numberText(mean, digits)}${isModel ? '*' : ''}`;
+function meanText({ isBound, isModel, mean }: Point, digits: number): string {
+  if (mean === null) return '–';
+  return `${withBound(numberText(mean, digits), isBound)}${isModel ? '*' : ''}`;
 }
 
 function withStarExplained(caption: string, samples: Samples, texts: SimTexts): string {

@@ -7,7 +7,10 @@ import {
 import type { SweepParameter, SweepPlan, SweepValue } from '../../sweep/sweep-plan.ts';
 import { seedsOf } from '../../runner/plan.ts';
 import type { PlanFlags } from '../runner/run-plan.ts';
-import { addSweepFlags, planSweepOf, withOwnValue } from './sweep.ts';
+import { readScenarioFile } from '../scenario/scenario-file.ts';
+import { addRunsFlags, givenParameters, planRuns } from '../scenario/scenario-runs.ts';
+import { runScenarios, withOwnValue } from '../scenario/scenario-runs.ts';
+import { printSweep } from './sweep.ts';
 import { ownDesign } from '../own/loaded-design.ts';
 
 const HELP = `
@@ -30,11 +33,16 @@ export function registerCompare(sim: Command): void {
   const command = sim
     .command('compare')
     .description('compare hearsay, Serf, Cassandra, Redis and others');
-  addSweepFlags(command, (file, vary) =>
-    file === undefined
-      ? planStandard(command, vary)
-      : planSweepOf(command, file, withDesigns(vary)),
-  ).addHelpText('after', HELP);
+  addRunsFlags(command, {})
+    .addHelpText('after', HELP)
+    .action(async (file: string | undefined) => {
+      const vary = givenParameters(command);
+      const plan =
+        file === undefined
+          ? planStandard(command, vary)
+          : readScenarioFile(command, file, (data) => planRuns(command, data, withDesigns(vary)));
+      await printSweep(command, await runScenarios(command, plan));
+    });
 }
 
 function withDesigns(vary: readonly SweepParameter[]): readonly SweepParameter[] {

@@ -13,7 +13,8 @@ import { FORMAT, readResults, releaseOf, warnIfMisnamed } from '../runner/result
 import type { PlanFlags } from '../runner/run-plan.ts';
 import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { printSweep, SWEEP_MEASURES } from './sweep.ts';
+import { SWEEP_MEASURES } from '../scenario/scenario-runs.ts';
+import { printSweep } from './sweep.ts';
 
 const HELP = `
 Exits with code 1 if runs are missing, and names their shards.

@@ -1,61 +1,55 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { Option, type Command } from 'commander';
-import { hasMemberLists } from '../../measures/spread-tracker.ts';
-import { recordTimeline } from '../../scenario/timeline.ts';
-import {
-  ownMeasureNames,
-  startMeasures,
-  type MeasuredRun,
-  type Measures,
-} from '../../scenario/measure-scenario.ts';
-import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
-import type { Scenario } from '../../../sim/scenario/scenario.ts';
-import type { Chart } from '../charts/chart.ts';
-import { addOutputFlags, checkOutputFlags, printText } from '../runner/result-files.ts';
-import { answerEach, type Answer } from '../scenario/answer-each.ts';
-import type { OutputFlags } from '../runner/result-files.ts';
-import { detectionChart, spreadChart } from '../charts/run-charts.ts';
-import { timelineChart } from '../charts/timeline-chart.ts';
 import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
+import type { Language } from '../../../cli/text/language.ts';
+import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
+import { clusterSize } from '../../../sim/scenario/scenario-nodes.ts';
+import type { Scenario } from '../../../sim/scenario/scenario.ts';
+import { SEED_MAX } from '../../basics/parameter.ts';
+import { hasMemberLists } from '../../measures/spread-tracker.ts';
+import { bySetting, pick } from '../../runner/experiment.ts';
+import { seedsOf } from '../../runner/plan.ts';
+import { ownMeasureNames, startMeasures } from '../../scenario/measure-scenario.ts';
+import type { MeasuredRun, Measures } from '../../scenario/measure-scenario.ts';
+import { recordTimeline } from '../../scenario/timeline.ts';
+import type { SweepPlan } from '../../sweep/sweep-plan.ts';
+import { resultOf, withTitles, type SweepRow } from '../../sweep/sweep-results.ts';
+import { dimensionsOf } from '../../sweep/sweep-summary.ts';
+import type { Chart } from '../charts/chart.ts';
+import { churnCharts, detectionChart, spreadChart } from '../charts/run-charts.ts';
+import { timelineChart } from '../charts/timeline-chart.ts';
 import { withAgentConditions } from '../live/agent-conditions.ts';
 import { checkLive } from '../live/check-live.ts';
 import { runLive } from '../live/live-run.ts';
+import { addLessonFlags, answerLesson } from '../options/lesson-flags.ts';
+import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
+import { workloadOptions } from '../own/own-settings.ts';
+import { OWN_TEXTS } from '../own/own-texts.ts';
+import { Progress } from '../progress/progress.ts';
 import { faultMarks } from '../reports/replay-text.ts';
+import { meansOf, roundCharts } from '../reports/round-report.ts';
 import { comparisonText, measuredRows, scenarioRunText } from '../reports/scenario-run-text.ts';
 import type { LiveRuns } from '../reports/scenario-run-text.ts';
+import { printText } from '../runner/result-files.ts';
+import type { PlanFlags } from '../runner/run-plan.ts';
+import { sweepReport, timeCharts } from '../runner/sweep-report.ts';
+import { printAnswers, type Answer } from '../scenario/answer-each.ts';
+import { readScenarioFile } from '../scenario/scenario-file.ts';
+import { addRunsFlags, givenParameters, maxRunTimeOption } from '../scenario/scenario-runs.ts';
+import { planRuns, runScenarios } from '../scenario/scenario-runs.ts';
 import type { SimTexts } from '../text/english.ts';
-import { runSummary } from '../text/run-summary.ts';
-import { SIM_TEXTS } from '../text/texts.ts';
-import { measureRuns } from '../runner/measure-runs.ts';
-import { addLessonFlags, answerLesson } from '../options/lesson-flags.ts';
-import { Progress } from '../progress/progress.ts';
-import { readScenarioFile, scenarioIn, withOwnDesign } from '../scenario/scenario-file.ts';
-import { runsOption, workersOption } from '../options/flags.ts';
-import type { Language } from '../../../cli/text/language.ts';
-import { isolatedWork, knownDesigns, ownDesign } from '../own/loaded-design.ts';
-import { addOwnDesign } from '../own/own-flags.ts';
-import { OWN_TEXTS } from '../own/own-texts.ts';
 import { sentences, wrapped } from '../text/results.ts';
-import { pick } from '../../runner/experiment.ts';
-import { SEED_MAX } from '../../basics/parameter.ts';
-import { seedsOf } from '../../runner/plan.ts';
-import { settingsApplier, workloadOptions } from '../own/own-settings.ts';
-import { checkMeasureNames, meansOf, roundCharts, roundSamples } from '../reports/round-report.ts';
-import { addScenarioFlags, scenarioLists, warnIfIgnored } from '../scenario/scenario-flags.ts';
-import { clusterSize } from '../../../sim/scenario/scenario-nodes.ts';
+import { runSummary } from '../text/run-summary.ts';
 import { settingsText } from '../text/settings-table.ts';
+import { SIM_TEXTS } from '../text/texts.ts';
+import { chosenMeasure, printSweep } from './sweep.ts';
 
-interface RunFlags extends OutputFlags {
-  readonly runs: number;
-  readonly workers: number;
-  readonly seed?: number;
-  readonly nodes?: number;
-  readonly measure?: string;
+interface RunFlags extends PlanFlags {
+  readonly nodes?: readonly number[];
   readonly live?: number;
 }
 
-const RUNS_DEFAULT = 5;
 /** For the table that compares settings, after a file's own measures. */
 const WRITE_MEASURES = ['messagesPerWrite', 'writeLatencyMedianMs', 'writeLatencyMaxMs'];
 
@@ -64,106 +58,111 @@ FILE is YAML or JSON that describes a cluster, its network, and a timeline of
 faults and commands. See docs/reference/scenarios.md and examples/scenarios/.
 Exits with code 1 if a run fails one of the file's checks.
 
+It takes all flags of \`hearsay sim sweep\`, and adds a full report for each
+setting.
+
 Examples:
   hearsay sim run examples/scenarios/crash-under-loss.yaml
   hearsay sim run crash.yaml --runs 20 --nodes 50 --csv crash.csv
   hearsay sim run --design ./agent.mjs --topology line,grid --chart a.svg`;
 
 export function registerRun(sim: Command): void {
-  const command = addOutputFlags(sim.command('run'))
-    .argument('[file]', 'a scenario in YAML or JSON')
-    .description('run a scenario file with several seeds and measure the cluster')
-    .addOption(runsOption().default(RUNS_DEFAULT))
-    .option('--seed <s>', 'first seed (default: from the file, or 1)', integerBetween(0, SEED_MAX))
-    .addOption(workersOption())
+  const command = sim
+    .command('run')
+    .description('run a scenario file with several seeds and measure the cluster');
+  const seed = new Option('--seed <s>', 'first seed (default: from the file, or 1)');
+  seed.argParser(integerBetween(0, SEED_MAX));
+  addRunsFlags(command, { ownOptions: workloadOptions(), seed })
+    .addOption(maxRunTimeOption())
     .addOption(
       new Option('--live [runs]', 'also run it with real daemons on this machine, and compare')
         .argParser(integerBetween(1, LIVE_RUNS_MAX))
         .preset('1'),
     )
-    .option('--json', 'print JSON: an array with one object per run')
     .addHelpText('after', HELP)
-    .action((file: string | undefined, files: OutputFlags) => {
-      if (answerLesson(command)) return undefined;
-      checkOutputFlags(command, files);
-      const lists = scenarioLists(command);
-      const names = lists.map(({ name }) => name);
-      const varied = lists.flatMap(({ name, values }) => (values.length > 1 ? name : []));
-      if (ownDesign() && names.some((name) => name === 'design' || name === 'intervalMs'))
-        exitWithUsageError(
-          command,
-          '--design',
-          'to compare designs or intervals, use `hearsay sim sweep`',
-        );
-      return answerEach(command, names, (flags: RunFlags) => {
-        const scenario = readScenario(command, file, flags, names);
-        warnIfIgnored(names, [scenario]);
-        return () => answer(scenario, flags, varied);
-      });
+    .action(async (file: string | undefined) => {
+      if (!answerLesson(command)) await runAndReport(command, readPlan(command, file));
     });
-  const measure = new Option('--measure <name>', 'the measure() value to plot with --chart');
-  addOwnDesign(addScenarioFlags(command), ...workloadOptions(), measure);
   addLessonFlags(command);
+}
+
+function readPlan(command: Command, file: string | undefined): SweepPlan {
+  const [{ live, nodes }, parameters] = [command.opts<RunFlags>(), givenParameters(command)];
+  return readScenarioFile(command, file, (data) => {
+    if (nodes !== undefined && 'nodes' in data && Array.isArray(data.nodes)) {
+      const text = 'the file lists its nodes by name, so edit the file instead';
+      exitWithUsageError(command, '--nodes', text);
+    }
+    const plan = planRuns(command, data, parameters);
+    if (live !== undefined) for (const { scenario } of plan.runs) checkLive(scenario, data);
+    return plan;
+  });
+}
+
+/** Runs a sweep, and reports on each of its settings in full. */
+async function runAndReport(command: Command, plan: SweepPlan): Promise<void> {
+  const flags = command.opts<RunFlags>();
+  const runs = plan.runs.map(({ scenario, ...rest }) => ({
+    ...rest,
+    scenario: flags.live === undefined ? scenario : withAgentConditions(drawScenario(scenario)),
+  }));
+  const results = await runScenarios(command, { ...plan, runs });
+  const { rows } = results;
+  if (rows.length < runs.length || !rows.every(({ details }) => details))
+    return printSweep(command, results);
+  if (rows.some(({ violations }) => violations > 0)) process.exitCode = ExitCode.Failed;
+  const varied = dimensionsOf(rows).map(({ name }) => name);
+  const answers = bySetting(rows).map((same) => ({
+    setting: pick(same[0]!.settings, varied),
+    run: () => answer(plan.runs[same[0]!.run]!.scenario, same, flags),
+  }));
+  const [titled, key] = [withTitles(results), chosenMeasure(flags, results)];
+  return printAnswers(command, answers, {
+    table: () => sweepReport(titled, key, flags.lang).table,
+    charts: () => timeCharts(titled, key, flags.lang),
+  });
 }
 
 /** Prints the prediction itself, because real agents take minutes after it. */
 async function answer(
   given: Scenario,
+  rows: readonly SweepRow[],
   flags: RunFlags,
-  varied: readonly string[],
 ): Promise<Answer> {
-  const { seed: first = given.seed } = flags;
   const drawn = (seed: number): Scenario => drawScenario({ ...given, seed });
-  const scenario = drawn(first);
-  const plan = seedsOf(first, flags.runs).map((seed) =>
-    flags.live === undefined ? { ...given, seed } : withAgentConditions(drawn(seed)),
-  );
-  const remedy = plan.length > 1 ? 'fewer' : 'shorter';
-  const runs = await measureRuns(isolatedWork(plan), { ...flags, remedy });
-  const texts = SIM_TEXTS[flags.lang];
-  const print = (text: string): void => printText(flags, text);
+  const [scenario, runs, texts] = [drawn(given.seed), rows.map(resultOf), SIM_TEXTS[flags.lang]];
   const own = ownMeasureNames(runs[0]!);
-  checkMeasureNames(own, varied, flags.measure);
-  const size = varied.includes('nodes') ? {} : { [texts.columns.nodes]: clusterSize(scenario) };
-  const fixed = settingsText({ ...size, [texts.columns.runs]: runs.length });
-  const footnote = `${scenario.design}, ${fixed}`;
-  const curves = roundSamples(runs, texts);
-  const compared = [...new Set([flags.measure ?? [], own, WRITE_MEASURES].flat())]
+  const size = { [texts.columns.nodes]: clusterSize(scenario), [texts.columns.runs]: runs.length };
+  const footnote = `${scenario.design}, ${settingsText(size)}`;
+  const compared = [
+    ...new Set([own.filter((key) => key === flags.measure), own, WRITE_MEASURES].flat()),
+  ]
     .filter((key) => key in runs[0]!.measures)
     .slice(0, WRITE_MEASURES.length);
-  let text = scenarioRunText(scenario, runs, texts) + unmeasuredText(runs[0]!, flags.lang);
-  print(text);
-  const live = await measureLive(seedsOf(first, flags.live ?? 0).map(drawn), flags.lang);
+  let text = scenarioRunText(given, runs, texts) + unmeasuredText(scenario, runs[0]!, flags.lang);
+  printText(flags, text);
+  const live = await measureLive(seedsOf(given.seed, flags.live ?? 0).map(drawn), flags.lang);
   if (live.measures.length > 0) {
     const comparison = comparisonText(runs, live, texts);
-    print(comparison);
+    printText(flags, comparison);
     text += comparison;
   }
-  const liveRuns = live.measures.map((measures) => ({ live: true, measures }));
-  const isSound = runs.every(
-    ({ violations, failure }) => violations.length === 0 && failure === undefined,
-  );
-  if (!isSound) process.exitCode = ExitCode.Failed;
+  const summary = runSummary(runs, texts);
+  const all = runs.map(({ measures }) => measures);
   return {
-    json: [...runs, ...liveRuns],
+    json: [...runs, ...live.measures.map((measures) => ({ live: true, measures }))],
     text: '',
     rows: runs.flatMap(measuredRows),
-    curves,
-    ...(compared.length > 0 && {
-      figures: meansOf(
-        runs.map((run) => run.measures),
-        compared,
-        texts,
-      ),
-    }),
+    ...(compared.length > 0 && { figures: meansOf(all, compared, texts) }),
     report: () => ({
       title: scenario.title ?? texts.run.question,
-      summary: sentences([runSummary(runs, texts), scenario.description ?? '']),
+      summary: sentences([summary, scenario.description ?? '']),
       charts: [
-        ...roundCharts(curves, flags.measure, texts),
+        ...roundCharts(rows, flags.measure, texts),
+        ...churnCharts(rows, texts).map((chart) => ({ ...chart, subtitle: summary })),
         ...(own.length > 0 && Object.keys(runs[0]!.spread).length === 0
           ? []
-          : [{ ...spreadChart(runs, texts), subtitle: runSummary(runs, texts) }]),
+          : [{ ...spreadChart(runs, texts), subtitle: summary }]),
         ...(runs.some(({ spread }) => spread.crash) ? [detectionChart(runs, texts)] : []),
         ...(flags.report === undefined ? [] : timelinesOf(scenario, texts)),
       ].map((chart, i) => (i === 0 ? { ...chart, footnote } : chart)),
@@ -173,42 +172,21 @@ async function answer(
 }
 
 /** Explains the rows that a user's file lacks. */
-function unmeasuredText({ measures, rounds, spread }: MeasuredRun, lang: Language): string {
-  const [own, texts] = [ownDesign(), OWN_TEXTS[lang]];
+function unmeasuredText({ design }: Scenario, run: MeasuredRun, lang: Language): string {
+  const [own, texts, { measures, rounds, spread }] = [ownDesign(), OWN_TEXTS[lang], run];
+  if (own?.name !== design) return '';
   const isCombined =
-    own?.hasValues && 'messagesPerWrite' in measures && !spread.value && !spread.map;
+    own.hasValues && 'messagesPerWrite' in measures && !spread.value && !spread.map;
   return (
     (isCombined ? wrapped(texts.combined) : '') +
-    (own?.hasMembers === false && !rounds ? wrapped(texts.noMembers) : '')
+    (own.hasMembers || rounds ? '' : wrapped(texts.noMembers))
   );
-}
-
-function readScenario(
-  command: Command,
-  file: string | undefined,
-  flags: RunFlags,
-  names: readonly string[],
-): Scenario {
-  const { live, nodes } = flags;
-  return readScenarioFile(command, file, (data) => {
-    if (nodes !== undefined && 'nodes' in data && Array.isArray(data.nodes)) {
-      const text = 'the file lists its nodes by name, so edit the file instead';
-      exitWithUsageError(command, '--nodes', text);
-    }
-    const written = withOwnDesign('scenario' in data ? (data.scenario as object) : data);
-    const scenario = scenarioIn(
-      data,
-      settingsApplier(command, ownDesign())(written, pick(flags, names)),
-    );
-    if (live !== undefined) checkLive(scenario, data);
-    return scenario;
-  });
 }
 
 /** How the nodes saw one member in the first run, if anything happened in it. */
 function timelinesOf(scenario: Scenario, texts: SimTexts): Chart[] {
-  if (scenario.faults.length === 0 || !(ownDesign()?.hasMembers ?? hasMemberLists(scenario)))
-    return [];
+  const { hasMembers = hasMemberLists(scenario) } = knownDesigns()[scenario.design]!;
+  if (scenario.faults.length === 0 || !hasMembers) return [];
   return [
     timelineChart(
       recordTimeline(scenario, undefined, knownDesigns()),

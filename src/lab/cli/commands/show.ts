@@ -14,7 +14,10 @@ import {
 } from '../runner/result-files.ts';
 import type { OutputFlags } from '../runner/result-files.ts';
 import { timelineChart } from '../charts/timeline-chart.ts';
-import { integerBetween } from '../../../cli/flags.ts';
+import { definedOnly } from '../../../core/defined-only.ts';
+import { SCENARIO_DESIGNS } from '../../designs/scenario-designs.ts';
+import { designOption } from '../options/flags.ts';
+import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import { writeJson } from '../../../cli/output.ts';
 import type { SimTexts } from '../text/english.ts';
 import { faultMarks } from '../reports/replay-text.ts';
@@ -29,6 +32,7 @@ import { knownDesigns, ownDesign } from '../own/loaded-design.ts';
 import { addOwnDesign } from '../own/own-flags.ts';
 
 interface ShowFlags extends OutputFlags {
+  readonly design?: string;
   readonly member?: string;
   readonly event?: number;
   readonly seed?: number;
@@ -52,16 +56,19 @@ export function registerShow(sim: Command): void {
     .addOption(
       new Option('--event <n>', 'show the n-th published event instead')
         .argParser(integerBetween(1, 1_000_000))
-        .conflicts(['member', 'design']),
+        .conflicts('member'),
     )
+    .addOption(designOption("protocol, overriding the file's", Object.keys(SCENARIO_DESIGNS), true))
     .option('--seed <s>', "random seed, overriding the file's", integerBetween(0, SEED_MAX))
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, flags: ShowFlags) => {
       checkOutputFlags(command, flags);
       ownDesign()?.requireMembers();
+      if (ownDesign() && flags.event !== undefined)
+        exitWithUsageError(command, '--event', 'cannot be used with --design FILE');
       const scenario = readScenarioFile(command, file, (data) =>
-        drawScenario(scenarioIn(data, flags.seed === undefined ? {} : { seed: flags.seed })),
+        drawScenario(scenarioIn(data, definedOnly({ design: flags.design, seed: flags.seed }))),
       );
       checkCost(command, scenarioCost(scenario));
       const texts = SIM_TEXTS[flags.lang];

@@ -1,39 +1,25 @@
-import type { Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { ExitCode } from '../../../cli/exit-codes.ts';
-import { exitWithUsageError, parseMilliseconds } from '../../../cli/flags.ts';
-import { writeError, writeJson } from '../../../cli/output.ts';
-import { memoryLimit } from '../../pool/memory.ts';
+import { exitWithUsageError } from '../../../cli/flags.ts';
+import { writeJson } from '../../../cli/output.ts';
 import { pick } from '../../runner/experiment.ts';
-import { seedsOf } from '../../runner/plan.ts';
-import { planSweep, type SweepParameter, type SweepPlan } from '../../sweep/sweep-plan.ts';
-import { csvRows, headOf, sweepRow, withTitles } from '../../sweep/sweep-results.ts';
-import type { SweepResults } from '../../sweep/sweep-results.ts';
+import { csvRows, withTitles, type SweepResults } from '../../sweep/sweep-results.ts';
 import { mainMeasure } from '../../sweep/sweep-summary.ts';
-import { withinLimits } from '../../sweep/left-out.ts';
 import { isComparison } from '../../sweep/system-results.ts';
 import { joinedReport } from '../scenario/answer-each.ts';
 import { comparisonCharts, overviewChart } from '../charts/system-charts.ts';
 import type { ResultReport } from '../reports/html-report.ts';
-import { isolatedWork, ownDesign, ownProgram } from '../own/loaded-design.ts';
-import { addOwnDesign } from '../own/own-flags.ts';
-import { checkOutputFlags, printText, writeResultFiles } from '../runner/result-files.ts';
-import { scenarioRunId } from '../runner/run-id.ts';
-import { addPlanFlags, runPlan, type PlanFlags } from '../runner/run-plan.ts';
-import { sweepReport } from '../runner/sweep-report.ts';
-import { readScenarioFile, withOwnDesign } from '../scenario/scenario-file.ts';
-import { addScenarioFlags, scenarioLists, warnIfIgnored } from '../scenario/scenario-flags.ts';
+import { printText, writeResultFiles } from '../runner/result-files.ts';
+import type { PlanFlags } from '../runner/run-plan.ts';
+import { curveCharts, sweepReport } from '../runner/sweep-report.ts';
+import { readScenarioFile } from '../scenario/scenario-file.ts';
+import { addRunsFlags, givenParameters, maxRunTimeOption } from '../scenario/scenario-runs.ts';
+import { planRuns, runScenarios } from '../scenario/scenario-runs.ts';
 import { comparisonSummary, comparisonText } from '../text/comparison-text.ts';
 import type { SimTexts } from '../text/english.ts';
-import { shownMeasures } from '../text/measures.ts';
-import { PROGRESS_TEXTS } from '../text/progress-texts.ts';
 import { sentences, wrapped } from '../text/results.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
-import { OWN_SETTINGS, settingsApplier, workloadOptions } from '../own/own-settings.ts';
-import { checkMeasureNames } from '../reports/round-report.ts';
-import { measureOption } from '../options/flags.ts';
-import { varyOption } from '../options/vary-flag.ts';
-
-export const SWEEP_MEASURES = shownMeasures(SIM_TEXTS.en).map(({ key }) => key);
+import { workloadOptions } from '../own/own-settings.ts';
 
 const HELP = `
 Runs the scenario with each combination of the values. A parameter is nodes,
@@ -69,117 +55,21 @@ export function registerSweep(sim: Command): void {
   const command = sim
     .command('sweep')
     .description('run a scenario file with each combination of settings');
-  addSweepFlags(
-    command,
-    (file, vary) =>
-      vary.length > 0
-        ? planSweepOf(command, file, vary)
-        : exitWithUsageError(command, '--vary', 'expected values such as nodes=10,100'),
-    ...workloadOptions(),
-  )
-    .optionsGroup('Runs:')
-    .option('--max-run-time <time>', 'leave out runs predicted to take longer', parseMilliseconds)
-    .addHelpText('after', HELP);
-}
-
-/** Adds the options of a sweep, and runs what `planOf` plans. */
-export function addSweepFlags(
-  command: Command,
-  planOf: (file: string | undefined, vary: readonly SweepParameter[]) => SweepPlan,
-  ...ownOptions: readonly Option[]
-): Command {
-  addScenarioFlags(command)
-    .argument('[file]', 'a scenario in YAML or JSON')
-    .addOption(varyOption())
-    .action(async (file: string | undefined, flags: PlanFlags & { vary?: SweepParameter[] }) => {
-      checkOutputFlags(command, flags);
-      await runSweep(command, planOf(file, [...(flags.vary ?? []), ...scenarioLists(command)]));
+  addRunsFlags(command, { ownOptions: workloadOptions() })
+    .addOption(maxRunTimeOption())
+    .addHelpText('after', HELP)
+    .action(async (file: string | undefined) => {
+      const vary = givenParameters(command);
+      if (vary.length === 0)
+        exitWithUsageError(command, '--vary', 'expected values such as nodes=10,100');
+      const plan = readScenarioFile(command, file, (data) => planRuns(command, data, vary));
+      await printSweep(command, await runScenarios(command, plan));
     });
-  // A user's own measures are known only after the first run.
-  const measure = measureOption(SWEEP_MEASURES).argParser(String);
-  return addOwnDesign(
-    addPlanFlags(command, measure, command.name() === 'compare' ? '3' : '5'),
-    ...ownOptions,
-  );
 }
 
-async function runSweep(command: Command, plan: SweepPlan): Promise<void> {
-  const { lang, measure } = command.opts<PlanFlags>();
-  const { missingCommands: missing, parameters, runs } = plan;
-  if (missing.length > 0) writeError(PROGRESS_TEXTS[lang].leftOut(missing.join(', ')));
-  if (plan.leftOut) writeError(PROGRESS_TEXTS[lang].skipping(plan.leftOut.length));
-  const scenarios = runs.map(({ scenario }) => scenario);
-  const names = parameters.map(({ name }) => name);
-  warnIfIgnored(names, scenarios);
-  if (!ownDesign()?.hasMeasure) checkMeasureNames([], names, measure);
-  const head = headOf(plan);
-  const rows = await runPlan(command, {
-    head,
-    work: isolatedWork(scenarios),
-    runs: runs.map(({ scenario, settings }) => ({ seed: scenario.seed, settings })),
-    ids() {
-      const program = ownProgram();
-      return scenarios.map((scenario) => scenarioRunId(scenario, program));
-    },
-    rowOf(result, i) {
-      const row = sweepRow(runs[i]!, result);
-      if (row.ownMeasures) checkMeasureNames(row.ownMeasures, names, measure);
-      return row;
-    },
-  });
-  await printSweep(command, { head, rows });
-}
-
-/** Plans the runs of a scenario file. */
-export function planSweepOf(
-  command: Command,
-  file: string | undefined,
-  parameters: readonly SweepParameter[],
-): SweepPlan {
-  const { runs = 5, seed } = command.opts<PlanFlags>();
-  const seeds = seedsOf(seed, runs);
-  const own = ownDesign();
-  const names = parameters.flatMap(({ name }) =>
-    name.replaceAll(/\b(set|config)\./g, '').split('+'),
-  );
-  const fixed =
-    names
-      .filter((name) => !(OWN_SETTINGS.includes(name) && command.getOptionValue(name)))
-      .find((name) => Object.hasOwn(own?.options ?? {}, name)) ??
-    (own?.topology && names.find((name) => name === 'topology'));
-  if (fixed !== undefined)
-    exitWithUsageError(command, '--vary', `another flag already sets ${fixed}`);
-  const plan = readScenarioFile(command, file, (data) =>
-    planSweep({
-      data: withOwnDesign(data),
-      parameters: parameters.map(withOwnValue),
-      seeds,
-      own,
-      apply: settingsApplier(command, own),
-    }),
-  );
-  return feasiblePart(command, plan);
-}
-
-function feasiblePart(command: Command, plan: SweepPlan): SweepPlan {
-  const { maxRunTime: ms = Infinity, shard } = command.opts<PlanFlags & { maxRunTime?: number }>();
-  const { cost } = isolatedWork([]);
-  // All shards must have the same plan, whatever the memory of their machines.
-  const fitting = withinLimits(plan, { ms, bytes: shard ? Infinity : memoryLimit() }, cost);
-  if (fitting.runs.length > 0) return fitting;
-  const quick = withinLimits(plan, { ms, bytes: Infinity }, cost);
-  if (quick.runs.length > 0) return quick; // The pool refuses these, and says what they need.
-  return exitWithUsageError(
-    command,
-    '--max-run-time',
-    'every run would take longer: raise the limit',
-  );
-}
-
-/** Adds the file of `--design` to the designs that are compared. */
-export function withOwnValue({ name, values }: SweepParameter): SweepParameter {
-  const own = name === 'design' ? ownDesign() : undefined;
-  return { name, values: own ? [own.name, ...values] : values };
+/** The measure of the headline: that of `--measure`, a user's first, or the most common one. */
+export function chosenMeasure({ measure }: PlanFlags, { rows }: SweepResults): string {
+  return measure ?? rows[0]?.ownMeasures?.[0] ?? mainMeasure(rows);
 }
 
 /** @param remark says where the runs come from, if not from this release */
@@ -191,15 +81,15 @@ export async function printSweep(
   const flags = command.opts<PlanFlags>();
   const { head, rows } = results;
   const texts = SIM_TEXTS[flags.lang];
+  const [titled, key] = [withTitles(results), chosenMeasure(flags, results)];
+  const isStandard = isComparison(results) && flags.measure === undefined;
   const report = (): ResultReport =>
-    isComparison(results) && flags.measure === undefined
-      ? comparisonReport(withTitles(results), texts)
-      : sweepReport(
-          withTitles(results),
-          flags.measure ?? rows[0]?.ownMeasures?.[0] ?? mainMeasure(rows),
-          flags.lang,
-        );
-  if (flags.json === true) writeJson(rows, 2);
+    isStandard ? comparisonReport(titled, texts) : sweepReport(titled, key, flags.lang);
+  if (flags.json === true)
+    writeJson(
+      rows.map(({ details: _all, setup: _setup, ...row }) => row),
+      2,
+    );
   else
     printText(
       flags,
@@ -210,7 +100,11 @@ export async function printSweep(
   if (isFailed(results)) process.exitCode = ExitCode.Failed;
   const missing = head.runs - rows.length;
   const note = sentences([remark, missing > 0 ? texts.sweep.missing(missing, head.runs) : '']);
-  const noted = (): ResultReport => (note ? withNote(report(), note) : report());
+  const noted = (): ResultReport => {
+    const made = note ? withNote(report(), note) : report();
+    const curves = isComparison(results) ? [] : curveCharts(titled, key, flags.lang);
+    return { ...made, charts: [...made.charts, ...curves] };
+  };
   if (rows.length > 0) await writeResultFiles(command, flags, csvRows(rows), noted);
 }
 

@@ -85,7 +85,7 @@ function blockHtml(block: TextBlock): Html {
 
 function tableHtml({ head, rows }: TableBlock): Html {
   const kinds = head.map((_, i) =>
-    rows.every((row) => /^([>→] )?([-\d▁-█]|$)/.test(row[i]!)) ? 'number' : 'text',
+    rows.every((row) => /^([>≥→] )?([-\d▁-█]|$)/.test(row[i]!)) ? 'number' : 'text',
   );
   const names = head.map((name, i) => html`<th scope="col" class="${kinds[i]}">${name}</th>`);
   const body = rows.map(

@@ -3,7 +3,7 @@ import type { Row } from '../../../core/table.ts';
 import { refuse } from '../../basics/parameter.ts';
 import { ownMeasureNames, type MeasuredRun } from '../../scenario/measure-scenario.ts';
 import { mean } from '../../basics/statistics.ts';
-import type { SettingResult } from '../../sweep/sweep-summary.ts';
+import type { SweepRow } from '../../sweep/sweep-results.ts';
 import type { Chart } from '../charts/chart.ts';
 import { lineChart } from '../charts/setting-charts.ts';
 import type { SimTexts } from '../text/english.ts';
@@ -67,18 +67,18 @@ export function meansOf(
   return Object.fromEntries(cells);
 }
 
-export function roundSamples(runs: readonly MeasuredRun[], texts: SimTexts): SettingResult[] {
-  return runs
-    .flatMap(({ rounds = [] }) => thinned(rounds, POINTS))
-    .map(({ round, ...measures }) => ({ settings: { [texts.run.round]: round }, measures }));
-}
-
 /** A chart for each measure, the wanted one first, with a line for each setting. */
 export function roundCharts(
-  samples: readonly SettingResult[],
+  rows: readonly SweepRow[],
   wanted: string | undefined,
   texts: SimTexts,
 ): Chart[] {
+  const samples = rows.flatMap(({ details, settings }) =>
+    thinned(details?.rounds ?? [], POINTS).map(({ round, ...measures }) => ({
+      settings: { ...settings, [texts.run.round]: round },
+      measures,
+    })),
+  );
   return Object.keys(samples[0]?.measures ?? {})
     .sort((a, b) => Number(b === wanted) - Number(a === wanted))
     .map((key) => lineChart(samples, texts.run.round, shownMeasure(key, texts), texts));

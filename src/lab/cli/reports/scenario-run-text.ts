@@ -8,14 +8,18 @@ import {
 import type { Row } from '../../../core/table.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { messageName } from '../../../cluster/counter-names.ts';
-import { churnExplanation, unsteadyChurnText } from '../text/churn-text.ts';
+import { churnExplanation } from '../text/churn-text.ts';
 import type { SimTexts } from '../text/english.ts';
 import { measureTable, type MeasuredValues } from '../text/measure-table.ts';
 import { needsRow, shownMeasure, shownMeasures } from '../text/measures.ts';
 import { scenarioReasons } from '../text/reasons.ts';
 import { scenarioText } from './replay-text.ts';
 import { alignedTable, numberText, runLabel, wrapped } from '../text/results.ts';
-import { curvesText, earlyFaultText, runSummary } from '../text/run-summary.ts';
+import { curvesText, runSummary } from '../text/run-summary.ts';
+import { warningsFor } from '../text/warnings.ts';
+import { setupOf } from '../../scenario/setup.ts';
+import { isBound, mainMeasure } from '../../sweep/sweep-summary.ts';
+import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
 import { printable } from '../../../core/printable.ts';
 import { happenedFaults } from '../../measures/lasting-faults.ts';
 import { roundsText } from './round-report.ts';
@@ -26,11 +30,13 @@ const PERCENT_MIN = 5;
 
 /** The measures of all runs in a table, and the violated checks. */
 export function scenarioRunText(
-  scenario: Scenario,
+  given: Scenario,
   runs: readonly MeasuredRun[],
   texts: SimTexts,
 ): string {
+  const [scenario, setup] = [drawScenario(given), setupOf(given)];
   const { title, design } = scenario;
+  const warned = runs.map(({ measures }) => ({ measures, setup }));
   const theory = expectedMeasures(scenario);
   const own = ownMeasureNames(runs[0]!).map((key) => shownMeasure(key, texts));
   const measures = [...own, ...shownMeasures(texts)]
@@ -38,6 +44,7 @@ export function scenarioRunText(
     .map((shown) => ({
       ...shown,
       values: runs.map((run) => run.measures[shown.key] ?? null),
+      isBound: isBound(runs, shown.key),
       theory: theory[shown.key],
     }));
   const summary = runSummary(runs, texts);
@@ -53,14 +60,14 @@ export function scenarioRunText(
     runLabel(runs, texts),
     verdictText(scenario, runs, texts),
     measures.some(({ key }) => key.includes('Known')) ? wrapped(texts.run.explanation) : '',
+    measures.some(({ key }) => key.includes('Typical')) ? wrapped(texts.run.typical) : '',
     measures.some(({ key }) => key === 'resurrections') ? wrapped(texts.run.resurrection) : '',
     scenario.faults.some(({ type }) => type === 'power-off') ? wrapped(texts.run.powerOff) : '',
     wrapped(churnExplanation(scenario, runs, texts)),
     runs.length > 1 ? wrapped(texts.statistics) : '',
     summary && `\n${wrapped(summary)}`,
-    wrapped(unsteadyChurnText(scenario, runs, texts)),
     ...scenarioReasons(scenario, runs, texts).map(wrapped),
-    wrapped(earlyFaultText(scenario, runs, texts)),
+    ...warningsFor(mainMeasure(runs)).others.map((warning) => wrapped(warning(warned, texts))),
   ].join('');
 }
 

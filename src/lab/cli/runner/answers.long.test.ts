@@ -110,7 +110,7 @@ test('a large table answers for each setting that the user varied', async () => 
 
 test('a range compares what the user varied, not the two default modes', async () => {
   const text = await headline('converge --nodes 10,20,40 --fanout 1..3 --runs 5');
-  expect(text).toMatch(/^With mode push.* ranges from .*\((fanout \d|\d+ nodes)\)\.$/);
+  expect(text).toMatch(/^With mode push.* ranges from .*\((fanout \d|\d+ nodes)\)\. The gap/);
 });
 
 test.for([

@@ -5,6 +5,7 @@ import type { Command } from 'commander';
 import { csv, type Row } from '../../../core/table.ts';
 import { exitWithUsageError } from '../../../cli/flags.ts';
 import { languageOption, type Language } from '../../../cli/text/language.ts';
+import { CHANGE_COUNT } from '../../measures/change-counts.ts';
 import { SIM_TEXTS } from '../text/texts.ts';
 import { htmlReport, type ResultReport } from '../reports/html-report.ts';
 import { pngProblem, chartPng, chartSvg } from '../charts/render-chart.ts';
@@ -119,13 +120,20 @@ export async function writeResultFiles(
   await write('--report', flags.report, () => htmlReport(report(), SIM_TEXTS[flags.lang]));
 }
 
-/** Measures that are newer than the columns after them. Scripts may read columns by position. */
-const NEW_COLUMNS = ['crashUnreachableMs'];
-
+/** Moves measures that are newer than the columns after them. Scripts may read by position. */
 function withNewColumnsLast(rows: readonly Row[]): readonly Row[] {
-  const columns = new Set(rows.flatMap((row) => Object.keys(row)));
-  for (const name of NEW_COLUMNS) if (columns.delete(name)) columns.add(name);
-  const blank = Object.fromEntries(Array.from(columns, (column) => [column, null]));
+  const all = [...new Set(rows.flatMap((row) => Object.keys(row)))];
+  const added = [
+    'crashUnreachableMs',
+    'stoppedNodes',
+    ...all.filter((one) => CHANGE_COUNT.test(one)),
+  ];
+  // Release 0.9 only counted stopped nodes in a partition.
+  const older = all.flatMap((one) =>
+    one === 'separatedMs' ? [one, 'stoppedNodes'] : added.includes(one) ? [] : one,
+  );
+  const columns = [...older, ...added].filter((one) => all.includes(one));
+  const blank = Object.fromEntries(columns.map((column) => [column, null]));
   return rows.map((row, i) => (i === 0 ? { ...blank, ...row } : row));
 }
 

@@ -27,7 +27,12 @@ export interface PlanFlags extends OutputFlags {
   readonly shard?: Shard;
 }
 
-export function addPlanFlags(command: Command, measure: Option, runs: string): Command {
+export function addPlanFlags(
+  command: Command,
+  measure: Option,
+  runs: string,
+  seed = seedOption(),
+): Command {
   const shard = new Option(
     '--shard <part>',
     'run one shard, such as 3/8; combine with `sim merge`',
@@ -35,7 +40,7 @@ export function addPlanFlags(command: Command, measure: Option, runs: string): C
   command
     .optionsGroup('Runs:')
     .addOption(runsOption(runs))
-    .addOption(seedOption())
+    .addOption(seed)
     .addOption(workersOption())
     .option('--out <file>', 'save each finished run as a line of JSON')
     .option('--resume', 'reuse the runs in the --out file, and add the rest')

@@ -10,8 +10,7 @@ import { SIM_TEXTS } from '../text/texts.ts';
 import { flagsText } from '../text/settings-table.ts';
 import { pick } from '../../runner/experiment.ts';
 import { checkSize } from '../../runner/plan.ts';
-import type { SettingResult } from '../../sweep/sweep-summary.ts';
-import { roundCharts } from '../reports/round-report.ts';
+import type { Chart } from '../charts/chart.ts';
 
 type Setting = Row;
 
@@ -24,8 +23,6 @@ export interface Answer {
   readonly rows: readonly Row[];
   /** Main results, for a last table that compares several settings. */
   readonly figures?: Row;
-  /** A user's own measures by round. Several settings share one chart of them. */
-  readonly curves?: readonly SettingResult[];
   readonly report: () => ResultReport;
 }
 
@@ -33,8 +30,16 @@ interface SettingAnswer extends Answer {
   readonly setting: Setting;
 }
 
+/** What compares several settings. */
+interface Comparison {
+  /** Printed unless the answers have `figures`. */
+  readonly table?: () => string;
+  /** They come before the charts of the single settings. */
+  readonly charts?: () => readonly Chart[];
+}
+
 /**
- * Prints the answers and writes the files. Several settings give one JSON array and one CSV file.
+ * Answers for each combination of the lists.
  *
  * @param prepare checks the flags of one setting, before any setting runs
  */
@@ -54,6 +59,16 @@ export async function answerEach<F extends OutputFlags>(
     setting: pick(setting, varied),
     run: prepare({ ...flags, ...setting }),
   }));
+  await printAnswers(command, plan);
+}
+
+/** Prints the answers and writes the files. Several settings share one JSON array and CSV file. */
+export async function printAnswers(
+  command: Command,
+  plan: readonly { readonly setting: Setting; readonly run: () => Answer | Promise<Answer> }[],
+  comparison: Comparison = {},
+): Promise<void> {
+  const flags = command.opts<OutputFlags>();
   const print = (text: string): void => printText(flags, text);
   const answers: SettingAnswer[] = [];
   for (const { setting, run } of plan) {
@@ -61,20 +76,24 @@ export async function answerEach<F extends OutputFlags>(
     answers.push({ ...(await run()), setting });
     print(answers.at(-1)!.text);
   }
-  const { json, text, rows, report } = plan.length > 1 ? joined(answers, flags) : answers[0]!;
-  if (flags.json === true) writeJson(json, 2);
-  if (plan.length > 1) print(text);
-  await writeResultFiles(command, flags, rows, report);
+  const whole = plan.length > 1 ? joined(answers, comparison, flags) : answers[0]!;
+  if (flags.json === true) writeJson(whole.json, 2);
+  if (plan.length > 1) print(whole.text);
+  await writeResultFiles(command, flags, whole.rows, whole.report);
 }
 
 function joined(
   answers: readonly SettingAnswer[],
-  { lang, measure }: OutputFlags & { readonly measure?: string },
+  comparison: Comparison,
+  { lang }: OutputFlags,
 ): Answer {
   const compared = answers.flatMap(({ setting, figures }) =>
     figures ? [{ ...setting, ...figures }] : [],
   );
-  const text = compared.length > 0 ? `\n${alignedTable(compared, SIM_TEXTS[lang].parameters)}` : '';
+  const table = compared[0]
+    ? alignedTable(compared, SIM_TEXTS[lang].parameters)
+    : comparison.table?.();
+  const text = table ? `\n${table}` : '';
   return {
     json: answers.flatMap(({ setting, json }) =>
       [json].flat().map((one) => ({ ...setting, ...one })),
@@ -82,16 +101,12 @@ function joined(
     text,
     rows: answers.flatMap(({ setting, rows }) => rows.map((row) => ({ ...setting, ...row }))),
     report() {
-      const samples = answers.flatMap(({ curves = [], setting }) =>
-        curves.map((one) => ({ ...one, settings: { ...(setting as object), ...one.settings } })),
-      );
       const whole = joinedReport(answers, text);
-      const { footnote = '' } = whole.charts[0]!;
-      const charts = roundCharts(samples, measure, SIM_TEXTS[lang]).map((one) => ({
-        ...one,
-        footnote,
-      }));
-      return { ...whole, ...(charts[0] && { charts, overview: charts[0] }) };
+      const charts = comparison.charts?.() ?? [];
+      return {
+        ...whole,
+        ...(charts[0] && { charts: [...charts, ...whole.charts], overview: charts[0] }),
+      };
     },
   };
 }

@@ -67,11 +67,14 @@ function installedExample(path: string): string | undefined {
 
 /** Parses a scenario, or the one in a recorded run, with some fields changed. */
 export function scenarioIn(data: object, given: object = {}): Scenario {
-  const changes = withOwnDesign(given);
-  if (!('scenario' in data)) return parseScenario({ ...data, ...changes }, knownDesigns());
+  return parseScenario({ ...writtenIn(data), ...withOwnDesign(given) }, knownDesigns());
+}
+
+/** Returns the scenario of a recorded run, or any other data as it is. */
+export function writtenIn(data: object): object {
+  if (!('scenario' in data)) return data;
   try {
-    const recorded = migrated(parseScenario(data.scenario));
-    return parseScenario({ ...recorded, ...changes }, knownDesigns());
+    return migrated(parseScenario(data.scenario));
   } catch (error) {
     throw error instanceof FieldError ? error.within('scenario') : error;
   }

@@ -283,8 +283,10 @@ const ENTRIES: Readonly<Record<string, string>> = {
   'this replaces more than {0} nodes: lower the rate or {1}':
     '这会替换超过 {0} 个节点：请降低速率或缩短 {1}',
   'this protocol cannot leave: use {0} or {1}': '此协议不支持主动离开：请用 {0} 或 {1}',
-  'a share above 0% and up to 100%': '大于 0% 且不超过 100% 的比例',
-  'a rate above 0, such as {0} or {1}': '大于 0 的速率（例如 {0} 或 {1}）',
+  'a share from 0% to 100%': '0% 到 100% 之间的比例',
+  'a rate such as {0} or {1}': '速率（例如 {0} 或 {1}）',
+  'this lasts until {0} ms, but the run ends at {1} ms: raise `untilMs`':
+    '它持续到 {0} ms，而运行在 {1} ms 结束：请调大 `untilMs`',
   'the name of an earlier node': '前面某个节点的名称',
   'expected <0>, not nothing': '缺少此项，应为<0>',
   'expected <0>, not {1}': '应为<0>，而不是 {1}',

@@ -6,6 +6,7 @@ import { systemTitle } from '../../designs/system-names.ts';
 import { chineseComparison } from './chinese-comparison.ts';
 import { chineseFaults } from './chinese-faults.ts';
 import { chineseFinding } from './finding-texts.ts';
+import { chineseWarnings } from './warning-texts.ts';
 import type { SimTexts } from './english.ts';
 
 /** `4 个节点` */
@@ -110,6 +111,8 @@ export const chinese: SimTexts = {
     bytesPerSecondMax: '每秒字节数，最忙节点',
   },
   known: (change, percent) => `${change}，${percent}% 节点得知 (ms)`,
+  typical: (change) => `${change}，典型用时 (ms)`,
+  unfinished: (change) => `${change}，未完成次数`,
   columns: {
     measure: '指标',
     value: '值',
@@ -230,13 +233,10 @@ export const chinese: SimTexts = {
     ofSeveral: '场景中有多次这样的变化，每次运行取其中最慢的一次。',
     inSome: (what, some, all) => `${all} 次运行中只有 ${some} 次做到${what}`,
     unanswered: (what, all) => `${what}：${all} 次运行都没有做到。`,
-    early: (first, start) =>
-      `时间线在 ${first}就有事件，而节点${start}。因此测得的结果不准确：请把它推迟，或检查是否有误报。`,
-    formed: (time) => `在 ${time}后才互相认识`,
-    neverFormed: (count, all) => `在 ${all} 次运行中有 ${count} 次始终没有互相认识`,
     explanation:
       '“90% 节点得知”是指从变化发生到 90% 的在线节点得知它所用的时间；' +
       '每次运行取最慢的一次变化。',
+    typical: '“典型用时”是一次运行中各次变化被所有在线节点得知所用时间的中位数。',
     resurrection: '“失效成员重现”是指已经结束的进程又被某个节点记为在线。',
     churn: {
       answer: (missing, stale) =>
@@ -246,9 +246,8 @@ export const chinese: SimTexts = {
         '“缺少”指在线成员在列表中既不是在线也不是被怀疑；“残留”指失效成员仍被记为在线或被怀疑。' +
         '两者都是更替过程后半段的平均值。',
       sampled: (count) => `“加入”“崩溃”“离开”各行最多抽样 ${count} 次更替。`,
-      unsteady: (age, warmUp) =>
-        `有失效成员在 ${age}后仍在列表中，而开始测量时更替只进行了 ${warmUp}。` +
-        '列表可能还会变得更差：请延长更替的时间。',
+      chart: '成员列表的误差如何随时间变化？',
+      time: '时间 (ms)',
     },
     powerOff: '“崩溃”各行也包括断电。',
     bytes: (shares) => `各类消息所占字节 (%)：${shares.join('，')}`,
@@ -286,6 +285,7 @@ export const chinese: SimTexts = {
   },
 
   finding: chineseFinding,
+  warnings: chineseWarnings,
   sweep: {
     designQuestion: '各协议有什么差别？',
     question: (parameters) => `${parameters.join('、')} 会带来什么影响？`,

@@ -29,20 +29,6 @@ export function churnExplanation(scenario: Scenario, runs: Runs, { run }: SimTex
   ]);
 }
 
-/** Warns if errors outlast the first half of a churn, so that they still pile up in the second. */
-export function unsteadyChurnText(
-  { churnPeriods = [] }: Scenario,
-  runs: Runs,
-  { duration, run }: SimTexts,
-): string {
-  const warmUpMs = churnPeriods.reduce(
-    (least, { fromMs, toMs }) => Math.min(least, (toMs - fromMs) / 2),
-    Infinity,
-  );
-  const oldestMs = valuesOf(runs, 'oldestStaleMs').reduce((a, b) => Math.max(a, b), 0);
-  return oldestMs > warmUpMs ? run.churn.unsteady(duration(oldestMs), duration(warmUpMs)) : '';
-}
-
 function valuesOf(runs: Runs, key: string): number[] {
   return runs.flatMap(({ measures }) => measures[key] ?? []);
 }

@@ -9,6 +9,7 @@ import { systemTitle } from '../../designs/system-names.ts';
 import { englishComparison } from './english-comparison.ts';
 import { englishFaults } from './english-faults.ts';
 import { englishFinding } from './finding-texts.ts';
+import { englishWarnings } from './warning-texts.ts';
 
 const changes: Readonly<Record<ChangeKind, string>> = {
   start: 'start',
@@ -103,6 +104,8 @@ export const english = {
     bytesBetweenZonesPerSecond: 'bytes/s between zones, total',
   },
   known: (change: string, percent: number) => `${change} known to ${percent} %, ms`,
+  typical: (change: string) => `typical ${change} known, ms`,
+  unfinished: (change: string) => `${change} unfinished`,
   columns: {
     measure: 'measure',
     value: 'value',
@@ -229,15 +232,10 @@ export const english = {
     inSome: (what: string, some: number, all: number) => `${what} in only ${some} of ${all} runs,`,
     unanswered: (what: string, all: number) =>
       `This did not happen in ${all} of ${counted(all, 'run')}: "${what}".`,
-    early: (first: string, start: string) =>
-      `A fault or command occurs at ${first}, but the cluster ${start}. ` +
-      'This skews the results. Schedule it later, or look for false positives.',
-    formed: (time: string) => `took ${time} to form`,
-    neverFormed: (count: number, all: number) =>
-      `never formed in ${count} of ${counted(all, 'run')}`,
     explanation:
       '"known to 90 %" is the time until 90 % of the live nodes knew about a change, for the ' +
       'slowest such change in each run.',
+    typical: '"typical" is the median time until all live nodes knew, over the changes of a run.',
     resurrection: 'A resurrection is a stopped process that a node lists as alive again.',
     churn: {
       answer: (missing: string, stale: string) =>
@@ -249,9 +247,8 @@ export const english = {
         'stopped but are still listed. Both are means over the second half of the churn.',
       sampled: (count: number) =>
         `The rows for joins, crashes and leaves cover a sample of up to ${count} replacements.`,
-      unsteady: (age: string, warmUp: string) =>
-        `A dead member was still listed after ${age}, but the churn had only run for ${warmUp} ` +
-        'when the measurement began. The lists may get worse: let the churn run longer.',
+      chart: 'How wrong are the member lists over time?',
+      time: 'time (ms)',
     },
     powerOff: 'The rows for "crash" include power failures.',
     bytes: (shares: readonly string[]) => `Bytes by message type, in %: ${shares.join(', ')}`,
@@ -296,6 +293,7 @@ export const english = {
   },
 
   finding: englishFinding,
+  warnings: englishWarnings,
   sweep: {
     designQuestion: 'How do the protocols compare?',
     question: (parameters: readonly string[]) => `What changes with ${parameters.join(' and ')}?`,

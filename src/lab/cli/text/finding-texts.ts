@@ -56,10 +56,12 @@ export const englishFinding = {
   noDifference: (subject: string, span: string) =>
     `These runs show no clear difference in ${subject} (${span}).`,
   /** Follows a range whose ends could be equal. */
-  maybeNoise: (needsRuns: boolean): string =>
+  maybeNoise: (subject: string, needsRuns: boolean): string =>
     needsRuns
-      ? 'With so few runs, there is no clear difference between them. Raise --runs.'
-      : 'The runs vary so much that there is no clear difference between them.',
+      ? `With so few runs, there is no clear difference in ${subject}. Raise --runs.`
+      : `The runs vary so much that there is no clear difference in ${subject}.`,
+  /** Follows the widest of several ranges. */
+  narrowest: (settings: string, span: string) => `The gap is narrowest with ${settings} (${span}).`,
   unknown: (subject: string) =>
     sentence(`${subject} is unknown, because no run finished within its time limit`),
   /** Limits a sentence to some settings, if there are any. */
@@ -144,10 +146,11 @@ export const chineseFinding: typeof englishFinding = {
   range: (subject, least, most) =>
     `${subject}最低为 ${least.value}（${least.settings}），最高为 ${most.value}（${most.settings}）。`,
   noDifference: (subject, span) => `在这些运行中，${subject}没有明显差别（${span}）。`,
-  maybeNoise: (needsRuns) =>
+  maybeNoise: (subject, needsRuns) =>
     needsRuns
-      ? '运行次数太少，看不出两者是否真有差别。请增大 --runs。'
-      : '各次运行的波动很大，看不出两者是否真有差别。',
+      ? `运行次数太少，看不出${subject}是否真有差别。请增大 --runs。`
+      : `各次运行的波动很大，看不出${subject}是否真有差别。`,
+  narrowest: (settings, span) => joinedSeconds(`${settings} 时差距最小（${span}）。`),
   unknown: (subject) => `没有一次运行在时限内完成，因此无法得知${subject}。`,
   at: (settings, text) => (settings ? joinedSeconds(`${settings} 时，${text}`) : text),
   direction: (subject, sign, name, span, changes) =>

@@ -233,7 +233,7 @@ test('a range that could be noise says so, even if two other settings differ cle
     [{ design: 'Akka' }, 20, 20],
     [{ design: 'Serf' }, 2, 98],
   ];
-  expect(finding('rounds', rows)).toMatch(/to 50.0 \(Serf\)\. .* no clear difference between them/);
+  expect(finding('rounds', rows)).toMatch(/to 50.0 \(Serf\)\. .* no clear difference in the num/);
 });
 
 test('a clear difference is preferred to a larger one that could be noise', () => {

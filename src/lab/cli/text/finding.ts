@@ -237,9 +237,17 @@ function rangeText(data: Data): string {
     value: valueText(data, mean),
   }));
   const isNoisy = ends.every((one) => one.found > 1) && couldBeNoise(ends);
+  const narrowest = comparisons
+    .filter((one) => one.of[0] === of[0] && one.same.length > 1)
+    .reduce((a, b) => (width(b) < width(a) ? b : a), { fixed, of, same });
+  const span = spanText(
+    narrowest.same.map(({ mean }) => mean),
+    (mean) => valueText(data, mean),
+  );
   return sentences([
     texts.finding.at(fixed, texts.finding.range(subjectOf(data), from!, to!)),
-    isNoisy ? texts.finding.maybeNoise(ends[0].runs < ENOUGH_RUNS) : '',
+    isNoisy ? texts.finding.maybeNoise(subjectOf(data), ends[0].runs < ENOUGH_RUNS) : '',
+    narrowest.same === same ? '' : texts.finding.narrowest(narrowest.fixed, span),
   ]);
 }
 

@@ -3,7 +3,7 @@ import type { Expectation } from '../../scenario/theory.ts';
 import type { Row } from '../../../core/table.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
-import { alignedTable, numberText } from './results.ts';
+import { alignedTable, numberText, withBound } from './results.ts';
 
 type Range = Pick<Expectation, 'low' | 'high'>;
 
@@ -11,6 +11,8 @@ type Range = Pick<Expectation, 'low' | 'high'>;
 export interface MeasuredValues<T = Expectation> extends Pick<ShownMeasure, 'label' | 'digits'> {
   readonly key?: string;
   readonly values: readonly (number | null)[];
+  /** True if the values are lower bounds. */
+  readonly isBound?: boolean;
   readonly theory?: T | undefined;
 }
 
@@ -21,16 +23,17 @@ export function measureTable(
   { columns }: SimTexts,
 ): string {
   const hasTheory = measures.some(({ theory }) => theory !== undefined);
-  const rows = measures.map(({ digits, key = '', label, theory, values }): Row => {
+  const rows = measures.map(({ digits, isBound, key = '', label, theory, values }): Row => {
     const found = sorted(values.filter((value) => value !== null));
     const text = (value: number): string | null => numberText(value, digits);
+    const average = withBound(text(mean(found)), isBound);
     const range = hasTheory && { [columns.theory]: theory ? rangeText(theory, digits) : null };
     if (runs === 1) {
-      return { [columns.measure]: label, [columns.value]: text(mean(found)), ...range };
+      return { [columns.measure]: label, [columns.value]: average, ...range };
     }
     return {
       [columns.measure]: label,
-      [columns.mean]: text(mean(found)),
+      [columns.mean]: average,
       [columns.confidence]: text(confidenceOf(key, found)),
       ...range,
       [columns.median]: text(median(found)),

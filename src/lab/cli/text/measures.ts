@@ -55,7 +55,8 @@ export interface ShownMeasure {
 }
 
 /** All measures in the order of the table: by change, then the others. */
-export function shownMeasures({ changes, known, measures }: SimTexts): ShownMeasure[] {
+export function shownMeasures(texts: SimTexts): ShownMeasure[] {
+  const { changes, known, measures, typical, unfinished } = texts;
   const others = new Set(
     Object.entries(DIGITS).map(([key, digits]) => {
       return { key, label: measures[key as keyof typeof DIGITS], digits };
@@ -67,14 +68,19 @@ export function shownMeasures({ changes, known, measures }: SimTexts): ShownMeas
     const spread = KNOWN_PERCENTS.map((percent) => {
       return { key: `${kind}Known${percent}Ms`, label: known(change, percent), digits: 0 };
     });
-    return [...more, ...spread];
+    return [
+      ...more,
+      ...spread,
+      { key: `${kind}TypicalMs`, label: typical(change), digits: 0 },
+      { key: `${kind}Unfinished`, label: unfinished(change), digits: 1 },
+    ];
   });
   return [...byChange, ...others];
 }
 
 /** True if a value gives its measure a row in a table. Refusals have a table of their own. */
 export function needsRow(key: string, value: number | null | undefined): boolean {
-  const isRare = /^(unsoundMembers|stoppedNodes|(event|map)MissedPercent)$/.test(key);
+  const isRare = /^(unsoundMembers|stoppedNodes|(event|map)MissedPercent|\w+Unfinished)$/.test(key);
   return value !== undefined && key !== 'refusedCalls' && !(isRare && value === 0);
 }
 

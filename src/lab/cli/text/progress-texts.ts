@@ -23,8 +23,6 @@ const en = {
     `this will take about ${estimateText(ms)} on ${counted(cores, 'core')}`,
   remedies: {
     smaller: '; use smaller or fewer runs to speed it up',
-    fewer: '; lower --runs to speed it up',
-    shorter: '; use fewer nodes or a lower untilMs to speed it up',
     resume: '; after Ctrl-C, continue with --resume',
     save: '; add --out FILE to make it resumable',
   },
@@ -65,8 +63,6 @@ const zh: ProgressTexts = {
   estimate: (ms, cores) => `用 ${cores} 个核大约需要 ${chineseUnits(estimateText(ms))}`,
   remedies: {
     smaller: '；缩小规模或减少运行次数会更快',
-    fewer: '；减小 --runs 会更快',
-    shorter: '；减少节点或减小 untilMs 会更快',
     resume: '；中断后可用 --resume 继续，--shard 1/4 只计算一部分',
     save: '；加上 --out，中断后可用 --resume 继续；--shard 1/4 只计算一部分',
   },

@@ -32,6 +32,11 @@ export function numberText(value: number, digits: number): string | null {
   return String(size >= 1000 ? Math.round(value) : Number(value.toPrecision(4)));
 }
 
+/** Marks a number as a lower bound. */
+export function withBound(text: string | null, isBound = false): string | null {
+  return isBound && text !== null ? `≥ ${text}` : text;
+}
+
 /** Formats the least and the most as `3–5 s`, or as one value if they look the same. */
 export function spanText(values: readonly number[], text: (value: number) => string): string {
   const [least, most] = [text(Math.min(...values)), text(Math.max(...values))];

@@ -7,7 +7,7 @@ import { dimensionsOf, summarize, xAxisOf } from '../../sweep/sweep-summary.ts';
 import type { SettingResult } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
 import type { ShownMeasure } from './measures.ts';
-import { alignedTable, narrowTable, numberText, sentences, wrapped } from './results.ts';
+import { alignedTable, narrowTable, numberText, sentences, withBound, wrapped } from './results.ts';
 import { sparkline } from './sparkline.ts';
 
 /** A longer table shows only the main measure, with a column for each value of one setting. */
@@ -37,7 +37,9 @@ export function settingsTable(
   for (const [i, { confidence, found, runs, settings }] of main.entries()) {
     const means = summaries.map((column) => column[i]!.mean);
     const digits = measures.map((measure, j) => digitsOf(means[j]!, measure));
-    const cells = means.map((mean, j) => numberText(mean, digits[j]!));
+    const cells = means.map((mean, j) =>
+      withBound(numberText(mean, digits[j]!), summaries[j]![i]!.isBound),
+    );
     if (found > 1) cells[0] += ` ± ${numberText(confidence, digits[0]!)}`;
     if (found > 0 && found < runs) cells[0] += ` (${texts.partOf(found, runs)})`;
     const labels = pivot ? [`${pivot} ${settings[pivot]}`] : measures.map(({ label }) => label);
@@ -124,6 +126,9 @@ export function settingsText(settings: Row): string {
 /** `--nodes 10 --loss 0.05` */
 export function flagsText(settings: Row): string {
   return Object.entries(settings)
-    .flatMap(([name, value]) => (value === null ? [] : `--${kebabCase(name)} ${value}`))
+    .filter(([, value]) => value !== null)
+    .map(([name, value]) =>
+      /[.+]|Ms$/.test(name) ? `--vary ${name}=${value}` : `--${kebabCase(name)} ${value}`,
+    )
     .join(' ');
 }
