@@ -48,7 +48,8 @@ test.for([
   ['nodes=8&do=crash:0-7@100', 'No node is running.'],
   ['question=members&nodes=8&do=crash:0-7@5000', 'No node is running.'],
   ['nodes=8&do=crash:1-7@100', 'converged in 0.1 s, with 1 of 8 nodes running.'],
-  ['question=members&nodes=8&do=crash:7@5000', 'every running node detected the latest crash'],
+  ['question=members&nodes=8&do=crash:7@5000', 'each crash was detected within'],
+  ['question=members&nodes=8&do=power-off:7@5000,restart:7@5100', 'or the run ended: 1 of 1.'],
 ] as const)('at its end, %s says %s', async ([link, text], context) => {
   const page = await open(context, `#v1&${link}`, PAUSED);
   await showEnd(page);
@@ -95,7 +96,7 @@ test('a comparison has two hashes, two files, and the partition in its image', a
 test('the CSV of a crash shows each detection, and the time on screen', async (context) => {
   const page = await open(context, '#v1&question=members&nodes=8&do=crash:7@5000', PAUSED);
   await showEnd(page);
-  const text = await page.getByText('detected the latest crash').textContent();
+  const text = await page.getByText('each crash was detected').textContent();
   const lines = String((await saved(page, 'Curve (CSV)')).bytes).trim();
   const rows = lines.split('\n').map((line) => line.split(',').map(Number));
   expect(new Set(rows.slice(1).map(([, known]) => known)).size).toBeGreaterThan(5);

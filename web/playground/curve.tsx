@@ -11,7 +11,7 @@ import { runTitle } from './titles.ts';
 const TEXTS = {
   en: {
     news: 'Nodes with the update',
-    members: 'Nodes aware of the latest failure',
+    members: 'Nodes aware of every failure',
     seconds: 'Seconds',
     time: 'time (s)',
     nodes: 'nodes',
@@ -20,7 +20,7 @@ const TEXTS = {
   },
   zh: {
     news: '知道的节点数',
-    members: '得知最近一次故障的节点数',
+    members: '得知全部故障的节点数',
     seconds: '秒',
     time: '时间（秒）',
     nodes: '节点（个）',

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
+import { isCrash } from '../../src/lab/playground/clicks.ts';
 import { legendCounts, statesOf } from '../../src/lab/playground/frame-looks.ts';
 import { roundAt } from '../../src/lab/playground/run-status.ts';
 import { brokenLinks, isAboutData } from '../../src/lab/playground/scenes.ts';
@@ -14,7 +15,14 @@ import { describeNode, looksOf } from './node-looks.ts';
 import { closeOnEscape, closePacket, NextPacket, openedIn, openPacket } from './opened-packet.tsx';
 import { drawScene, packetAt, type PacketTarget } from './overlay.ts';
 import './picture.css';
-import { nodesCutOff, selected, shownCrash, shownRuns, type ShownRun } from './playground.ts';
+import {
+  clicks,
+  nodesCutOff,
+  selected,
+  shownCrash,
+  shownRuns,
+  type ShownRun,
+} from './playground.ts';
 import { wordingOf } from './row-table.tsx';
 import { captionOf } from './status-text.ts';
 
@@ -75,6 +83,8 @@ function Round({ run: { session, settings } }: { readonly run: ShownRun }): JSX.
     return <span class="round" />;
   const crash = settings.question === 'members' ? shownCrash.value : undefined;
   const startMs = crash?.atMs ?? 0;
+  // Rounds count from the latest crash, but the result is that of the slowest.
+  const hasSeveralCrashes = crash && crash !== clicks.value.find(isCrash);
   const { intervalMs } = settings;
   const [count, result] = crash
     ? [texts.roundAfter, texts.detected]
@@ -82,7 +92,7 @@ function Round({ run: { session, settings } }: { readonly run: ShownRun }): JSX.
   return (
     <span class="round">
       {ms < startMs ? texts.before : count(roundAt(ms - startMs, intervalMs))}
-      {status.type === 'converged' && (
+      {status.type === 'converged' && !hasSeveralCrashes && (
         <span class="quiet">{result(roundAt(status.afterMs, intervalMs))}</span>
       )}
     </span>

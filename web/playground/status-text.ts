@@ -10,17 +10,19 @@ const en = {
   news: {
     converged: (seconds: string, running?: string) =>
       `This run converged in ${seconds} s${running ? `, with ${running} nodes running` : ''}.`,
-    ended: (missed: string) =>
-      `This run ended without converging: the update missed ${missed} running nodes.`,
     caption: (seconds: string) => `converged in ${seconds} s`,
   },
   members: {
     converged: (seconds: string) =>
-      `In this run, every running node detected the latest crash within ${seconds} s.`,
-    ended: (missed: string) =>
-      `This run ended with ${missed} running nodes unaware of the latest crash.`,
+      `In this run, each crash was detected within ${seconds} s by every node that stayed up.`,
     caption: (seconds: string) => `detected in ${seconds} s`,
   },
+  ended: (missed: string) =>
+    `This run ended without converging: the update missed ${missed} running nodes.`,
+  unfinished: (part: string) =>
+    "Crashes that some nodes hadn't detected when the crashed node restarted or the run ended: " +
+    `${part}.`,
+  undetected: (part: string) => `crashes not detected by all: ${part}`,
   part: (part: string, all: string) => `${part} of ${all}`,
   titled: (title: string, caption: string) => `${title}: ${caption}`,
   missed: (missed: string) => `missed ${missed} nodes`,
@@ -33,14 +35,15 @@ const zh: typeof en = {
   news: {
     converged: (seconds, running) =>
       `本次运行：${seconds} 秒后全部知道${running ? `（${running} 个节点在运行）` : ''}。`,
-    ended: (missed) => `本次运行已结束，未能收敛：运行中的节点有 ${missed} 个没收到消息。`,
     caption: (seconds) => `${seconds} 秒后全部知道`,
   },
   members: {
-    converged: (seconds) => `本次运行：${seconds} 秒后，运行中的节点都得知了最近一次故障。`,
-    ended: (missed) => `本次运行已结束，运行中的节点有 ${missed} 个不知道最近一次故障。`,
+    converged: (seconds) => `本次运行：每次故障后 ${seconds} 秒内，未停机的节点都已得知。`,
     caption: (seconds) => `${seconds} 秒后全部得知故障`,
   },
+  ended: (missed) => `本次运行已结束，未能收敛：运行中的节点有 ${missed} 个没收到消息。`,
+  unfinished: (part) => `本次运行：有 ${part} 次故障直到节点重启或运行结束，仍未被所有节点得知。`,
+  undetected: (part) => `${part} 次故障未被全部得知`,
   part: (part, all) => `${part}/${all}`,
   titled: (title, caption) => `${title}：${caption}`,
   missed: (missed) => `漏掉 ${missed} 个节点`,
@@ -63,7 +66,9 @@ export function statusText({ session, settings }: ShownRun): string {
       return texts[question].converged(secondsOf(afterMs), part);
     }
     case 'ended':
-      return texts[question].ended(partOf(status.missed, status.running));
+      return texts.ended(partOf(status.missed, status.running));
+    case 'unfinished':
+      return texts.unfinished(partOf(status.unfinished, status.crashes));
   }
 }
 
@@ -82,6 +87,8 @@ export function captionOf(run: ShownRun): string {
       return titled(texts[question].caption(secondsOf(status.afterMs)));
     case 'ended':
       return titled(texts.missed(partOf(status.missed, status.running)));
+    case 'unfinished':
+      return titled(texts.undetected(partOf(status.unfinished, status.crashes)));
   }
 }
 

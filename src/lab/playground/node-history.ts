@@ -3,6 +3,7 @@ import type { ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import { statusChangeOf, type DesignEvent } from '../designs/status-change.ts';
 import { ChangeLog } from './change-log.ts';
 import type { Click } from './clicks.ts';
+import { Crashes } from './crashes.ts';
 import { ListedAs, Opinions } from './opinions.ts';
 import type { RunStatus } from './run-status.ts';
 import type { PlaygroundSettings } from './settings.ts';
@@ -19,8 +20,6 @@ export abstract class NodeHistory {
   readonly size: number;
   protected readonly run: ObservedRun;
   protected readonly log: ChangeLog;
-  /** Time at which the news began; undefined while there is none. */
-  protected readonly startMs = new TimeSeries<number | undefined>(0);
   readonly #allKnowSinceMs = new TimeSeries<number | undefined>(undefined);
   readonly #running: TimeSeries<number>;
   /** True if a running node was suspected. */
@@ -41,12 +40,19 @@ export abstract class NodeHistory {
   }
 
   statusAt(atMs: number, isOver: boolean): RunStatus {
-    const [running, startMs] = [this.#running.at(atMs), this.startMs.at(atMs)];
-    if (running === 0) return { type: 'stopped' };
-    if (startMs === undefined) return { type: 'idle' };
-    const sinceMs = this.#allKnowSinceMs.at(atMs);
-    if (sinceMs !== undefined)
-      return { type: 'converged', running, afterMs: Math.max(0, sinceMs - startMs) };
+    const running = this.#running.at(atMs);
+    return running === 0 ? { type: 'stopped' } : this.progressAt(atMs, isOver, running);
+  }
+
+  /** The status while some nodes are running. */
+  protected progressAt(atMs: number, isOver: boolean, running: number): RunStatus {
+    return this.newsAt(atMs, isOver, running);
+  }
+
+  /** The status of news that begins with the run. */
+  protected newsAt(atMs: number, isOver: boolean, running: number): RunStatus {
+    const afterMs = this.#allKnowSinceMs.at(atMs);
+    if (afterMs !== undefined) return { type: 'converged', running, afterMs };
     const missed = running - this.known.at(atMs);
     return isOver ? { type: 'ended', running, missed } : { type: 'spreading' };
   }
@@ -135,8 +141,7 @@ class MembersHistory extends NodeHistory {
   readonly #nodes: number;
   readonly #opinions: Opinions;
   readonly #indexOf: ReadonlyMap<string, number>;
-  /** The node that crashed last. */
-  #crashed: number | undefined;
+  readonly #crashes: Crashes;
 
   constructor(run: ObservedRun, nodes: number) {
     super(run, 4 * nodes);
@@ -144,7 +149,11 @@ class MembersHistory extends NodeHistory {
     this.#opinions = new Opinions(nodes);
     this.#indexOf = new Map(run.hosts.map(({ index }) => [`n${index}`, index]));
     for (let node = 0; node < nodes; node++) this.setState(node, NodeState.Informed);
-    this.startMs.add(0, undefined);
+    this.#crashes = new Crashes(run);
+  }
+
+  protected override progressAt(atMs: number, isOver: boolean, running: number): RunStatus {
+    return this.#crashes.statusAt(atMs, isOver, running) ?? { type: 'idle' };
   }
 
   protected runningState(): NodeState {
@@ -153,7 +162,8 @@ class MembersHistory extends NodeHistory {
 
   protected handleEvent(viewer: number, event: DesignEvent): void {
     if (event.type === 'stopped') {
-      this.handleAction(viewer, 'crash');
+      super.handleAction(viewer, 'crash');
+      this.#handleEnd(viewer, 'stop');
       this.countKnown();
       return;
     }
@@ -165,9 +175,8 @@ class MembersHistory extends NodeHistory {
     const isSuspicion = verdict === 'suspect' || verdict === 'dead';
     if (isSuspicion && this.isRunning(node)) this.hasFalseSuspicion = true;
     this.#record(node);
-    if (node !== this.#crashed) return;
-    this.#recordKnowledge(viewer);
-    this.countKnown();
+    if (this.#crashes.handleStatus(viewer, change!, node) && this.#recordKnowledge(viewer))
+      this.countKnown();
   }
 
   protected override handleAction(
@@ -176,34 +185,32 @@ class MembersHistory extends NodeHistory {
   ): void {
     const wasDown = this.log.latest(node) === NodeState.Down;
     super.handleAction(node, type);
-    if (type === 'crash' && !wasDown) this.#follow(node);
-    if (type === 'restart' && node === this.#crashed) this.#follow(undefined);
-    if (type !== 'crash' && type !== 'restart') return;
-    this.#opinions.forget(node, (other) => this.#record(other));
-    for (let viewer = 0; viewer < this.#nodes; viewer++) this.#recordKnowledge(viewer);
+    if (type === 'restart' || (type === 'crash' && !wasDown)) this.#handleEnd(node, type);
   }
 
   protected countKnown(): void {
-    const crashed = this.#crashed;
     let [known, running] = [0, 0];
     for (let node = 0; node < this.#nodes; node++) {
       if (!this.isRunning(node)) continue;
       running++;
-      if (crashed !== undefined && this.#opinions.of(node, crashed) === ListedAs.Dead) known++;
+      if (this.log.latest(3 * this.#nodes + node) === ListedAs.Dead) known++;
     }
     this.recordKnown(known, running);
   }
 
-  #follow(crashed: number | undefined): void {
-    const { elapsedMs } = this.run;
-    this.#crashed = crashed;
-    this.startMs.add(elapsedMs, crashed === undefined ? undefined : elapsedMs);
+  #handleEnd(node: number, type: 'crash' | 'restart' | 'stop'): void {
+    this.#crashes.handleEnd(node, type);
+    this.#opinions.forget(node, (other) => this.#record(other));
+    for (let viewer = 0; viewer < this.#nodes; viewer++) this.#recordKnowledge(viewer);
   }
 
-  #recordKnowledge(viewer: number): void {
-    const crashed = this.#crashed;
-    const opinion = crashed === undefined ? ListedAs.Alive : this.#opinions.of(viewer, crashed);
-    this.log.set(this.run.elapsedMs, 3 * this.#nodes + viewer, opinion);
+  /** Returns true if it has changed. */
+  #recordKnowledge(viewer: number): boolean {
+    const index = 3 * this.#nodes + viewer;
+    const before = this.log.latest(index);
+    const now = this.run.hosts[viewer]!.isUp ? this.#crashes.knowledgeOf(viewer) : ListedAs.Alive;
+    this.log.set(this.run.elapsedMs, index, now);
+    return now !== before;
   }
 
   #record(node: number): void {
@@ -215,9 +222,8 @@ class MembersHistory extends NodeHistory {
 
 /** The news is the member list itself: a node knows once it lists everyone. */
 class DiscoveryHistory extends MembersHistory {
-  constructor(run: ObservedRun, nodes: number) {
-    super(run, nodes);
-    this.startMs.add(0, 0);
+  protected override progressAt(atMs: number, isOver: boolean, running: number): RunStatus {
+    return this.newsAt(atMs, isOver, running);
   }
 
   protected override handleEvent(viewer: number, event: DesignEvent): void {

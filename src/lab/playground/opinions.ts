@@ -4,7 +4,7 @@ import type { Verdict } from '../designs/status-change.ts';
 export const ListedAs = { Alive: 0, Suspect: 1, Dead: 2 } as const;
 export type ListedAs = (typeof ListedAs)[keyof typeof ListedAs];
 
-const OPINION_OF: Readonly<Record<Verdict, ListedAs>> = {
+export const OPINION_OF: Readonly<Record<Verdict, ListedAs>> = {
   alive: ListedAs.Alive,
   suspect: ListedAs.Suspect,
   dead: ListedAs.Dead,
@@ -24,10 +24,6 @@ export class Opinions {
     this.#opinions = new Uint8Array(nodes * nodes);
     this.suspectedBy = new Uint16Array(nodes);
     this.listedDeadBy = new Uint16Array(nodes);
-  }
-
-  of(viewer: number, node: number): ListedAs {
-    return this.#opinions[viewer * this.#nodes + node] as ListedAs;
   }
 
   apply(viewer: number, node: number, verdict: Verdict): void {

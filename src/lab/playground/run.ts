@@ -94,15 +94,15 @@ export class PlaygroundRun {
   /**
    * Writes the `NodeState` of all nodes at a time up to `elapsedMs`. In `members` follow the number
    * of others that suspect each node, and the number that list it as dead, and how each node lists
-   * the node that crashed last (`ListedAs`).
+   * the crashed node that it knows least about (`ListedAs`).
    */
   frameAt(atMs: number, into: Uint16Array): void {
     into.set(this.#history.valuesAt(atMs));
   }
 
   /**
-   * Number of running nodes that know the news at a time. In `members` the news is the latest
-   * crash.
+   * Number of running nodes that know the news at a time. In `members` these are the nodes that
+   * have no crash left to detect, while a crashed node is down.
    */
   knownAt(atMs: number): number {
     return this.#history.known.at(atMs);
