@@ -141,6 +141,7 @@ test('settings and faults outlive an error, a reload and a restart', async (cont
   page.removeAllListeners('console'); // Chromium reports each lost connection.
   await page.getByLabel('Nodes', { exact: true }).fill('7');
   await page.getByRole('row', { name: 'n6' }).waitFor();
+  await page.getByRole('slider').fill('2000');
   await page.getByRole('button', { name: 'Write on n0' }).click();
   const expectKept = async () => {
     await page.getByRole('alert').waitFor({ state: 'detached' });
@@ -191,4 +192,24 @@ test.for([
   const page = await open(context);
   await page.locator('.verdict').getByText(text).waitFor();
   expect(await page.locator('main').innerText()).not.toMatch(/Nothing was checked|`/);
+});
+
+test('faults survive an earlier fault and a new size, or a notice names them', async (context) => {
+  save(example('heartbeat.mjs'));
+  const page = await open(context);
+  const expectMarks = async (...labels: string[]) =>
+    expect
+      .poll(async () => page.locator('.timeline-marks button').allTextContents(), PATIENT)
+      .toEqual(labels);
+  await page.getByRole('slider').fill('1000');
+  await page.getByRole('button', { name: 'Crash n0' }).click();
+  await expectMarks('n0 crashes', 'n4 crashes');
+  await page.getByLabel('Nodes', { exact: true }).fill('3');
+  await page.getByText('no longer in the cluster: n4 crashes.').waitFor();
+  await expectMarks('n0 crashes');
+  await page.getByLabel('Nodes', { exact: true }).fill('6');
+  await expectMarks('n0 crashes', 'n4 crashes');
+  await page.getByRole('slider').fill('500');
+  await page.getByRole('button', { name: 'Crash n0' }).click();
+  await page.getByText('no longer in the cluster: n0 crashes.').waitFor();
 });

@@ -103,3 +103,10 @@ test('the CSV of a crash shows each detection, and the time on screen', async (c
   const [seconds] = rows.find(([, known]) => known === 7)!;
   expect(text).toContain(`within ${(seconds! - 5).toFixed(1)} s`);
 });
+
+test('a smaller cluster keeps its halves, and names the faults it leaves out', async (context) => {
+  const page = await open(context, '#v1&nodes=20&do=partition:0-9@1,crash:15@200', PAUSED);
+  await page.getByLabel('Number of agents').fill('12');
+  await page.getByRole('alert').getByText('these nodes: n15 crashes.').waitFor();
+  await page.getByText('a group of 6 nodes is cut off').waitFor();
+});

@@ -37,16 +37,17 @@ const TEXTS = {
   },
 };
 
+export function clickText(click: Click): string {
+  const texts = textsOf(TEXTS);
+  const nodes = 'nodes' in click ? click.nodes : [];
+  return texts[click.type](nodes.length === 1 ? `n${nodes[0]}` : texts.nodes(nodes.length));
+}
+
 /** What people or a lesson do to the cluster, in words and in the order of time. */
 const actions = computed((): readonly { atMs: number; text: string; click?: Click }[] => {
-  const texts = textsOf(TEXTS);
-  const textOf = (click: Click): string => {
-    const nodes = 'nodes' in click ? click.nodes : [];
-    return texts[click.type](nodes.length === 1 ? `n${nodes[0]}` : texts.nodes(nodes.length));
-  };
   return [
     ...sceneActions(settings.value),
-    ...clicks.value.map((click) => ({ atMs: click.atMs, text: textOf(click), click })),
+    ...clicks.value.map((click) => ({ atMs: click.atMs, text: clickText(click), click })),
   ].toSorted((a, b) => a.atMs - b.atMs);
 });
 

@@ -2,7 +2,8 @@ import type { JSX } from 'preact';
 import { printable } from '../../src/core/printable.ts';
 import { textsOf } from '../shared/language.ts';
 import { linkProblem, otherBuild, view } from './address.ts';
-import { shownRuns } from './playground.ts';
+import { clickText } from './click-list.tsx';
+import { shownRuns, skipped } from './playground.ts';
 import { VERSION } from './version.ts';
 
 const TEXTS = {
@@ -15,6 +16,8 @@ const TEXTS = {
     build: (other: string) =>
       `This link was created with hearsay ${other}. You're running ${VERSION}, so results may ` +
       'differ.',
+    skipped: (actions: string[]) =>
+      `Left out, because the cluster no longer has these nodes: ${actions.join('; ')}.`,
     failure: (problem: string) => `The simulation failed: ${problem}. Reload the page.`,
   },
   zh: {
@@ -25,6 +28,8 @@ const TEXTS = {
         : `链接${wrongPart(problem)}有误，请在下面选择一课。`,
     build: (other: string) =>
       `此链接由 hearsay ${other} 生成，当前版本是 ${VERSION}，结果可能不同。`,
+    skipped: (actions: string[]) =>
+      `集群中已没有相应的节点，以下操作被略过：${actions.join('；')}。`,
     failure: (problem: string) => `模拟失败：${problem}。请重新加载页面。`,
   },
 };
@@ -42,6 +47,7 @@ export function Notices(): JSX.Element {
   const notices = [
     linkProblem.value && texts[view.value === 'free' ? 'link' : 'lesson'](linkProblem.value),
     otherBuild.value && texts.build(otherBuild.value),
+    skipped.value.length > 0 ? texts.skipped(skipped.value.map(clickText)) : undefined,
     ...failures.map(texts.failure),
   ].filter((text) => text !== undefined);
   return (

@@ -1,6 +1,12 @@
 /** State of the page: what runs, which moment is shown, and what people chose. */
 import { batch, computed, effect, signal } from '@preact/signals';
-import { askedClicks, clicksFor, openingMs } from '../../src/lab/playground/chosen-clicks.ts';
+import {
+  askedClicks,
+  clicksFor,
+  openingMs,
+  skippedClicks,
+  type ChosenClicks,
+} from '../../src/lab/playground/chosen-clicks.ts';
 import {
   changeGiven,
   completeSettings,
@@ -23,7 +29,7 @@ import type { RunProgress } from './worker-messages.ts';
 
 const chosenRival = signal<Rival | undefined>(undefined);
 const given = signal<GivenSettings>({});
-const chosenClicks = signal<readonly Click[] | undefined>(undefined);
+const chosenClicks = signal<ChosenClicks | undefined>(undefined);
 export const settings = computed(() =>
   completeSettings(given.value, rivalPreset(chosenRival.value)),
 );
@@ -33,6 +39,10 @@ export const rival = computed(() =>
 );
 /** What happens to the cluster. */
 export const clicks = computed(() => clicksFor(settings.value, chosenClicks.value, rival.value));
+/** What people chose for nodes that the cluster now lacks. It returns if the cluster grows. */
+export const skipped = computed(() =>
+  chosenClicks.value ? skippedClicks(chosenClicks.value, settings.value.nodes) : [],
+);
 /** True if the run has other faults than those that the question asks about. */
 export const hasOwnFaults = computed(
   () => !isEqual(clicks.value, askedClicks(settings.value, rival.value)),
@@ -94,7 +104,7 @@ export function openRun(run: Pick<LinkedRun, 'settings' | 'clicks' | 'rival'>): 
   batch(() => {
     given.value = givenIn(run.settings);
     chosenRival.value = run.rival;
-    chosenClicks.value = isAsked ? undefined : run.clicks;
+    chosenClicks.value = isAsked ? undefined : { clicks: run.clicks, nodes: run.settings.nodes };
   });
   playFromStart(before);
 }
@@ -114,14 +124,18 @@ function isEqual(a: readonly Click[], b: readonly Click[]): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }
 
+function choose(chosen: readonly Click[]): void {
+  chosenClicks.value = { clicks: chosen, nodes: settings.value.nodes };
+}
+
 export function removeClick(click: Click): void {
-  chosenClicks.value = clicks.value.filter((other) => other !== click);
+  choose(clicks.value.filter((other) => other !== click));
   player.restart();
 }
 
 /** Does something to the cluster at the shown moment. */
 export function act(action: Action): void {
-  chosenClicks.value = [...clicks.value, { ...action, atMs: timeOfAction() }];
+  choose([...clicks.value, { ...action, atMs: timeOfAction() }]);
   player.play();
 }
 

@@ -22,7 +22,7 @@ export function Settings({ run }: { readonly run: OwnRecording }): JSX.Element {
           min={2}
           max={SHOWN_NODES_MAX}
           value={run.names.length}
-          onChange={(nodes) => void runWith({ nodes, faults: undefined })}
+          onChange={(nodes) => void runWith({ nodes })}
         />
       )}
       <Setting
@@ -52,23 +52,22 @@ function Setting(props: NumberFieldProps): JSX.Element {
   );
 }
 
-/** Each button adds a fault at the shown moment, and drops the later ones. */
+/** Each button adds a fault at the shown moment. */
 export function Faults({ run }: { readonly run: OwnRecording }): JSX.Element {
   const texts = textsOf(OWN_TEXTS);
   const node = run.names[selected.value]!;
   const view = views.value.running.get(node);
   const atMs = Math.floor(player.ms.value) + 1;
-  const past = run.faults.filter((fault) => fault.atMs < atMs);
   const button = (text: string, action: DemoAction): JSX.Element => (
     <button
       disabled={isRunning.value}
-      onClick={() => void runWith({ faults: [...past, { ...action, atMs }] }, atMs + 1)}
+      onClick={() => void runWith({ faults: [...run.faults, { ...action, atMs }] }, atMs + 1)}
     >
       {printable(text)}
     </button>
   );
   const cuts = cutsAt(run.faults, player.ms.value);
-  const writes = past.filter(({ type }) => type === 'command').length;
+  const writes = run.faults.filter(({ type }) => type === 'command').length;
   const argument = `x=${String.fromCodePoint(65 + (writes % 26))}`;
   return (
     <div class="row">

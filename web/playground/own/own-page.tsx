@@ -11,13 +11,13 @@ import { MeasureCharts } from './measure-charts.tsx';
 import { Faults, Settings } from './own-controls.tsx';
 import { OwnPicture } from './own-picture.tsx';
 import { choice, error, file, isRunning, outage, resetChoice } from './own-state.ts';
-import { pastEntries, player, recording, selected, tables } from './own-state.ts';
+import { pastEntries, player, recording, selected, skippedFaults, tables } from './own-state.ts';
 import { OwnStory } from './own-story.tsx';
 import { OwnTables } from './own-tables.tsx';
 import { OWN_TEXTS } from './own-texts.ts';
 import './own.css';
 import { Prose } from './prose.tsx';
-import { TimelineMarks } from './timeline-marks.tsx';
+import { faultLabel, TimelineMarks } from './timeline-marks.tsx';
 import { jsonText } from './value-text.ts';
 
 const LOG_LINES_MAX = 100;
@@ -35,6 +35,7 @@ export function OwnPage(): JSX.Element {
         <div class="screen">
           <Problem />
           {run?.fullMs !== undefined && <p class="notice">{texts.full(secondsOf(run.fullMs))}</p>}
+          <SkippedFaults />
           <div class="row">
             {run && <Settings run={run} />}
             {Object.keys(choice.value).length > 0 && error.value !== undefined && (
@@ -76,6 +77,16 @@ function Problem(): JSX.Element | null {
     <p class="notice" role="alert">
       {advice ? <Prose text={advice} /> : printable(message!)}
     </p>
+  );
+}
+
+function SkippedFaults(): JSX.Element {
+  const texts = textsOf(OWN_TEXTS);
+  const faults = skippedFaults.value.map(faultLabel);
+  return (
+    <div aria-live="polite">
+      {faults.length > 0 && <p class="notice">{texts.skipped(faults)}</p>}
+    </div>
   );
 }
 

@@ -6,6 +6,7 @@ import { Views } from '../../../src/lab/own/views.ts';
 import type { ServedFile } from '../../../src/lab/playground/served-file.ts';
 import { tokenHeaders } from '../../shared/token.ts';
 import { Player } from '../player.ts';
+import { fitFaults } from './fit-faults.ts';
 import { storyOf, type Sentence } from '../../../src/lab/own/story.ts';
 
 type Outage = 'lost' | 'refused';
@@ -23,6 +24,8 @@ export const file = signal<ServedFile>({
 export const outage = signal<Outage | undefined>(undefined);
 /** What people have changed. The tab keeps it through errors, reloads and server restarts. */
 export const choice = signal<PageChoice>({});
+/** The chosen faults that can't happen. The choice keeps them, in case the cluster grows again. */
+export const skippedFaults = computed(() => fitFaults(choice.value).skipped);
 /** Undefined before the first run, and after an `error`. */
 export const recording = signal<OwnRecording | undefined>(undefined);
 export const error = signal<string | undefined>(undefined);
@@ -90,7 +93,8 @@ export async function runWith(changes: PageChoice, fromMs?: number): Promise<voi
   request = new AbortController();
   isRunning.value = true;
   player.pause();
-  const path = `own/run?choice=${encodeURIComponent(json)}`;
+  const faults = choice.value.faults && fitFaults(choice.value).kept;
+  const path = `own/run?choice=${encodeURIComponent(JSON.stringify({ ...choice.value, faults }))}`;
   const answer = await get<{ run?: OwnRecording; error?: string }>(path, request.signal);
   if (typeof answer === 'string') return;
   batch(() => {

@@ -13,6 +13,8 @@ const en = {
   },
   full: (seconds: number) =>
     `This run is too large to show packets, states and logs after ${seconds} s.`,
+  skipped: (faults: readonly string[]) =>
+    `Left out, because the node is down or no longer in the cluster: ${faults.join('; ')}.`,
   nodes: 'Nodes',
   fixedNodes: (count: number) => `Nodes: ${count}`,
   loss: 'Packet loss (%)',
@@ -110,6 +112,7 @@ const zh: typeof en = {
     refused: () => '演练场不接受这个标签页的链接。请打开它输出的链接。',
   },
   full: (seconds) => `数据量太大，第 ${seconds} 秒之后的数据包、状态和日志不再显示。`,
+  skipped: (faults) => `节点已停机或已不在集群中，以下操作被略过：${faults.join('；')}。`,
   nodes: '节点数',
   fixedNodes: (count) => `节点数：${count}`,
   loss: '丢包率，%',

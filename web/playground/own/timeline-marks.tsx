@@ -75,14 +75,20 @@ function marksOf(run: OwnRecording): Mark[] {
     ...run.warnings.map(({ atMs }): Mark => ({ atMs, label: texts.warning, kind: 'is-suspect' })),
     ...run.faults.map((fault) => ({
       atMs: fault.atMs,
-      label: printable(`${subjectOf(fault)} ${texts.faults[fault.type] ?? fault.type}`.trim()),
+      label: faultLabel(fault),
       detail: textsOf(STORY_TEXTS).fault(fault),
     })),
   ];
 }
 
+export function faultLabel(fault: ScenarioFault): string {
+  const name = textsOf(OWN_TEXTS).faults[fault.type] ?? fault.type;
+  return printable(`${subjectOf(fault)} ${name}`.trim());
+}
+
 function subjectOf(fault: ScenarioFault): string {
   if ('pairs' in fault) return fault.pairs[0]?.join('–') ?? '';
+  if ('groups' in fault && fault.groups[0]?.length === 1) return fault.groups[0][0]!;
   if ('loss' in fault) return `${Math.round(100 * fault.loss)}%`;
   if ('fraction' in fault) return `${Math.round(100 * fault.fraction)}%`;
   return ('node' in fault && fault.node) || '';
