@@ -82,7 +82,7 @@ const CHECKS: Record<Exclude<StepName, 'keys' | 'push-sum'>, Check> = {
     answer.isAt(/agree after (\S+) s/, screen.whenAll('version', 2));
   },
   rumor(answer, screen) {
-    const missed = answer.number(/misses (\d+) of/);
+    const missed = answer.text.includes('reaches all') ? 0 : answer.number(/misses (\d+) of/);
     expect(screen.legendAt()[NodeState.Unaware]).toBe(missed);
     expect(screen.run.statusAt(screen.run.elapsedMs, true)).toMatchObject(
       missed === 0 ? { type: 'converged' } : { type: 'ended', missed },

@@ -102,13 +102,20 @@ const FINDINGS: { [S in StepName]: (results: Results<S>, value: string) => Findi
     const each = RUMOR_ROUNDS * Number(fanout);
     const missed = runs.map(({ messages }) => 200 - messages['rumor']!.count / each);
     const percent = fixed((100 * mean(missed)) / 200, 2);
+    const [en, zh] =
+      missed[0] === 0
+        ? ['reaches all 200 nodes', '全部收到了谣言']
+        : [
+            `misses ${missed[0]} of 200 nodes: those that no peer happened to pick`,
+            `漏掉了 ${missed[0]} 个`,
+          ];
     return {
       en:
-        `Each node stops after ${each} messages. This rumor misses ${missed[0]} of 200 nodes: ` +
-        `those that no peer happened to pick. The average over ${RUNS} runs is ${percent}%.`,
+        `Each node stops after ${each} messages. This rumor ${en}. ` +
+        `On average over ${RUNS} runs, a rumor misses ${percent}%.`,
       zh:
         `每个节点发出 ${each} 条消息就停止，从未被选中的节点便会漏掉。` +
-        `图中 200 个节点漏掉了 ${missed[0]} 个，${RUNS} 次运行平均漏掉 ${percent} %。`,
+        `图中 200 个节点${zh}，${RUNS} 次运行平均漏掉 ${percent} %。`,
     };
   },
   repair([run], value) {

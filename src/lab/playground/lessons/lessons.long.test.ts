@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { openingMs } from '../chosen-clicks.ts';
 import type { Field } from '../packet-words.ts';
+import { rivalSettings } from '../rival.ts';
 import { PlaygroundRun } from '../run.ts';
 import { lessonAnswer } from './answers.ts';
 import { EXPERIMENTS } from './experiments.ts';
@@ -96,9 +97,9 @@ test('helpers bridge the broken link', () => {
   expect(helped!.measures['falseSuspicions']).toBeLessThan(alone!.measures['falseSuspicions']!);
 });
 
-test.for(COURSE)('the run of $step stops three or four times', ({ lesson, step }) => {
+test.for(COURSE)('the run of $step stops three to five times', ({ lesson, step }) => {
   const moments = lessonMoments(choiceOf(`${lesson}&step=${step}`));
-  expect([3, 4]).toContain(moments.length);
+  expect([3, 4, 5]).toContain(moments.length);
   expect(JSON.stringify(moments)).not.toMatch(/undefined|NaN|null|Infinity/);
   for (const { zh } of moments) expect(zh).not.toMatch(/[a-z]{3}/);
 });
@@ -130,6 +131,37 @@ test('the default run of SWIM stops at a second hop of the suspicion', () => {
   const tellerOf = (name?: string) => events.find((entry) => entry.node === name)?.from;
   expect(events.at(-1)!.type).toBe('suspect');
   expect(tellerOf(tellerOf(`n${node}`))).toBeDefined();
+});
+
+test.for(['3', '1', '0'])(
+  'the story with %s helpers shows the false suspicion, if any',
+  (value) => {
+    const choice = choiceOf(`failures&step=link&value=${value}`);
+    const isTold = lessonMoments(choice).some(({ en }) => en.includes('which is healthy'));
+    expect(isTold).toBe(!lessonAnswer(choice).en.includes('False suspicions: 0'));
+  },
+);
+
+test("the rumor's story goes on until anti-entropy has reached every node", () => {
+  const choice = choiceOf('rumors');
+  const rival = new PlaygroundRun(rivalSettings(lessonRun(choice)!.settings, 'anti-entropy'));
+  const { atMs } = lessonMoments(choice).at(-1)!;
+  rival.advanceTo(atMs);
+  expect(rival.knownAt(atMs)).toBe(200);
+});
+
+test('a rumor that misses nobody says so', () => {
+  expect(lessonAnswer(choiceOf('rumors&value=3')).en).toContain(
+    'This rumor reaches all 200 nodes.',
+  );
+});
+
+test.for([
+  ['seed=2', 'n3 suspects n5 too. Its timer expires first'],
+  ['value=crash&seed=3', "n1's timer expires"],
+  ['value=crash&seed=10', "n7's timer expires"],
+])("with %s, SWIM's story ends with the timer that expires", ([link, text]) => {
+  expect(lessonMoments(choiceOf(`failures&step=timeout&${link}`)).at(-1)!.en).toContain(text);
 });
 
 test.for([

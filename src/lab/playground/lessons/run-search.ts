@@ -15,7 +15,7 @@ export class RunSearch {
   readonly run: PlaygroundRun;
   readonly recording: Recording;
 
-  constructor({ clicks, settings }: LinkedRun) {
+  constructor({ clicks, settings }: Pick<LinkedRun, 'clicks' | 'settings'>) {
     this.run = new PlaygroundRun(settings, clicks);
     this.recording = this.run.record();
   }

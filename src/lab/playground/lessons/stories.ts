@@ -5,6 +5,7 @@
 import { count } from '../answer-text.ts';
 import type { LogEntry } from '../event-log.ts';
 import type { Packet } from '../packet-log.ts';
+import { rivalSettings } from '../rival.ts';
 import { lessonRun, type LessonChoice, type StepName } from './lessons.ts';
 import { keysStory, pushSumStory } from './model-stories.ts';
 import { at, type Moment } from './moment.ts';
@@ -92,6 +93,8 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     const reached = search.run.knownAt(NEVER);
     const lastMs = search.when((ms) => search.run.knownAt(ms) === reached);
     const missed = 200 - reached;
+    const { clicks, settings } = search.run;
+    const rival = new RunSearch({ clicks, settings: rivalSettings(settings, 'anti-entropy') });
     return [
       ...spreading(search),
       missed === 0
@@ -102,10 +105,15 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
           )
         : at(
             lastMs,
-            `The rumor spreads no further, missing ${missed} of the nodes. Anti-entropy keeps ` +
-              'going.',
+            `The rumor spreads no further, missing ${missed} of the nodes. Anti-entropy ` +
+              'never stops.',
             `此后谣言再没传给新的节点，漏掉了 ${missed} 个；反熵则不会停止。`,
           ),
+      at(
+        rival.when((ms) => rival.run.knownAt(ms) === 200),
+        'Anti-entropy has reached all 200 nodes.',
+        '反熵已传遍全部 200 个节点。',
+      ),
     ];
   },
   repair(search, value) {
@@ -170,7 +178,11 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
     const [suspect, dead] = [verdict(search, 'suspect'), verdict(search, 'dead')];
     const sourceOf = (name: string | undefined): string | undefined =>
       search.recording.events!.entries.find(({ node }) => node === name)?.from;
-    const hop = search.entry('suspect', ({ from }) => sourceOf(from) !== undefined);
+    // A short timer can expire before the suspicion has taken a second hop.
+    const hop = search.entry(
+      'suspect',
+      ({ atMs, from }) => atMs < dead.atMs && sourceOf(from) !== undefined,
+    );
     const source = sourceOf(hop.from);
     return [
       value === 'crash'
@@ -200,11 +212,17 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
         `The suspicion spreads by gossip: ${source} told ${hop.from}, which now tells ${hop.node}.`,
         `怀疑逐跳传开：${source} 告诉了 ${hop.from}，${hop.from} 又告诉了 ${hop.node}。`,
       ),
-      at(
-        dead,
-        `${dead.node}'s timer expires with no word from n5, so it declares n5 dead.`,
-        `${dead.node} 的倒计时结束，n5 仍无音讯，于是被判定死亡。`,
-      ),
+      dead.node === suspect.node
+        ? at(
+            dead,
+            `${dead.node}'s timer expires with no word from n5, so it declares n5 dead.`,
+            `${dead.node} 的倒计时结束，n5 仍无音讯，于是被判定死亡。`,
+          )
+        : at(
+            dead,
+            `${dead.node} suspects n5 too. Its timer expires first, so it declares n5 dead.`,
+            `${dead.node} 也在怀疑 n5，它自己的倒计时最先结束，于是判定 n5 死亡。`,
+          ),
     ];
   },
   refutation(search) {
@@ -248,7 +266,7 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
       `${a} pings ${b}, but the broken link drops the ping.`,
       `${a} 探测 ${b}，但消息丢在了中断的链路上。`,
     );
-    if (helpers === '0') return [lost, ...falseSuspicion(search)];
+    if (helpers === '0') return [lost, ...falseSuspicion(search, false)];
     const request = search.packet('ping-request', ping.sentMs, ({ from }) => from === ping.from)!;
     const helper = request.to;
     const relayed = search.packet(
@@ -279,6 +297,7 @@ const STORIES: Record<Exclude<StepName, 'keys' | 'push-sum'>, Story> = {
         `n${helper} forwards the reply to ${a}: ${b} is alive.`,
         `n${helper} 把回应转给 ${a}：${b} 还活着。`,
       ),
+      ...falseSuspicion(search, true),
     ];
   },
   merge(search) {
@@ -480,15 +499,21 @@ function spreading(search: RunSearch): Moment[] {
   ];
 }
 
-function falseSuspicion(search: RunSearch): Moment[] {
+function falseSuspicion(search: RunSearch, hasHelpers: boolean): Moment[] {
   const suspect = search.entry('suspect');
   const { about, node } = suspect;
   return [
-    at(
-      suspect,
-      `Without indirect pings, ${node} suspects ${about}, which is healthy.`,
-      `没有节点帮忙，${node} 只好怀疑其实正常的 ${about}。`,
-    ),
+    hasHelpers
+      ? at(
+          suspect,
+          `Later, no helper replies in time, so ${node} suspects ${about}, which is healthy.`,
+          `后来有一次，代为探测也没能及时得到回应，${node} 便怀疑了其实正常的 ${about}。`,
+        )
+      : at(
+          suspect,
+          `Without indirect pings, ${node} suspects ${about}, which is healthy.`,
+          `没有节点帮忙，${node} 只好怀疑其实正常的 ${about}。`,
+        ),
     at(
       search.entry('alive', (entry) => entry.about === about && entry.node === node),
       `Other nodes have relayed the suspicion to ${about}, and its refutation back to ${node}.`,
