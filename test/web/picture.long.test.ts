@@ -322,3 +322,17 @@ test('in dark mode, the nodes that a rumor missed stand out', async (context) =>
   }`);
   await expect.poll(bright, PATIENT).toBeGreaterThan(199 * 10);
 });
+
+test.for([844, 667])(
+  'in landscape at %i px, the story leaves the picture in view',
+  async (width, context) => {
+    const viewport = { width, height: 375 };
+    const page = await open(context, '#v1&lesson=failures&step=timeout', { ...PAUSED, viewport });
+    await page.getByRole('button', { name: 'Moment 2' }).click();
+    const picture = (await page.locator('.picture').boundingBox())!;
+    const story = (await page.locator('.story').boundingBox())!;
+    expect(picture.x + picture.width).toBeLessThanOrEqual(story.x);
+    expect(picture.y).toBeGreaterThanOrEqual(0);
+    expect(picture.y + picture.height).toBeLessThanOrEqual(viewport.height);
+  },
+);
