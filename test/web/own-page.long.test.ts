@@ -213,3 +213,23 @@ test('faults survive an earlier fault and a new size, or a notice names them', a
   await page.getByRole('button', { name: 'Crash n0' }).click();
   await page.getByText('no longer in the cluster: n0 crashes.').waitFor();
 });
+
+test('the crashed node is in view among eight, and a fault keeps the focus', async (context) => {
+  save(example('heartbeat.mjs'));
+  const page = await open(context);
+  await page.getByLabel('Nodes', { exact: true }).fill('8');
+  const column = (await page.getByRole('columnheader', { name: 'n7' }).boundingBox())!;
+  const panel = (await page.locator('.tables').boundingBox())!;
+  expect(column.x + column.width).toBeLessThan(panel.x + panel.width);
+  await page.getByRole('button', { name: 'Isolate n0' }).press('Enter');
+  await page.getByRole('button', { name: 'Heal the network' }).waitFor();
+  expect(await page.locator('button:focus').allTextContents()).toEqual(['Heal the network']);
+});
+
+test('the advice for an infinite loop follows the language', async (context) => {
+  save('export default () => { for (;;); }');
+  const page = await open(context);
+  await page.getByRole('alert').getByText('look for an infinite loop').waitFor();
+  await page.getByRole('combobox').first().selectOption({ label: '中文' });
+  expect(await page.getByRole('alert').textContent()).toMatch(/agent\.mjs.*请检查是否有死循环/);
+});

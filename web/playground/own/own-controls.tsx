@@ -60,8 +60,12 @@ export function Faults({ run }: { readonly run: OwnRecording }): JSX.Element {
   const atMs = Math.floor(player.ms.value) + 1;
   const button = (text: string, action: DemoAction): JSX.Element => (
     <button
-      disabled={isRunning.value}
-      onClick={() => void runWith({ faults: [...run.faults, { ...action, atMs }] }, atMs + 1)}
+      // A disabled button would lose the focus.
+      aria-disabled={isRunning.value}
+      onClick={() => {
+        if (!isRunning.value)
+          void runWith({ faults: [...run.faults, { ...action, atMs }] }, atMs + 1);
+      }}
     >
       {printable(text)}
     </button>

@@ -70,12 +70,13 @@ export function OwnPage(): JSX.Element {
 }
 
 function Problem(): JSX.Element | null {
-  const advice = outage.value && textsOf(OWN_TEXTS).outages[outage.value](location.port);
+  const texts = textsOf(OWN_TEXTS);
+  const advice = outage.value && texts.outages[outage.value](location.port);
   const message = error.value ?? recording.value?.error;
   if ((advice ?? message) === undefined) return null;
   return (
     <p class="notice" role="alert">
-      {advice ? <Prose text={advice} /> : printable(message!)}
+      {advice ? <Prose text={advice} /> : printable(texts.error(message!))}
     </p>
   );
 }

@@ -16,7 +16,7 @@ export function OwnTables({ run }: { readonly run: OwnRecording }): JSX.Element 
     <section class="panel tables" tabIndex={0}>
       {packet && <PacketCard packet={packet} />}
       {tables.value.map((table) => (
-        <AllRows key={table} names={run.names} table={table} />
+        <AllRows key={table} run={run} table={table} />
       ))}
       {hasState.value && <StateTable names={run.names} />}
       {tables.value.length === 0 && !hasState.value && (
@@ -27,17 +27,21 @@ export function OwnTables({ run }: { readonly run: OwnRecording }): JSX.Element 
 }
 
 function AllRows({
-  names,
+  run: { faults, names },
   table,
 }: {
-  readonly names: readonly string[];
+  readonly run: OwnRecording;
   readonly table: Table;
 }): JSX.Element {
   const texts = textsOf(OWN_TEXTS);
   const rows = names.map((name) => views.value.running.get(name)?.[table]);
+  // Only the first few columns fit, so nodes with a fault come first.
+  const failing = faults.flatMap(
+    (fault) => (fault.type !== 'command' && 'node' in fault && fault.node) || [],
+  );
   const all =
     table === 'members'
-      ? names
+      ? [...new Set([...failing, ...names])]
       : [...new Set(rows.flatMap((row) => [...(row?.keys() ?? [])]))].sort();
   const keys = all.slice(0, COLUMNS_MAX);
   const cell = (value = '–'): JSX.Element => (

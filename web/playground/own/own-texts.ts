@@ -11,6 +11,7 @@ const en = {
     refused: (_port: string) =>
       "The playground doesn't accept this tab's link. Open the link that it printed.",
   },
+  error: (message: string) => message,
   full: (seconds: number) =>
     `This run is too large to show packets, states and logs after ${seconds} s.`,
   skipped: (faults: readonly string[]) =>
@@ -111,6 +112,12 @@ const zh: typeof en = {
       `演练场没有响应。请加上 \`--port ${port}\` 重新执行原来的命令，本页会自动重连，设置和故障都会保留。`,
     refused: () => '演练场不接受这个标签页的链接。请打开它输出的链接。',
   },
+  // The server reports errors in English.
+  error: (message) =>
+    message.replace(
+      /the code has not returned after (\d+) s: .*node\.after\(ms, run\)/,
+      '代码运行 $1 秒后仍未返回，请检查是否有死循环。node.now 在函数执行期间不会前进，需要等待时请用 node.after(ms, run)',
+    ),
   full: (seconds) => `数据量太大，第 ${seconds} 秒之后的数据包、状态和日志不再显示。`,
   skipped: (faults) => `节点已停机或已不在集群中，以下操作被略过：${faults.join('；')}。`,
   nodes: '节点数',
