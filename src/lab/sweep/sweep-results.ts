@@ -39,9 +39,9 @@ export interface SweepRow extends ComparisonEnding {
   /** Name of the first violated check. */
   readonly violatedCheck?: string;
   readonly traceHash: string;
-  /** Missing in files of release 0.9 and earlier, like `details`. */
+  /** @internal Missing in files of release 0.9 and earlier, like `details`. */
   readonly setup?: Setup;
-  /** The rest of the result, for curves and the report of `sim run`. */
+  /** @internal The rest of the result, for curves and the report of `sim run`. */
   readonly details?: Omit<MeasuredRun, 'seed' | 'traceHash' | 'measures'>;
 }
 
