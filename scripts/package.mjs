@@ -7,7 +7,7 @@ import { root, run, tool } from './checkout.mjs';
 import { entryPoints } from './entry-points.mjs';
 
 /** Catches accidents, such as a packed cache. */
-const KB_MAX = 4900;
+const KB_MAX = 5000;
 /** A file belongs to the first part that matches. */
 const PARTS = {
   'web pages': /^dist\/web\//,

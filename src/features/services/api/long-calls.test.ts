@@ -22,7 +22,7 @@ async function counting() {
       for await (const item of nodes.g.services.stream(skill, payload, options))
         await sleep('g', items.push(item) && readMs);
     };
-    const error = await world.until<any>(loop().catch((thrown) => thrown));
+    const error = await world.until<Error | undefined>(loop().catch((thrown) => thrown));
     return { count: items.length, error: error?.message };
   };
   return { ...all, read, figures: () => nodes.a.services.report(undefined).served[0]! };

@@ -5,7 +5,8 @@ import { Declined } from '../../kit/declined.ts';
 import type { ServiceMessage } from '../../kit/received-message.ts';
 
 type Name = 'a' | 'b';
-type Handler = (message: ServiceMessage<any>, name: Name) => unknown;
+type Failure = Error & { code: string; cause: Error };
+type Handler = (message: ServiceMessage<number[]>, name: Name) => unknown;
 
 async function chats(workers: Name[] = ['a']) {
   const all = await worldCluster(['g', 'h', ...workers]);
@@ -13,15 +14,16 @@ async function chats(workers: Name[] = ['a']) {
   const log: string[] = [];
   const serve = async (handler: Handler, options = {}) => {
     for (const name of workers)
-      nodes[name].services.serve('chat', (message) => handler(message, name), options);
+      nodes[name].services.serve<number[]>('chat', (message) => handler(message, name), options);
     await world.run(1000);
   };
   const talk: Handler = async ({ key, payload: [id, ms] }, name) => {
     log.push(`${key} ${id} starts`);
-    await sleep(name, ms);
+    await sleep(name, ms!);
     log.push(`${key} ${id} ends`);
   };
-  const errorOf = (call: Promise<unknown>) => world.until<any>(call.catch((error) => error));
+  const errorOf = (call: Promise<unknown>) =>
+    world.until(call.catch((error) => error) as Promise<Failure>);
   return { ...all, errorOf, log, serve, talk };
 }
 
@@ -102,11 +104,11 @@ describe('Declined', () => {
 
   test('a call returns to the owner of its key while the second choice is busy', async () => {
     const { log, nodes, serve, settle, sleep } = await chats(['a', 'b']);
-    await serve(({ payload: ms }, name) => {
+    await serve(({ payload: [ms = 0] }, name) => {
       if (ms === 0 && log.push(name) === 1) throw new Declined('429', { retryAfterMs: 500 });
       return sleep(name, ms).then(() => name);
     });
-    const send = (key: string, ms: number) => nodes.g.services.send('chat', ms, { key });
+    const send = (key: string, ms: number) => nodes.g.services.send('chat', [ms], { key });
     const keys = [...'cdefghij'];
     const owners = await settle(...keys.map((key) => send(key, 1)));
     void send(keys[owners.indexOf('b')]!, 60_000).catch(() => {});
