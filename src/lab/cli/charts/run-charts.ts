@@ -1,4 +1,5 @@
-import { quantile, sorted } from '../../basics/statistics.ts';
+import { mean, quantile, sorted } from '../../basics/statistics.ts';
+import { bySetting } from '../../runner/experiment.ts';
 import { SPREAD_PERCENTS, type SpreadTimes } from '../../measures/change-spread.ts';
 import { CHANGE_KINDS, type ChangeKind } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
@@ -9,15 +10,24 @@ import { shownMeasure } from '../text/measures.ts';
 import { panelsBy, type Chart } from './chart.ts';
 import { lineChart } from './setting-charts.ts';
 
+const SMOOTHED_SAMPLES = 4;
+
 /** The errors of the member lists over time, with a line for each setting. Only under churn. */
 export function churnCharts(rows: readonly SweepRow[], texts: SimTexts): Chart[] {
   const { chart: title, time } = texts.run.churn;
-  const samples = rows.flatMap(({ details, settings }) =>
-    (details?.listErrors ?? []).map(({ atMs, ...measures }) => ({
-      settings: { ...settings, [time]: atMs },
-      measures,
-    })),
-  );
+  const samples = bySetting(rows).flatMap((same) => {
+    const all = same.flatMap(({ details }) => details?.listErrors ?? []);
+    // A single moment depends on whether a node was just replaced.
+    const stepMs = SMOOTHED_SAMPLES * (all[0]?.atMs ?? 0);
+    const spans = Map.groupBy(all, ({ atMs }) => Math.ceil(atMs / stepMs - 0.01));
+    return Array.from(spans, ([i, some]) => ({
+      settings: { ...same[0]!.settings, [time]: Math.round(i * stepMs) },
+      measures: {
+        staleMembers: mean(some.map(({ staleMembers }) => staleMembers)),
+        missingMembers: mean(some.map(({ missingMembers }) => missingMembers)),
+      },
+    }));
+  });
   const measures = twinsOf('staleMembers').map((key) => shownMeasure(key, texts));
   return samples.length > 0 ? [{ ...lineChart(samples, time, measures, texts), title }] : [];
 }

@@ -72,7 +72,8 @@ export function timeCharts(results: SweepResults, key: string, lang: Language): 
   const [rows, texts] = [labelledRows(results, lang), SIM_TEXTS[lang]];
   const footnote = aboutText(rows, texts);
   const charts = [...roundCharts(rows, key, texts), ...churnCharts(rows, texts)];
-  return charts.map((chart) => ({ ...chart, footnote }));
+  const subtitle = sentences(warningsFor('').headline.map((one) => warningText(one, rows, texts)));
+  return charts.map((chart) => ({ ...chart, ...(subtitle && { subtitle }), footnote }));
 }
 
 /** What a report adds to the means, unless the settings are too many to tell apart. */
