@@ -81,6 +81,7 @@ test('[DONE] ends a stream whose connection stays open', async () => {
 test.for([
   [JSON_TYPE, ''],
   [LINES, ''],
+  [EVENTS, ''],
   [EVENTS, 'data: '],
   [EVENTS, '\n: ping\ndata: '],
 ] as const)('an endless value of %s is cut off (%j)', async ([type, start]) => {

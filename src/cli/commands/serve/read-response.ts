@@ -46,11 +46,12 @@ async function* readEvents(texts: AsyncIterable<string>): AsyncGenerator {
     onEvent: (event) => events.push(event) && seen.add('event'),
     onError: ({ type }) => seen.add(type),
   });
-  let last = '\n';
+  let [last, size] = ['\n', 0];
   for await (last of texts) {
     parser.feed(last);
     if (yield* itemsOf(events.splice(0))) return;
     if (seen.has('max-buffer-size-exceeded')) throw new Error(TOO_LARGE);
+    if (!seen.has('event')) checkSize((size += last.length));
   }
   const isComplete = /[\r\n]$/.test(last);
   if (isComplete) parser.feed('\n\n'); // Some servers leave out the last blank line.
