@@ -47,7 +47,7 @@ export interface JsonContent<V = Json> {
   readonly base64?: string | undefined;
 }
 
-/** An error as the daemon sends it. `cause` is a handler's `message` and `code`. */
+/** An error as the daemon sends it. `cause` has the fields of a handler's error. */
 export interface ErrorFields {
   readonly code: ErrorCode;
   readonly message: string;

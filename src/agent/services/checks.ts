@@ -12,10 +12,8 @@ export const CHECKS = {
   async http(target: string, signal: AbortSignal, timeoutMs: number, more = {}): Promise<void> {
     const url = new URL(target);
     const { get } = url.protocol === 'https:' ? await import('node:https') : loadHttp();
-    const request = get(url, { agent: false, headers: { ...HEADERS, ...more } }).on(
-      'error',
-      () => {},
-    );
+    const headers = { ...HEADERS, ...more };
+    const request = get(url, { agent: false, headers }).on('error', () => {});
     const [response] = (await once(request, 'response', { signal }).catch((error: unknown) => {
       request.destroy();
       const isPlain = (error as NodeJS.ErrnoException).code === 'EPROTO';

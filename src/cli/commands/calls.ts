@@ -85,7 +85,7 @@ async function call(
   } catch (error) {
     if (!(error instanceof HearsayError)) throw error;
     const { data } = Object(error.cause) as { readonly data?: unknown };
-    if (data !== undefined) error.message += `: ${JSON.stringify(data)}`;
+    if (data !== undefined) writeError(`the error's data: ${JSON.stringify(data)}`);
     if (error.code !== 'NO_SUCH_MEMBER') throw error;
     writeError(`${error.message}; \`hearsay services\` lists the skills`);
     process.exitCode = ExitCode.Failed;

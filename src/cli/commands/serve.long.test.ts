@@ -39,6 +39,24 @@ test('it joins the cluster of its working directory, wherever it is installed', 
   expect(program.run(['services'], options).out).toMatch(/count +FAILING/);
 });
 
+test("`call` prints a refusal's body, and a check sends the headers", async (context) => {
+  const server = createServer(({ headers, method }, response) => {
+    const status = headers.authorization !== 't' ? 401 : method === 'GET' ? 200 : 422;
+    response.writeHead(status, { 'content-type': 'application/json' }).end('{"field":"n"}');
+  });
+  const [port] = await freePorts(1);
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  context.onTestFinished(() => void server.close());
+  const options = { cwd: program.folder, env: { HEARSAY_ONE_MACHINE: '1' } };
+  const flags = ['--check', '/health', '--header', 'authorization: t'];
+  const serve = program.spawn(['serve', 'sum', `http://127.0.0.1:${port}/`, ...flags], options);
+  let log = '';
+  serve.stderr.on('data', (text) => (log += text));
+  await until('it serves', () => log.includes('serves "sum"'));
+  const call = program.spawn(['call', 'sum', '--idle', '60'], options);
+  expect((await call.stderr.toArray()).join('')).toMatch(/data: \{"field":"n"\}\n.*status 422\n$/);
+});
+
 test.for([
   [['localhost:8000'], 'url: expected one like http://'],
   [['http://127.0.0.1:1', '--check', '//127.0.0.2/health'], '--check: expected a path'],

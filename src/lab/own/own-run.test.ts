@@ -132,11 +132,11 @@ test('a newcomer of churn takes the place of its predecessor in the topology', a
 });
 
 test("a protocol with a member list isn't told about churn", async () => {
-  const design: LabProgram = (node) => ({
-    receive() {},
-    members: () => ({}),
-    state: () => [...node.peers, ...node.pickPeers(5)],
-  });
+  const design: LabProgram = (node) => {
+    let seen: string[] = [];
+    node.every(500, () => (seen = [...node.peers, ...node.pickPeers(5)]));
+    return { receive() {}, members: () => ({}), state: () => seen };
+  };
   const timeline = [{ atMs: 0, type: 'churn', rate: '2/s', forMs: '10s' }];
   const { states } = await simulate({ design, nodes: 6, timeline });
   expect(new Set(states['n0'] as string[])).toEqual(new Set(['n1', 'n2', 'n3', 'n4', 'n5']));
