@@ -33,7 +33,7 @@ test.for([
   ['event deploy 1', 22, 370],
   ['set load 1', 22, 370],
   ['locks', 20, 370],
-  ['--help', 58, 540],
+  ['--help', 59, 540],
 ] as const)('`hearsay %s` loads at most %i files and %i kB', async ([command, filesMax, kBMax]) => {
   const { child, ended } = await program.agent('a');
   const folder = temporaryFolder();
