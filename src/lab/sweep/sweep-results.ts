@@ -16,7 +16,7 @@ export interface SweepHead {
 
 export interface SweepResults {
   readonly head: SweepHead;
-  readonly rows: readonly SweepRow[];
+  readonly rows: readonly DetailedRow[];
 }
 
 export function headOf({ leftOut, parameters, runs }: SweepPlan): SweepHead {
@@ -39,9 +39,12 @@ export interface SweepRow extends ComparisonEnding {
   /** Name of the first violated check. */
   readonly violatedCheck?: string;
   readonly traceHash: string;
-  /** @internal Missing in files of release 0.9 and earlier, like `details`. */
+}
+
+/** A row as the commands save it. Files of release 0.9 and earlier lack these fields. */
+export interface DetailedRow extends SweepRow {
   readonly setup?: Setup;
-  /** @internal The rest of the result, for curves and the report of `sim run`. */
+  /** The rest of the result, for curves and the report of `sim run`. */
   readonly details?: Omit<MeasuredRun, 'seed' | 'traceHash' | 'measures'>;
 }
 
@@ -66,14 +69,13 @@ export function sweepRow(run: SweepRun, result: MeasuredRun): SweepRow {
   };
 }
 
-/** The same with all that the reports and warnings of the commands need. */
-export function detailedRow(run: SweepRun, result: MeasuredRun): SweepRow {
+export function detailedRow(run: SweepRun, result: MeasuredRun): DetailedRow {
   const { seed: _seed, traceHash: _hash, measures: _measures, ...details } = result;
   return { ...sweepRow(run, result), setup: setupOf(run.scenario), details };
 }
 
 /** Restores the result of a detailed row. */
-export function resultOf({ details, measures, seed, traceHash }: SweepRow): MeasuredRun {
+export function resultOf({ details, measures, seed, traceHash }: DetailedRow): MeasuredRun {
   return { seed, traceHash, measures, ...details! };
 }
 

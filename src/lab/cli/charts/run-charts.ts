@@ -4,7 +4,7 @@ import { SPREAD_PERCENTS, type SpreadTimes } from '../../measures/change-spread.
 import { CHANGE_KINDS, type ChangeKind } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
 import type { SimTexts } from '../text/english.ts';
-import type { SweepRow } from '../../sweep/sweep-results.ts';
+import type { DetailedRow } from '../../sweep/sweep-results.ts';
 import { twinsOf } from '../../sweep/sweep-summary.ts';
 import { shownMeasure } from '../text/measures.ts';
 import { panelsBy, type Chart } from './chart.ts';
@@ -13,7 +13,7 @@ import { lineChart } from './setting-charts.ts';
 const SMOOTHED_SAMPLES = 4;
 
 /** The errors of the member lists over time, with a line for each setting. Only under churn. */
-export function churnCharts(rows: readonly SweepRow[], texts: SimTexts): Chart[] {
+export function churnCharts(rows: readonly DetailedRow[], texts: SimTexts): Chart[] {
   const { chart: title, time } = texts.run.churn;
   const samples = bySetting(rows).flatMap((same) => {
     const all = same.flatMap(({ details }) => details?.listErrors ?? []);

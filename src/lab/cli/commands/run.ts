@@ -14,7 +14,7 @@ import { ownMeasureNames, startMeasures } from '../../scenario/measure-scenario.
 import type { MeasuredRun, Measures } from '../../scenario/measure-scenario.ts';
 import { recordTimeline } from '../../scenario/timeline.ts';
 import type { SweepPlan } from '../../sweep/sweep-plan.ts';
-import { resultOf, withTitles, type SweepRow } from '../../sweep/sweep-results.ts';
+import { resultOf, withTitles, type DetailedRow } from '../../sweep/sweep-results.ts';
 import { dimensionsOf } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 import { churnCharts, detectionChart, spreadChart } from '../charts/run-charts.ts';
@@ -126,7 +126,7 @@ async function runAndReport(command: Command, plan: SweepPlan): Promise<void> {
 /** Prints the prediction itself, because real agents take minutes after it. */
 async function answer(
   given: Scenario,
-  rows: readonly SweepRow[],
+  rows: readonly DetailedRow[],
   flags: RunFlags,
 ): Promise<Answer> {
   const drawn = (seed: number): Scenario => drawScenario({ ...given, seed });

@@ -3,7 +3,7 @@ import type { Row } from '../../../core/table.ts';
 import { refuse } from '../../basics/parameter.ts';
 import { ownMeasureNames, type MeasuredRun } from '../../scenario/measure-scenario.ts';
 import { mean } from '../../basics/statistics.ts';
-import type { SweepRow } from '../../sweep/sweep-results.ts';
+import type { DetailedRow } from '../../sweep/sweep-results.ts';
 import type { Chart } from '../charts/chart.ts';
 import { lineChart } from '../charts/setting-charts.ts';
 import type { SimTexts } from '../text/english.ts';
@@ -69,7 +69,7 @@ export function meansOf(
 
 /** A chart for each measure, the wanted one first, with a line for each setting. */
 export function roundCharts(
-  rows: readonly SweepRow[],
+  rows: readonly DetailedRow[],
   wanted: string | undefined,
   texts: SimTexts,
 ): Chart[] {

@@ -3,7 +3,7 @@ import type { Language } from '../../../cli/text/language.ts';
 import { kindTimedBy } from '../../measures/change-counts.ts';
 import { CHANGE_KINDS } from '../../measures/spread-tracker.ts';
 import { bySetting, pick } from '../../runner/experiment.ts';
-import { resultOf, type SweepResults, type SweepRow } from '../../sweep/sweep-results.ts';
+import { resultOf, type SweepResults, type DetailedRow } from '../../sweep/sweep-results.ts';
 import { dimensionsOf, summarize, twinsOf } from '../../sweep/sweep-summary.ts';
 import type { Chart } from '../charts/chart.ts';
 import { churnCharts, spreadPanels } from '../charts/run-charts.ts';
@@ -90,12 +90,12 @@ export function curveCharts(results: SweepResults, key: string, lang: Language):
   return [...timeCharts(results, key, lang), ...(kind ? [spreadPanels(panels, texts)] : [])];
 }
 
-function labelledRows({ head, rows }: SweepResults, lang: Language): SweepRow[] {
+function labelledRows({ head, rows }: SweepResults, lang: Language): DetailedRow[] {
   return withLabels(rows, shownParameters(head.parameters, lang));
 }
 
 /** The settings that all rows share, and the seeds. */
-function aboutText(rows: readonly SweepRow[], texts: SimTexts): string {
+function aboutText(rows: readonly DetailedRow[], texts: SimTexts): string {
   const fixed = Object.entries(rows[0]!.settings).filter(([name, value]) =>
     rows.every(({ settings }) => settings[name] === value),
   );
@@ -104,7 +104,7 @@ function aboutText(rows: readonly SweepRow[], texts: SimTexts): string {
 }
 
 /** Names the settings that a warning applies to, unless it applies to all. */
-function warningText(warning: Warning, rows: readonly SweepRow[], texts: SimTexts): string {
+function warningText(warning: Warning, rows: readonly DetailedRow[], texts: SimTexts): string {
   const warned = bySetting(rows).flatMap((same) => (warning(same, texts) ? same : []));
   const text = warning(warned, texts);
   if (warned.length === 0 || warned.length === rows.length) return text;
@@ -113,13 +113,17 @@ function warningText(warning: Warning, rows: readonly SweepRow[], texts: SimText
 }
 
 /** Describes the settings of some rows by what differs among all rows. */
-function namesOf(some: readonly SweepRow[], all: readonly SweepRow[], texts: SimTexts): string[] {
+function namesOf(
+  some: readonly DetailedRow[],
+  all: readonly DetailedRow[],
+  texts: SimTexts,
+): string[] {
   const [names, units] = [dimensionsOf(all).map(({ name }) => name), unitsOf(all, texts)];
   return [...new Set(some.map(({ settings }) => settingsWithUnits(pick(settings, names), units)))];
 }
 
 /** True for times that a release up to 0.9 has saved. */
-function lacksCounts(rows: readonly SweepRow[]): boolean {
+function lacksCounts(rows: readonly DetailedRow[]): boolean {
   return rows.some(({ measures }) =>
     CHANGE_KINDS.some(
       (kind) => `${kind}Known100Ms` in measures && !(`${kind}Finished` in measures),
