@@ -55,6 +55,14 @@ test.each([
   expect([unknown.ending, slowest(known, unknown)]).toEqual(['unfinished', [ms, ms, ms, ms]]);
 });
 
+test('a curve stays stopped, although another change finishes later', () => {
+  const [late, cut] = [crashSeenBy(2), crashSeenBy(2)];
+  late.setInformed(0, true, 110);
+  late.setInformed(1, true, 500);
+  cut.cutShort(200);
+  expect(slowest(late, cut)).toEqual([null, null, null, null]);
+});
+
 test('the quantiles are those of the nodes of all changes', () => {
   const [fast, slow] = [crashSeenBy(2), crashSeenBy(3)];
   for (const node of [0, 1]) fast.setInformed(node, true, 110);

@@ -147,11 +147,13 @@ export function spreadTimes(
   const counted = spreads.filter(({ ending }) => ending !== 'removed');
   if (counted.length === 0) return undefined;
   const nodeTimes = joined(counted.map(({ nodeTimesMs }) => nodeTimesMs)).sort();
+  const slowest = SPREAD_PERCENTS.map((_, i) =>
+    slowestWait(counted.map((one) => one.waitFor(one.timesMs[i], nowMs))),
+  );
   return {
     count: counted.length,
-    slowestMs: SPREAD_PERCENTS.map((_, i) =>
-      slowestWait(counted.map((one) => one.waitFor(one.timesMs[i], nowMs))),
-    ),
+    // A curve that has stopped must not go on with the times of other changes.
+    slowestMs: slowest.map((ms, i) => (slowest.slice(0, i).includes(null) ? null : ms)),
     quantilesMs: SPREAD_PERCENTS.map((percent) =>
       finite(milliseconds(quantile(nodeTimes, percent / 100))),
     ),

@@ -165,7 +165,7 @@ function scenarioOf(
     const meant = field === 'config' && name in settings ? pathsWith(changed, name) : [];
     if (meant.length > 0) refuse(`there is no field ${name}: did you mean ${meant.join(', ')}?`);
     const text = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
-    throw new UsageError('BAD_OPTION', `${text.join(', ')}: ${error.message}`);
+    throw new UsageError('BAD_OPTION', `${text.join(', ')}: ${error.message}`, { cause: error });
   }
 }
 

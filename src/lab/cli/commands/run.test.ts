@@ -107,6 +107,8 @@ test('errors in a scenario have line and column', async () => {
   expect(await refusal('nodes: 5\ntimeline:\n  - { atMs: 5s, type: crash, node: n5 }\n')).toBe(
     '3:36: timeline[0].node: there is no node "n5": the nodes are n0 to n4 (5 in total)',
   );
+  const crash = 'nodes: 9\ntimeline:\n  - { atMs: 5s, type: crash, node: n5 }\n';
+  expect(await refusal(crash, '--nodes', '3')).toMatch(/^3:36: timeline/);
   expect(await refusal('nodes: 5\nconfig:\n  gossipFanuot: 3\n')).toBe(
     '3:17: config.gossipFanuot: did you mean `gossipFanout`?',
   );

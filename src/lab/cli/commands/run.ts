@@ -4,6 +4,7 @@ import { ExitCode } from '../../../cli/exit-codes.ts';
 import { exitWithUsageError, integerBetween } from '../../../cli/flags.ts';
 import type { Language } from '../../../cli/text/language.ts';
 import { drawScenario } from '../../../sim/scenario/draw-scenario.ts';
+import { FieldError } from '../../../sim/scenario/field-error.ts';
 import { clusterSize } from '../../../sim/scenario/scenario-nodes.ts';
 import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { SEED_MAX } from '../../basics/parameter.ts';
@@ -93,10 +94,20 @@ function readPlan(command: Command, file: string | undefined): SweepPlan {
       const text = 'the file lists its nodes by name, so edit the file instead';
       exitWithUsageError(command, '--nodes', text);
     }
-    const plan = planRuns(command, data, parameters);
+    const plan = withFieldErrors(command, () => planRuns(command, data, parameters));
     if (live !== undefined) for (const { scenario } of plan.runs) checkLive(scenario, data);
     return plan;
   });
+}
+
+/** Without `--vary`, the place of a mistake in the file says more than the settings do. */
+function withFieldErrors(command: Command, plan: () => SweepPlan): SweepPlan {
+  try {
+    return plan();
+  } catch (error) {
+    const { cause } = error as Error;
+    throw cause instanceof FieldError && !command.getOptionValue('vary') ? cause : error;
+  }
 }
 
 /** Runs a sweep, and reports on each of its settings in full. */

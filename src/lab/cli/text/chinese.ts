@@ -200,7 +200,7 @@ export const chinese: SimTexts = {
     missed: '如果其他节点都已停止转发，漏掉事件的节点就再也收不到它。',
     ended: (time) =>
       `运行在最后一次变化的 ${time}后结束。增大场景的 untilMs 可以看出是否只是时间不够。`,
-    unfinished: '有运行在此之前就结束了。用这些设置运行 `hearsay sim run` 可查看原因。',
+    unfinished: '有的运行结束时还没有结果，原因见它在 `hearsay sim run` 中的报告。',
     noCrash: '没有节点崩溃，所以没有时间可测。要测量请加 --crash 1。',
     noSuspicion: '节点未经怀疑就被判定失效时，没有“首次被怀疑”的时间。',
   },

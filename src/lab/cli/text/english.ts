@@ -197,8 +197,7 @@ export const english = {
     ended: (time: string) =>
       `The run ended ${time} after its last change. ` +
       'To give it more time, raise `untilMs` in the scenario, or --rounds for your own protocol.',
-    unfinished:
-      'A run ended without a result. Use `hearsay sim run` with these settings to see why.',
+    unfinished: 'A run ended without a result. Its report in `hearsay sim run` says why.',
     noCrash: 'No node crashed, so there are no detection times. Pass --crash 1 to measure them.',
     noSuspicion: 'There is no suspicion time if a node is declared dead without being suspected.',
   },

@@ -21,7 +21,7 @@ const CHANGES: Readonly<Record<ChangeKind, readonly [english: string, chinese: s
 export const englishWarnings = {
   unfinished: (kind: ChangeKind, count: number, all: number, runs: number, time: string) =>
     `${count} of ${all} ${CHANGES[kind][0]}${runs > 1 ? ` in ${runs} runs` : ''} never became ` +
-    `known to all live nodes, so the times are lower bounds: the slowest took at least ${time}.`,
+    `known to all live nodes, so their times are lower bounds: the slowest took at least ${time}.`,
   stopped: (nodes: number, runs: number) =>
     `The protocol shut down ${counted(nodes, 'node')}${runs > 1 ? ' per run' : ''}, ` +
     'and the figures leave out stopped nodes.',
@@ -37,7 +37,7 @@ export const englishWarnings = {
     `The timeline lasts until ${end}, but the run ends at ${until}. To play all of it, raise ` +
     '`untilMs`.',
   share: (percent: number, count: number, nodes: number) => `${percent}% hit ${count} of ${nodes}`,
-  rounded: (shares: readonly string[]) => `Shares are rounded to whole nodes: ${listed(shares)}.`,
+  rounded: (shares: readonly string[]) => `Shares select whole nodes: ${listed(shares)}.`,
   /** Limits a warning to the settings that it names, and to `more` others. */
   only: (settings: readonly string[], more: number, warning: string) =>
     `${settings.join('; ')}${more > 0 ? ` and ${counted(more, 'other setting')}` : ''}: ${warning}`,
@@ -62,7 +62,7 @@ export const chineseWarnings: typeof englishWarnings = {
   cut: (end, until) =>
     `时间线持续到 ${end}，而运行在 ${until}结束。要完整执行，请调大 \`untilMs\`。`,
   share: (percent, count, nodes) => `${percent}% 是 ${nodes} 个中的 ${count} 个`,
-  rounded: (shares) => `比例按整数个节点取整：${shares.join('，')}。`,
+  rounded: (shares) => `比例对应的节点数：${shares.join('，')}。`,
   only: (settings, more, warning) =>
     `${settings.join('；')}${more > 0 ? ` 及另外 ${more} 种设置` : ''}：${warning}`,
   uncounted:
