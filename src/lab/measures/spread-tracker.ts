@@ -277,7 +277,8 @@ function isListed(viewer: ObservedHost, host: ObservedHost): boolean {
   return isLive(statusIn(viewer, host) ?? 'left');
 }
 
-function statusIn({ protocol }: ObservedHost, { self }: ObservedHost): Status | undefined {
+/** How a node lists the current or last instance of another. */
+export function statusIn({ protocol }: ObservedHost, { self }: ObservedHost): Status | undefined {
   if (protocol.statusOfPeer) return protocol.statusOfPeer(self);
   for (const { peer, status } of protocol.members()) if (peer === self) return status;
   return undefined;

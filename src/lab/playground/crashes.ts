@@ -3,6 +3,7 @@ import type { Peer } from '../../core/index.ts';
 import type { ObservedHost, ObservedRun } from '../../sim/scenario/scenario-design.ts';
 import type { StatusChange } from '../designs/status-change.ts';
 import { ChangeSpread } from '../measures/change-spread.ts';
+import { statusIn } from '../measures/spread-tracker.ts';
 import { ListedAs, OPINION_OF } from './opinions.ts';
 import type { RunStatus } from './run-status.ts';
 import { TimeSeries } from './time-series.ts';
@@ -68,10 +69,11 @@ export class Crashes {
     return true;
   }
 
-  #follow({ index, self: instance }: ObservedHost): void {
+  #follow(crashed: ObservedHost): void {
+    const { index, self: instance } = crashed;
     const { elapsedMs, hosts } = this.#run;
     const others = hosts.filter((host) => host.isUp && host.index !== index);
-    const viewers = new Map(others.map((host) => [host.index, listingIn(host, instance)]));
+    const viewers = new Map(others.map((host) => [host.index, listingIn(host, crashed)]));
     const informed = new Map([...viewers].map(([viewer, as]) => [viewer, as === ListedAs.Dead]));
     const crash = { instance, viewers, spread: new ChangeSpread(elapsedMs, informed) };
     this.#open.set(index, crash);
@@ -91,9 +93,7 @@ export class Crashes {
   }
 }
 
-function listingIn({ protocol }: ObservedHost, instance: Peer): ListedAs {
-  const status = protocol.statusOfPeer
-    ? protocol.statusOfPeer(instance)
-    : [...protocol.members()].find(({ peer }) => peer === instance)?.status;
+function listingIn(viewer: ObservedHost, crashed: ObservedHost): ListedAs {
+  const status = statusIn(viewer, crashed);
   return status === 'alive' || status === 'suspect' ? OPINION_OF[status] : ListedAs.Dead;
 }

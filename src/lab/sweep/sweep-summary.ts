@@ -41,6 +41,11 @@ export function summarize(rows: readonly SettingResult[], measure: string): Sett
   });
 }
 
+/** The values of a measure in the runs that have one. */
+export function valuesOf(rows: readonly Pick<SettingResult, 'measures'>[], key: string): number[] {
+  return rows.flatMap(({ measures }) => measures[key] ?? []);
+}
+
 /** True if a run gives this time although some of its changes didn't finish. */
 export function isBound(rows: readonly Pick<SettingResult, 'measures'>[], key: string): boolean {
   const kind = kindTimedBy(key);

@@ -82,12 +82,14 @@ export function curveCharts(results: SweepResults, key: string, lang: Language):
   const groups = bySetting(rows);
   if (groups.length > CURVES_MAX || rows.some(({ details }) => !details)) return [];
   const kind = CHANGE_KINDS.find((one) => one === kindTimedBy(key));
-  const panels = (kind ? groups : []).map((same) => ({
-    title: `${texts.changes[kind!]}: ${namesOf(same, rows, texts)[0]}`,
-    kind: kind!,
+  const charts = timeCharts(results, key, lang);
+  if (kind === undefined) return charts;
+  const panels = groups.map((same) => ({
+    title: `${texts.changes[kind]}: ${namesOf(same, rows, texts)[0]}`,
+    kind,
     runs: same.map(resultOf),
   }));
-  return [...timeCharts(results, key, lang), ...(kind ? [spreadPanels(panels, texts)] : [])];
+  return [...charts, spreadPanels(panels, texts)];
 }
 
 function labelledRows({ head, rows }: SweepResults, lang: Language): DetailedRow[] {

@@ -4,6 +4,7 @@ import type { Scenario } from '../../../sim/scenario/scenario.ts';
 import { mean } from '../../basics/statistics.ts';
 import { REPLACEMENTS_FOLLOWED_MAX } from '../../measures/spread-tracker.ts';
 import type { MeasuredRun } from '../../scenario/measure-scenario.ts';
+import { valuesOf } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
 import { sentences } from './results.ts';
 
@@ -27,8 +28,4 @@ export function churnExplanation(scenario: Scenario, runs: Runs, { run }: SimTex
     hasLists ? run.churn.errors : '',
     isSampled ? run.churn.sampled(REPLACEMENTS_FOLLOWED_MAX) : '',
   ]);
-}
-
-function valuesOf(runs: Runs, key: string): number[] {
-  return runs.flatMap(({ measures }) => measures[key] ?? []);
 }

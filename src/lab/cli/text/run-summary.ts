@@ -1,4 +1,4 @@
-import { mainMeasure } from '../../sweep/sweep-summary.ts';
+import { mainMeasure, valuesOf } from '../../sweep/sweep-summary.ts';
 import { median, sorted } from '../../basics/statistics.ts';
 import { isPartial } from '../../measures/change-counts.ts';
 import { SPREAD_PERCENTS } from '../../measures/change-spread.ts';
@@ -58,7 +58,7 @@ function timeSummary(runs: Runs, main: string, texts: SimTexts): string {
   const isEarlier = main === 'crashKnown100Ms' && 'crashUnreachableMs' in runs[0]!.measures;
   const key = isEarlier ? 'crashUnreachableMs' : main;
   const whole = runs.filter(({ measures }) => isEarlier || !isPartial(kind, measures));
-  const times = sorted(whole.flatMap(({ measures }) => measures[key] ?? []));
+  const times = sorted(valuesOf(whole, key));
   if (times.length === 0) return unanswered(what, runs.length);
   const claim = times.length < runs.length ? inSome(what, times.length, runs.length) : what;
   const slowest = times.at(-1)! > times[0]! ? texts.duration(times.at(-1)!) : undefined;

@@ -4,6 +4,7 @@ import { isPartial, kindTimedBy } from '../../measures/change-counts.ts';
 import { CHANGE_KINDS, type ChangeKind } from '../../measures/spread-tracker.ts';
 import type { Measures } from '../../scenario/measure-scenario.ts';
 import type { Setup } from '../../scenario/setup.ts';
+import { valuesOf } from '../../sweep/sweep-summary.ts';
 import type { SimTexts } from './english.ts';
 
 export interface WarnedRun {
@@ -75,10 +76,6 @@ function roundedShares(runs: readonly WarnedRun[], { warnings }: SimTexts): stri
       warnings.share(Number((100 * share).toPrecision(12)), count, running),
     );
   return all.length > 0 ? warnings.rounded([...new Set(all)]) : '';
-}
-
-function valuesOf(runs: readonly WarnedRun[], key: string): number[] {
-  return runs.flatMap(({ measures }) => measures[key] ?? []);
 }
 
 function most(values: readonly number[]): number {
